@@ -15,6 +15,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.coordinator.TxnResult;
+import io.halcyon.txn.coordinator.WriteAllowance;
 import io.halcyon.txn.record.Span;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -35,6 +36,9 @@ public final class BlockingTxnClient {
   private LongSupplier lockTimeoutMillis = () -> 0;
   private long syncedTimeoutMillis;
   private long commands;
+  // Whether the last command was a write.
+  private boolean writing;
+  private @Nullable WriteAllowance allowance;
   private volatile boolean cancelled;
 
   // The result future and the command in progress. Accessed only on the strand.
@@ -102,18 +106,43 @@ public final class BlockingTxnClient {
     runOnStrand(() -> driver.abandon(TxnFailures.rolledBack()));
   }
 
+  /// Runs a task that sees all earlier writes.
   public <T> T callOnStrand(Supplier<T> task) {
-    return await(CompletableFuture.supplyAsync(task, driver.strand()::execute));
+    return await(CompletableFuture.supplyAsync(task, this::afterQueuedWrites));
   }
 
   public void runOnStrand(Runnable task) {
-    await(CompletableFuture.runAsync(task, driver.strand()::execute));
+    await(CompletableFuture.runAsync(task, this::afterQueuedWrites));
   }
 
-  /// Buffers a write synchronously if possible. Otherwise returns false, and the caller must use
-  /// [#execute].
-  public boolean tryBuffer(TxnCommand.Put put) {
-    return !cancelled && driver.strand().tryRun(() -> driver.tryBuffer(put));
+  private void afterQueuedWrites(Runnable task) {
+    driver
+        .strand()
+        .execute(() -> {
+          driver.bufferQueued();
+          task.run();
+        });
+  }
+
+  /// Buffers a write. The first of a series is a command; the others reach the coordinator in
+  /// batches.
+  ///
+  /// @throws HalcyonException if it does not succeed
+  public void write(TxnCommand.Put put) {
+    if (writing && !cancelled && isAllowed(put) && driver.tryQueue(put)) {
+      commands++;
+    } else {
+      run(put);
+      writing = true;
+    }
+  }
+
+  private boolean isAllowed(TxnCommand.Put put) {
+    if (allowance == null || !allowance.tryTake(put)) {
+      allowance = callOnStrand(coordinator::writeAllowance);
+      return allowance.tryTake(put);
+    }
+    return true;
   }
 
   /// Declares, for later commands, that all possible keys in a span have one token.
@@ -163,6 +192,8 @@ public final class BlockingTxnClient {
   ///   outside
   public TxnResult execute(TxnCommand command) {
     commands++;
+    writing = false;
+    allowance = null;
     CompletableFuture<TxnResult> future = new CompletableFuture<>();
     MessageReservation reservation = reservations.get();
     if (command instanceof TxnCommand.Lock || command instanceof TxnCommand.Commit) {
@@ -181,7 +212,7 @@ public final class BlockingTxnClient {
         () -> driver.strand().execute(this::onCancelTick));
   }
 
-  /// Returns how many commands were passed to {@link #execute}.
+  /// Returns how many commands and writes were submitted.
   public long commands() {
     return commands;
   }

@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.InvariantViolation;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,24 +46,7 @@ public final class Strand {
     drain(task);
   }
 
-  /// Runs a task on the calling thread if the strand is idle.
-  ///
-  /// @return the task's result; false if it was not run
-  boolean tryRun(BooleanSupplier task) {
-    synchronized (lock) {
-      if (running) {
-        return false;
-      }
-      running = true;
-    }
-    try {
-      return task.getAsBoolean();
-    } finally {
-      drain(next());
-    }
-  }
-
-  private void drain(@Nullable Runnable first) {
+  private void drain(Runnable first) {
     Runnable next = first;
     while (next != null) {
       Executor to = workers;

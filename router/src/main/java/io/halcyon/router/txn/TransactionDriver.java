@@ -20,6 +20,9 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.spill.SpillConfig;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /// Abandoning a command rolls the transaction back. A commit that has requested a decision is
 /// abandoned only while it waits for a lock.
 ///
-/// Owned by its strand: every method except {@link #strand} is called on it.
+/// Owned by its strand: a method is called on it unless its comment says otherwise.
 public final class TransactionDriver {
   private static final Logger log = LoggerFactory.getLogger(TransactionDriver.class);
 
@@ -78,9 +81,10 @@ public final class TransactionDriver {
   private final TransactionTimer timer;
   private final LatchHolder latchHolder;
   private final LockWaitTracker lockWaits = new LockWaitTracker();
+  private final Queue<TxnCommand.Put> queuedWrites = new ConcurrentLinkedQueue<>();
   private final long startMillis;
   private long lastCommandMillis;
-  private long bufferedBytes;
+  private final AtomicLong bufferedBytes = new AtomicLong();
   private @Nullable SpillFiles files;
   private boolean offloaded;
   private @Nullable ResultCallback pendingCallback;
@@ -90,7 +94,7 @@ public final class TransactionDriver {
   private @Nullable Failure detachReason;
   // Why the owner will submit no more commands.
   private @Nullable Failure abandonReason;
-  private boolean finished;
+  private volatile boolean finished;
   private volatile boolean requestIdInternal;
   private @Nullable TrafficMeter meter;
   private @Nullable FanOut fanOut;
@@ -178,11 +182,11 @@ public final class TransactionDriver {
     if (pendingCallback != null) {
       throw new IllegalStateException("a statement is in progress");
     }
+    bufferQueued();
     pendingCallback = callback;
     lastCommandMillis = transactions.millis();
     if (command instanceof TxnCommand.Restart) {
-      transactions.free(bufferedBytes);
-      bufferedBytes = 0;
+      transactions.free(bufferedBytes.getAndSet(0));
       latchHolder.acquireThen(() -> perform(command));
       return;
     }
@@ -197,19 +201,34 @@ public final class TransactionDriver {
     perform(command);
   }
 
-  /// The fast path for the writes of a large transaction: see [Coordinator#tryBuffer].
-  boolean tryBuffer(TxnCommand.Put put) {
-    if (!offloaded || finished || pendingCallback != null || abortReason != null) {
-      return false;
-    }
-    lastCommandMillis = transactions.millis();
-    return coordinator.tryBuffer(put, lastCommandMillis);
+  /// Queues a write that is within the coordinator's [allowance][Coordinator#writeAllowance].
+  /// Callable from the session's thread.
+  ///
+  /// @return false if the transaction has finished
+  boolean tryQueue(TxnCommand.Put put) {
+    return !finished && queuedWrites.add(put);
   }
 
-  private void perform(TxnCommand command) {
+  /// Passes the queued writes to the coordinator.
+  void bufferQueued() {
+    if (queuedWrites.isEmpty()) {
+      return;
+    }
+    for (TxnCommand.Put put = queuedWrites.poll(); put != null; put = queuedWrites.poll()) {
+      coordinator.buffer(put);
+    }
+    lastCommandMillis = transactions.millis();
+    offloadIfLarge();
+  }
+
+  private void offloadIfLarge() {
     if (!offloaded && coordinator.writes() + coordinator.locks() > LOOP_KEYS_MAX) {
       offload();
     }
+  }
+
+  private void perform(TxnCommand command) {
+    offloadIfLarge();
     if (command instanceof TxnCommand.Commit
         && coordinator.writes() > LOOP_KEYS_MAX
         && transactions.clock().lacksCpu()) {
@@ -268,13 +287,17 @@ public final class TransactionDriver {
     return WRITE_OVERHEAD_BYTES + key.bytes().length + (value == null ? 0L : value.bytes().length);
   }
 
-  /// Reserves write buffer memory for a write that is about to be submitted.
+  /// Reserves write buffer memory for a write that is about to be submitted. Callable from the
+  /// session's thread.
   ///
   /// @return null on success, otherwise the failure
   public @Nullable Failure reserve(long bytes) {
     Failure full = transactions.reserve(bytes);
     if (full == null) {
-      bufferedBytes += bytes;
+      bufferedBytes.addAndGet(bytes);
+      if (finished) {
+        transactions.free(bufferedBytes.getAndSet(0));
+      }
     }
     return full;
   }
@@ -310,8 +333,7 @@ public final class TransactionDriver {
     // A spill occupies the strand, and a slow disk must not stop the heartbeats.
     long needed = coordinator.spill(() -> store.create(this::tick), SpillConfig.DEFAULT);
     if (!finished) {
-      transactions.free(bufferedBytes - needed);
-      bufferedBytes = needed;
+      transactions.free(bufferedBytes.getAndSet(needed) - needed);
     }
   }
 
@@ -355,6 +377,7 @@ public final class TransactionDriver {
 
   void tick() {
     if (!finished) {
+      bufferQueued();
       stepCoordinator(new Input.Tick());
       latchHolder.tick();
       if (!coordinator.hasEnded()) {
@@ -619,7 +642,7 @@ public final class TransactionDriver {
       if (offloaded) {
         strand.offload(null);
       }
-      transactions.onTransactionFinished(this, bufferedBytes);
+      transactions.onTransactionFinished(this, bufferedBytes.getAndSet(0));
     }
   }
 

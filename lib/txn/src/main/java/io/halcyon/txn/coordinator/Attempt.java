@@ -253,6 +253,10 @@ final class Attempt {
     patched = key;
   }
 
+  boolean hasPatch() {
+    return patched != null;
+  }
+
   /// Returns whether a command is allowed now; see {@link TxnCommand.Patch}.
   boolean allows(TxnCommand command) {
     return patched == null

@@ -10,7 +10,6 @@ import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
-import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import io.halcyon.txn.spill.SpillConfig;
 import io.halcyon.txn.spill.SpillStore;
@@ -57,6 +56,9 @@ public final class Coordinator {
   private static final int WRITER_THRESHOLD_DIVISOR = 64;
 
   private static final long WRITER_THRESHOLD_BYTES_MAX = 4 << 20;
+
+  /// Few enough that an event loop can buffer them in one task.
+  private static final int ALLOWANCE_WRITES_MAX = 1_024;
 
   /// Locks are not spilled to disk, either here or at the leaders.
   private static final int LOCKS_MAX = 2_000_000;
@@ -128,28 +130,27 @@ public final class Coordinator {
     return step.effects();
   }
 
-  /// Buffers a write without a step, if the step would only buffer it and return `Done`.
-  ///
-  /// @return false if nothing was done; the caller must then submit the write as a command
-  public boolean tryBuffer(TxnCommand.Put put, long nowMillis) {
+  /// Returns how much [#buffer] accepts from now until the next command.
+  public WriteAllowance writeAllowance() {
     Attempt attempt = context.attempt();
-    Value value = put.value();
-    long bytes = RequestChunker.size(put.key()) + (value == null ? 0 : value.bytes().length);
+    CoordinatorConfig config = context.config();
     boolean open =
-        isWriter
-            && !isPastLifetime
+        !(isWriter && isPastLifetime)
             && !context.isBusy()
             && !context.hasEnded()
-            && attempt.failure() == null;
-    boolean fits =
-        attempt.writes().count() < context.config().writesMax()
-            && attempt.writes().bytes() + bytes <= context.config().writeBytesMax();
-    if (!open || !fits || !attempt.allows(put)) {
-      return false;
+            && attempt.failure() == null
+            && !attempt.hasPatch();
+    return new WriteAllowance(
+        open ? Math.min(ALLOWANCE_WRITES_MAX, config.writesMax() - attempt.writes().count()) : 0,
+        (isWriter ? config.writeBytesMax() : writerThresholdBytes()) - attempt.writes().bytes());
+  }
+
+  /// Buffers a write of the [#writeAllowance] without a step. If the transaction has ended
+  /// meanwhile, the next command reports that.
+  public void buffer(TxnCommand.Put put) {
+    if (!context.hasEnded()) {
+      context.attempt().write(put);
     }
-    lastCommandMillis = nowMillis;
-    attempt.write(put);
-    return true;
   }
 
   /// Returns whether nothing is left to do.
@@ -194,13 +195,14 @@ public final class Coordinator {
         && (command instanceof TxnCommand.Lock
             || (command instanceof TxnCommand.Prefetch prefetch && !prefetch.locks().isEmpty())
             || command instanceof TxnCommand.Restart
-            || (command instanceof TxnCommand.Put
-                && writes.bytes()
-                    > Math.min(
-                        WRITER_THRESHOLD_BYTES_MAX,
-                        context.config().writeBytesMax() / WRITER_THRESHOLD_DIVISOR))
+            || (command instanceof TxnCommand.Put && writes.bytes() > writerThresholdBytes())
             || (command instanceof TxnCommand.Commit commit
                 && (writes.count() > 0 || (commit.remember() && ref() != null))));
+  }
+
+  private long writerThresholdBytes() {
+    return Math.min(
+        WRITER_THRESHOLD_BYTES_MAX, context.config().writeBytesMax() / WRITER_THRESHOLD_DIVISOR);
   }
 
   /// Returns whether a command has [made the transaction a writer][#becomesWriterWith].

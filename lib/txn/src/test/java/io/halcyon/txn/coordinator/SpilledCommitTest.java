@@ -178,20 +178,40 @@ class SpilledCommitTest {
   }
 
   @Test
-  void theFastPathBuffersOnlyWhatAStepWouldAccept() {
-    TxnCommand.Put put = new TxnCommand.Put(Key.of("a1"), FakeCluster.value("x"));
+  void anAllowanceCoversOnlyWritesThatAStepWouldAccept() {
     Session txn = locking(0);
-    assertThat(txn.coordinator().tryBuffer(put, 0)).isTrue();
+    Value large = new Value(new byte[1 << 20], 0);
+
+    assertThat(bufferAllowed(txn, "b", large)).isEqualTo(255);
+    assertThat(bufferAllowed(txn, "a", FakeCluster.value("x"))).isEqualTo(1_024);
     assertThat(rows(txn.say(TestCommands.get("a1")))).containsExactly("a1=x");
 
-    Value large = new Value(new byte[1 << 20], 0);
-    int accepted = 0;
-    while (txn.coordinator().tryBuffer(new TxnCommand.Put(Key.of("b" + accepted), large), 0)) {
-      accepted++;
-    }
-
-    assertThat(accepted).isEqualTo(255);
     txn.say(new TxnCommand.Put(Key.of("c"), large), TxnResult.Failed.class);
-    assertThat(txn.coordinator().tryBuffer(put, 0)).isFalse();
+    assertThat(bufferAllowed(txn, "c", FakeCluster.value("x"))).isZero();
+  }
+
+  @Test
+  void onlyACommandMakesATransactionAWriter() {
+    Session txn = cluster.begin(Isolation.SERIALIZABLE);
+    Value large = new Value(new byte[1 << 20], 0);
+
+    assertThat(bufferAllowed(txn, "b", large)).isEqualTo(3);
+    txn.say(new TxnCommand.Put(Key.of("c1"), large), TxnResult.Done.class);
+    assertThat(bufferAllowed(txn, "a", Value.EMPTY)).isZero();
+    txn.say(new TxnCommand.Put(Key.of("c2"), large), TxnResult.Done.class);
+
+    assertThat(txn.coordinator().isWriter()).isTrue();
+  }
+
+  /// Uses up one allowance, and returns the number of writes.
+  private static int bufferAllowed(Session txn, String prefix, Value value) {
+    WriteAllowance allowance = txn.coordinator().writeAllowance();
+    for (int writes = 0; ; writes++) {
+      TxnCommand.Put put = new TxnCommand.Put(Key.of(prefix + writes), value);
+      if (!allowance.tryTake(put)) {
+        return writes;
+      }
+      txn.coordinator().buffer(put);
+    }
   }
 }

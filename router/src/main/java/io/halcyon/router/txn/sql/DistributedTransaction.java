@@ -514,7 +514,9 @@ final class DistributedTransaction implements StorageTransaction {
               .formatted(length, StoredKey.VALUE_BYTES_MAX));
     }
     reserve(TransactionDriver.writeBytes(key, value));
-    if (!(large && command instanceof TxnCommand.Put put && txnClient.tryBuffer(put))) {
+    if (command instanceof TxnCommand.Put put) {
+      txnClient.write(put);
+    } else {
       txnClient.run(command);
     }
   }
