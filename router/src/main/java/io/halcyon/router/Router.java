@@ -260,8 +260,7 @@ public final class Router implements AutoCloseable {
             shards,
             bulk,
             watches,
-            new SqlPlacement(new PlacementRules(operators, view)),
-            routers);
+            new SqlPlacement(new PlacementRules(operators, view)));
     sqlStorage = storage;
     DistributedSqlEngine engine =
         engine(

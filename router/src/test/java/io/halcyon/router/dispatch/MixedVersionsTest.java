@@ -69,8 +69,7 @@ class MixedVersionsTest {
                   () -> harness.loop,
                   Harness.RETRY,
                   WatchConfig.DEFAULT),
-              new SqlPlacement(new PlacementRules(admin, harness.view)),
-              RouterList::getDefaultInstance);
+              new SqlPlacement(new PlacementRules(admin, harness.view)));
 
       assertThat(storage.beginStale(5_000, true) != null)
           .isEqualTo(level == ClusterVersions.PLACEMENT);

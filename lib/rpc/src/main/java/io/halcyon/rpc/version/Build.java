@@ -34,11 +34,6 @@ public record Build(String release, String commit, ClusterVersions versions) {
     return reported(router.getRelease(), router.getOldestLevel(), router.getNewestLevel());
   }
 
-  /// Returns whether a router's SQL transactions notice that their roles lose privileges.
-  public boolean validatesRoles() {
-    return !release.isEmpty() && !equals(RELEASE_0_1) && !equals(RELEASE_0_2);
-  }
-
   /// Returns the build of a process that reports this [#label] and these cluster versions.
   public static Build reported(String label, int oldest, int newest) {
     ClusterVersions versions = ClusterVersions.reported(oldest, newest);

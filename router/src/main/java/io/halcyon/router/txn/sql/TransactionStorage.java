@@ -2,7 +2,6 @@ package io.halcyon.router.txn.sql;
 
 import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
-import io.halcyon.proto.v1.RouterList;
 import io.halcyon.router.activity.LockKind;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.RunningStatement;
@@ -17,7 +16,6 @@ import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.router.watch.ChangedKeys;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.memory.MessageReservation;
-import io.halcyon.rpc.version.Build;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.storage.ClusterPlacement;
 import io.halcyon.sql.storage.KeyLoad;
@@ -45,17 +43,13 @@ public final class TransactionStorage implements Storage {
   private final BulkAccess bulk;
   private final Watches watches;
   private final ClusterPlacement placement;
-  private final Supplier<RouterList> routers;
 
-  /// @param routers lists the routers of the cluster; blocks
   public TransactionStorage(
       Transactions transactions,
       TxnShardClient shards,
       BulkAccess bulk,
       Watches watches,
-      ClusterPlacement placement,
-      Supplier<RouterList> routers) {
-    this.routers = routers;
+      ClusterPlacement placement) {
     this.placement = placement;
     this.watches = watches;
     this.transactions = transactions;
@@ -76,13 +70,6 @@ public final class TransactionStorage implements Storage {
   @Override
   public ClusterPlacement placement() {
     return placement;
-  }
-
-  @Override
-  public boolean validatesRoles() {
-    RouterList found = routers.get();
-    return found.getSilentNodesCount() == 0
-        && found.getRoutersList().stream().allMatch(router -> Build.of(router).validatesRoles());
   }
 
   @Override

@@ -138,7 +138,7 @@ public final class TableRestore {
     } else if (!scope.isAll()) {
       new RestoredOwners(saved.snapshot(), current, selected.objects()).record(edit, renumbering);
     }
-    edit.write(transaction, level, false, _ -> false);
+    edit.write(transaction, level, _ -> false);
     return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
   }
 

@@ -52,12 +52,6 @@ public interface Storage extends ClusterVersionSource {
 
   ClusterPlacement placement();
 
-  /// Returns whether every router's transactions notice that their roles lose privileges. Those of
-  /// releases up to 0.2.0 notice only changes of their tables. Blocks for a few seconds at most.
-  default boolean validatesRoles() {
-    return false;
-  }
-
   /// Starts watching for keys with the given prefixes that are written or deleted after a
   /// timestamp.
   KeyWatch watch(List<byte[]> prefixes, long after);

@@ -52,9 +52,6 @@ public final class InMemoryStorage implements Storage {
   /// The cluster version.
   public int level = Integer.MAX_VALUE;
 
-  /// False stands for a cluster with a router of release 0.2.0.
-  public boolean validatesRoles = true;
-
   private static final int PAGE = 7;
   private static final int STRIDE = 4_000;
   private static final PSortedMap<byte[], byte[]> NOTHING = TreePMap.empty(Arrays::compareUnsigned);
@@ -196,11 +193,6 @@ public final class InMemoryStorage implements Storage {
   @Override
   public InMemoryPlacement placement() {
     return placement;
-  }
-
-  @Override
-  public boolean validatesRoles() {
-    return validatesRoles;
   }
 
   @Override

@@ -20,6 +20,10 @@ public final class CatalogVersionGate {
   /// The newest cluster version that added anything to descriptors.
   static final int NEWEST = 15;
 
+  /// The first cluster version in which every router's transactions notice that their roles lose
+  /// privileges. Earlier routers notice only changes of their tables.
+  public static final int ROLE_VALIDATION = 16;
+
   /// The first cluster version with tablespaces.
   public static final int TABLESPACES = 15;
 

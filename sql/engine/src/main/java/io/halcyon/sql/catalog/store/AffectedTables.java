@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,16 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// @param tables the ids of the affected tables
 /// @param forReaders those whose change also invalidates a transaction that has only read them
 /// @param accessIds what roles have lost, as in {@link ActingRoles#accessIds}
-/// @param byRole whether there are such losses, and the tables need not stand for them
 public record AffectedTables(
-    SortedSet<Integer> tables,
-    SortedSet<Integer> forReaders,
-    List<Integer> accessIds,
-    boolean byRole) {
-  /// @param validatesRoles whether all transactions validate their roles' accesses, so that a
-  ///   revocation need not affect the tables; asked only if there is a revocation
-  public static AffectedTables between(
-      CatalogSnapshot from, CatalogSnapshot to, BooleanSupplier validatesRoles) {
+    SortedSet<Integer> tables, SortedSet<Integer> forReaders, List<Integer> accessIds) {
+  /// @param level the cluster version. Below {@link CatalogVersionGate#ROLE_VALIDATION} a
+  ///   revocation affects every table on which the privilege may have been used.
+  public static AffectedTables between(CatalogSnapshot from, CatalogSnapshot to, int level) {
     CatalogSnapshot before = from.whole();
     CatalogSnapshot after = to.whole();
     List<DescriptorDiff> changes = DescriptorDiff.between(before, after);
@@ -49,9 +44,8 @@ public record AffectedTables(
     Revocations revocations =
         new Revocations(before, after, Lists.map(changes, each -> each.latest().id()));
     Set<Access> lost = revocations.forDml();
-    boolean byRole = !lost.isEmpty() && validatesRoles.getAsBoolean();
     Set<Integer> reached =
-        lost.isEmpty() || byRole
+        lost.isEmpty() || level >= CatalogVersionGate.ROLE_VALIDATION
             ? revocations.objectsThroughOwners()
             : revocations.objectsOfAnyRole();
     for (int table : Lists.filter(reached, id -> isStoredTable(id, before))) {
@@ -59,7 +53,7 @@ public record AffectedTables(
       forReaders.add(table);
     }
     return new AffectedTables(
-        tables, forReaders, lost.stream().map(Access::id).distinct().toList(), byRole);
+        tables, forReaders, lost.stream().map(Access::id).distinct().toList());
   }
 
   /// Returns the ids of the tables whose definition some changes affect.

@@ -17,7 +17,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -228,19 +227,17 @@ public final class CatalogEdit {
   }
 
   /// Returns what the edits affect; see {@link AffectedTables#between}.
-  public AffectedTables affected(BooleanSupplier validatesRoles) {
-    return AffectedTables.between(stored(base), stored(snapshot()), validatesRoles);
+  public AffectedTables affected(int level) {
+    return AffectedTables.between(stored(base), stored(snapshot()), level);
   }
 
   /// Writes the edits.
   ///
   /// @param level the cluster version
-  /// @param byRole see {@link AffectedTables#byRole}
   /// @param locked selects the tables that the transaction has locked against readers
-  public void write(
-      StorageTransaction transaction, int level, boolean byRole, IntPredicate locked) {
+  public void write(StorageTransaction transaction, int level, IntPredicate locked) {
     new CatalogWriter(transaction, level)
-        .write(stored(base), stored(snapshot()), state.shared(), affected(() -> byRole), locked);
+        .write(stored(base), stored(snapshot()), state.shared(), affected(level), locked);
   }
 
   private static CatalogSnapshot stored(CatalogSnapshot catalog) {

@@ -517,14 +517,13 @@ public final class EngineTransaction implements DdlTransaction {
     shadowStorage().publish(edit.snapshot(), storage);
     storage.endSnapshot();
     var _ = ddlSerializer().lock(edit.footprint(), timeout());
-    AffectedTables affected = edit.affected(cluster::validatesRoles);
+    int level = cluster.clusterVersion();
+    AffectedTables affected = edit.affected(level);
     List<Integer> needed = locksNeededToCommit(affected);
     storage.releaseSharedLocks(needed);
     exclusiveLocks.barrier().lockExclusive(needed, waitPolicy(timeout(), () -> {}), timeout());
     Duration age = Duration.ofNanos(clock.monotonicNanos() - begunNanos);
     exclusiveLocks.barrier().fenceAndAwaitLeases(age);
-    // An older router may have started during the wait.
-    boolean byRole = affected.byRole() && cluster.validatesRoles();
     if (CatalogStore.lockVersion(storage) != committed.snapshot().version()) {
       advanceSnapshot();
       var _ = switchToLatestCatalog();
@@ -537,8 +536,7 @@ public final class EngineTransaction implements DdlTransaction {
     if (CatalogStore.version(storage) != committed.snapshot().version()) {
       throw SchemaConflicts.changedMeanwhile();
     }
-    edit.write(
-        storage, cluster.clusterVersion(), byRole, table -> exclusiveLocks.holds(List.of(table)));
+    edit.write(storage, level, table -> exclusiveLocks.holds(List.of(table)));
     long createdMillis = clock.millis();
     long at = exclusiveLocks.barrier().commit(storage, notAfter);
     TableCounts.indexesCreated(committed.snapshot(), snapshot(), counters, createdMillis);

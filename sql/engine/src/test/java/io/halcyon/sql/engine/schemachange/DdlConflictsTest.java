@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.schemachange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -77,7 +78,7 @@ class DdlConflictsTest {
           """)
   void exactlyTheConcernedTablesBecomeOthersBesideAnOldRouter(
       String change, @Nullable String tables) {
-    sql.storage.validatesRoles = false;
+    sql.storage.level = CatalogVersionGate.ROLE_VALIDATION - 1;
     CatalogSnapshot before = sql.engine.catalog();
     sql.run(change);
     CatalogSnapshot after = sql.engine.catalog();

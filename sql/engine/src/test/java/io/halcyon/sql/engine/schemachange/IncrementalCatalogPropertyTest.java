@@ -168,7 +168,10 @@ class IncrementalCatalogPropertyTest {
     overlapChanges(
         () -> RandomDdl.next(random),
         (base, change) ->
-            assertThat(List.copyOf(AffectedTables.between(base, change, () -> false).tables()))
+            assertThat(
+                    List.copyOf(
+                        AffectedTables.between(base, change, CatalogVersionGate.ROLE_VALIDATION - 1)
+                            .tables()))
                 .isEqualTo(FullScans.concerned(base, change)));
   }
 
@@ -205,8 +208,10 @@ class IncrementalCatalogPropertyTest {
   /// A transaction that may no longer do what it did on a table must notice, on any router.
   private void requireLossesNoticed(CatalogSnapshot before, CatalogSnapshot after) {
     Predicate<Descriptor> kept = view -> view.equals(after.find(view.id()));
-    AffectedTables byRole = AffectedTables.between(before, after, () -> true);
-    AffectedTables byTable = AffectedTables.between(before, after, () -> false);
+    AffectedTables byRole =
+        AffectedTables.between(before, after, CatalogVersionGate.ROLE_VALIDATION);
+    AffectedTables byTable =
+        AffectedTables.between(before, after, CatalogVersionGate.ROLE_VALIDATION - 1);
     for (RoleDescriptor role : Lists.filter(before.roles(), each -> !each.isBuiltIn())) {
       ActingRoles acting = new ActingRoles();
       acting.add(
