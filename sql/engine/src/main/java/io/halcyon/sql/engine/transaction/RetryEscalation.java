@@ -33,8 +33,7 @@ public final class RetryEscalation {
   /// Escalate after this many conflicts of any kind, however short the attempts were.
   private static final int CONFLICTS_MAX = 7;
 
-  /// The locks are released if an attempt takes this much longer than expected. A user who may only
-  /// read a table takes its lock only for attempts shorter than this.
+  /// The locks are released if an attempt takes this much longer than expected.
   private static final Duration RUN_MAX = Duration.ofSeconds(5);
 
   /// After an escalation has timed out, the next one waits this many times as long.
@@ -157,14 +156,12 @@ public final class RetryEscalation {
     }
 
     PrivilegeChecker user = PrivilegeChecker.of(transaction.snapshot(), context);
-    // A user who could not run LOCK TABLE blocks writers only briefly, and as a last resort.
-    boolean lastResort = conflicts >= CONFLICTS_MAX && longestAttempt.compareTo(RUN_MAX) <= 0;
+    // Only a user who could run LOCK TABLE may block a table's writers.
     List<Integer> lockable =
         tables.stream()
             .filter(table -> transaction.snapshot().find(table) != null)
             .filter(table ->
-                lastResort
-                    || user.hasPrivilege(Privilege.UPDATE, table)
+                user.hasPrivilege(Privilege.UPDATE, table)
                     || user.hasPrivilege(Privilege.DELETE, table))
             .toList();
     if (lockable.isEmpty()) {

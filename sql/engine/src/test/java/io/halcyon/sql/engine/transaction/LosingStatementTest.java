@@ -28,6 +28,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests an autocommit statement with repeated serialization failures
 /// (docs/internals/two-phase-commit.md#contention).
@@ -148,18 +150,11 @@ class LosingStatementTest implements Timeouts {
     assertThat(attempts).isEqualTo(8);
   }
 
-  @Test
-  void soIsOneOfSomebodyWhoMayOnlyRead() {
+  @ParameterizedTest
+  @ValueSource(longs = {1, 400, 6_000})
+  void nobodyWaitsForSomebodyWhoMayOnlyRead(long attemptMillis) {
     owner.run("revoke update, delete on busy from alice");
-    loseAfter(400);
-    session.query("update totals set n = (select sum(n) + 1 from busy)", owner);
-    assertThat(attempts).isEqualTo(8);
-  }
-
-  @Test
-  void nobodyWaitsLongForSomebodyWhoMayOnlyRead() {
-    owner.run("revoke update, delete on busy from alice");
-    loseAfter(6_000);
+    loseAfter(attemptMillis);
     betweenAttempts =
         () -> {
           if (attempts == 30) {
