@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// batches. An error names the line on which its row begins. Owned by the session's thread.
 final class CopyFrom {
   private static final int BATCH_BYTES_MAX = 4 << 20;
-  private static final int SHOWN_CHARS_MAX = 100;
 
   private final Settings settings;
   private final Client client;
@@ -189,7 +188,7 @@ final class CopyFrom {
       }
       return modifiers.get(index).apply(read);
     } catch (SqlError e) {
-      String shown = field instanceof String text ? ": \"" + shortened(text) + "\"" : "";
+      String shown = field instanceof String text ? ": \"" + Excerpts.of(text) + "\"" : "";
       throw e.withContext(place(line) + ", column " + column.name() + shown);
     }
   }
@@ -230,11 +229,5 @@ final class CopyFrom {
   private boolean isEmptyLine(List<?> fields) {
     return fields.size() == 1
         && (fields.getFirst() == null ? format.nullText() : fields.getFirst()).equals("");
-  }
-
-  private static String shortened(String text) {
-    return text.codePointCount(0, text.length()) <= SHOWN_CHARS_MAX
-        ? text
-        : text.substring(0, text.offsetByCodePoints(0, SHOWN_CHARS_MAX)) + "...";
   }
 }

@@ -306,7 +306,6 @@ public final class SqlSession implements AutoCloseable {
     AtomicReference<@Nullable Object> first = new AtomicReference<>();
     return bind(
         TransactionReplay.Kind.CONTROL,
-        null,
         () -> {
           Object value = executor.parse(type, text);
           if (!first.compareAndSet(null, value) && !value.equals(first.get())) {
@@ -317,13 +316,13 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Binds a statement or a name. In a transaction that reads the catalog, and can meet a conflict.
-  <T> T bind(TransactionReplay.Kind kind, @Nullable StatementText text, Supplier<T> binding) {
+  <T> T bind(TransactionReplay.Kind kind, Supplier<T> binding) {
     try (var _ = startStatementTimeout()) {
       if (state() == SessionState.IDLE) {
         return binding.get();
       }
       AtomicReference<@Nullable T> bound = new AtomicReference<>();
-      replay.run(kind, text, 0, () -> bound.set(binding.get()));
+      replay.run(kind, null, 0, () -> bound.set(binding.get()));
       return Objects.requireNonNull(bound.get());
     }
   }
@@ -419,7 +418,7 @@ public final class SqlSession implements AutoCloseable {
       return null;
     }
     requireNotAborted();
-    return bind(TransactionReplay.Kind.BINDING, null, () -> executor.prepare(statement, declared));
+    return bind(TransactionReplay.Kind.BINDING, () -> executor.prepare(statement, declared));
   }
 
   /// Checks that a prepared statement can still be bound, and has the columns that it was described
@@ -429,7 +428,6 @@ public final class SqlSession implements AutoCloseable {
     var _ =
         bind(
             TransactionReplay.Kind.BINDING,
-            null,
             () -> {
               engine.revalidate(prepared, context());
               return true;

@@ -71,7 +71,6 @@ final class TransactionReplay {
   private static final int ATTEMPTS_MAX = 100;
 
   private static final int STEP_BYTES = 256;
-  private static final int SHOWN_CHARS_MAX = 100;
   private static final String NOT_APPLICABLE =
       "it is read-only, not serializable, or one statement";
 
@@ -404,10 +403,7 @@ final class TransactionReplay {
   private SqlError resultChanged(SqlError conflict, Step step) {
     statistics.count(Counter.REPLAYS_DIVERGED);
     StatementText text = step.text();
-    String shown = text == null ? "a statement" : text.normalized();
-    if (shown.codePointCount(0, shown.length()) > SHOWN_CHARS_MAX) {
-      shown = shown.substring(0, shown.offsetByCodePoints(0, SHOWN_CHARS_MAX)) + "...";
-    }
+    String shown = text == null ? "a statement" : Excerpts.of(text.normalized());
     return explained(conflict, "a replay changed the result of " + shown);
   }
 

@@ -63,8 +63,7 @@ public final class UtilityStatements {
 
   private Prepared prepared(RoutineStatement.CallProcedure call, List<SqlType> declared) {
     session.requireNotAborted();
-    return session.bind(
-        TransactionReplay.Kind.BINDING, null, () -> executor.prepare(call, declared));
+    return session.bind(TransactionReplay.Kind.BINDING, () -> executor.prepare(call, declared));
   }
 
   /// Returns a statement's result columns; empty if it returns no rows.
