@@ -1,5 +1,7 @@
 package io.halcyon.txnwire;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.proto.internal.v1.IndexJoinRecord;
@@ -14,10 +16,13 @@ import io.halcyon.proto.internal.v1.TxnPush;
 import io.halcyon.proto.internal.v1.TxnRead;
 import io.halcyon.proto.internal.v1.TxnRefresh;
 import io.halcyon.proto.internal.v1.TxnResolve;
+import io.halcyon.proto.internal.v1.TxnResolveAll;
 import io.halcyon.proto.internal.v1.TxnUnlock;
 import io.halcyon.txn.participant.IndexJoin;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Request.Lock.ReadsIfLocked;
+import io.halcyon.txn.record.Write;
+import java.util.List;
 
 /// Decodes requests from protobuf messages. Throws `Invalid` for missing, unknown or out-of-range
 /// fields.
@@ -48,6 +53,7 @@ final class RequestDecoder {
       case STATUS ->
           new Request.Status(PartDecoder.ref(call.getStatus().hasTxn(), call.getStatus().getTxn()));
       case RESOLVE -> resolve(call.getResolve());
+      case RESOLVE_ALL -> resolveAll(call.getResolveAll());
       case FORGET ->
           new Request.Forget(PartDecoder.ref(call.getForget().hasTxn(), call.getForget().getTxn()));
       case RELEASE ->
@@ -110,10 +116,21 @@ final class RequestDecoder {
   }
 
   private static Request.Prepare prepare(TxnPrepare prepare) {
+    List<Write> writes = Lists.map(prepare.getWritesList(), PartDecoder::write);
+    if (prepare.getBatched() && !Write.ascend(writes)) {
+      throw new HalcyonException(new Failure.Invalid("the keys of a batched prepare must ascend"));
+    }
     return new Request.Prepare(
         PartDecoder.ref(prepare.hasTxn(), prepare.getTxn()),
-        Lists.map(prepare.getWritesList(), PartDecoder::write),
-        PartDecoder.timestamp(prepare.getAtLeast()));
+        writes,
+        PartDecoder.timestamp(prepare.getAtLeast()),
+        prepare.getBatched());
+  }
+
+  private static Request.ResolveAll resolveAll(TxnResolveAll all) {
+    return new Request.ResolveAll(
+        PartDecoder.ref(all.hasTxn(), all.getTxn()),
+        PartDecoder.outcome(all.hasOutcome(), all.getOutcome()));
   }
 
   private static Request.CommitOnePhase commitOnePhase(TxnCommitOnePhase commit) {

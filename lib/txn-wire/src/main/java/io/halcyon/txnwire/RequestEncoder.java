@@ -18,6 +18,7 @@ import io.halcyon.proto.internal.v1.TxnRead;
 import io.halcyon.proto.internal.v1.TxnRefresh;
 import io.halcyon.proto.internal.v1.TxnRelease;
 import io.halcyon.proto.internal.v1.TxnResolve;
+import io.halcyon.proto.internal.v1.TxnResolveAll;
 import io.halcyon.proto.internal.v1.TxnStatus;
 import io.halcyon.proto.internal.v1.TxnTouch;
 import io.halcyon.proto.internal.v1.TxnUnlock;
@@ -51,6 +52,11 @@ final class RequestEncoder {
       case Request.Status status ->
           call.setStatus(TxnStatus.newBuilder().setTxn(PartEncoder.ref(status.txn())));
       case Request.Resolve resolve -> call.setResolve(resolve(resolve));
+      case Request.ResolveAll all ->
+          call.setResolveAll(
+              TxnResolveAll.newBuilder()
+                  .setTxn(PartEncoder.ref(all.txn()))
+                  .setOutcome(PartEncoder.outcome(all.outcome())));
       case Request.Forget forget ->
           call.setForget(TxnForget.newBuilder().setTxn(PartEncoder.ref(forget.txn())));
       case Request.Release release ->
@@ -125,6 +131,7 @@ final class RequestEncoder {
         .setTxn(PartEncoder.ref(prepare.txn()))
         .addAllWrites(Lists.map(prepare.writes(), PartEncoder::write))
         .setAtLeast(prepare.atLeast())
+        .setBatched(prepare.batched())
         .build();
   }
 

@@ -29,6 +29,7 @@ final class ResponseDecoder {
       case PENDING -> pending(result.getPending());
       case NOT_DECIDED -> new Response.NotDecided();
       case TOO_OLD -> new Response.TooOld();
+      case RESOLVING -> new Response.Resolving();
       case TOO_LARGE -> new Response.TooLarge();
       case BLOCKED -> blocked(result.getBlocked());
       case WAITING -> waiting(result.getWaiting());

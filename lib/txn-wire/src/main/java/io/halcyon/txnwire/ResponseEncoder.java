@@ -13,6 +13,7 @@ import io.halcyon.proto.internal.v1.TxnMustMove;
 import io.halcyon.proto.internal.v1.TxnNotDecided;
 import io.halcyon.proto.internal.v1.TxnPending;
 import io.halcyon.proto.internal.v1.TxnPrepared;
+import io.halcyon.proto.internal.v1.TxnResolving;
 import io.halcyon.proto.internal.v1.TxnRows;
 import io.halcyon.proto.internal.v1.TxnTooLarge;
 import io.halcyon.proto.internal.v1.TxnTooOld;
@@ -38,6 +39,7 @@ final class ResponseEncoder {
       case Response.Pending pending -> result.setPending(pending(pending));
       case Response.NotDecided _ -> result.setNotDecided(TxnNotDecided.getDefaultInstance());
       case Response.TooOld _ -> result.setTooOld(TxnTooOld.getDefaultInstance());
+      case Response.Resolving _ -> result.setResolving(TxnResolving.getDefaultInstance());
       case Response.TooLarge _ -> result.setTooLarge(TxnTooLarge.getDefaultInstance());
       case Response.Blocked blocked -> result.setBlocked(blocked(blocked));
       case Response.Waiting waiting -> result.setWaiting(waiting(waiting));

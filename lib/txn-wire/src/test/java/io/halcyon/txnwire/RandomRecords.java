@@ -89,6 +89,7 @@ final class RandomRecords {
       case Request.Touch _ -> new Request.Touch(ref());
       case Request.Resolve _ ->
           new Request.Resolve(ref(), list(this::key), outcome(), random.nextBoolean());
+      case Request.ResolveAll _ -> new Request.ResolveAll(ref(), outcome());
       case Request.Forget _ -> new Request.Forget(ref());
       case Request.Release _ -> new Request.Release(ref());
       case Request.Status _ -> new Request.Status(ref());
@@ -123,6 +124,7 @@ final class RandomRecords {
       case Response.NotDecided _ -> new Response.NotDecided();
       case Response.Done _ -> new Response.Done();
       case Response.TooOld _ -> new Response.TooOld();
+      case Response.Resolving _ -> new Response.Resolving();
       case Response.TooLarge _ -> new Response.TooLarge();
     };
   }

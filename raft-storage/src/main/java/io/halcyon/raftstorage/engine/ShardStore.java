@@ -6,6 +6,9 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
+import io.halcyon.raftstorage.engine.batch.BatchDirectory;
+import io.halcyon.raftstorage.engine.batch.BatchWrites;
+import io.halcyon.raftstorage.engine.batch.StoredBatch;
 import io.halcyon.raftstorage.engine.cache.AttemptFilter;
 import io.halcyon.raftstorage.engine.cache.CachedRuns;
 import io.halcyon.raftstorage.engine.cache.NewestRows;
@@ -60,6 +63,7 @@ import io.halcyon.raftstorage.engine.rocks.StoreGate;
 import io.halcyon.raftstorage.engine.rocks.StoreProperties;
 import io.halcyon.raftstorage.engine.write.StoreWriter;
 import io.halcyon.raftstorage.entry.EntryReader;
+import io.halcyon.txn.record.SpanIndex;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -100,6 +104,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   private final WriteWatermarks watermarks;
   private final OutcomeFilter outcomes;
   private final AttemptFilter attempts;
+  private final BatchDirectory batches;
   private final PointReader points;
   private final RangeScanner ranges;
   private final BatchScanner batchScanner;
@@ -123,7 +128,9 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     this.rows = new NewestRows(database, environment.rows(), new CachedRuns(environment.scans()));
     this.outcomes = new OutcomeFilter(database);
     this.attempts = new AttemptFilter(database);
-    this.writer = new StoreWriter(database, rows, outcomes, attempts, environment.recentWrites());
+    this.batches = new BatchDirectory(database);
+    this.writer =
+        new StoreWriter(database, rows, outcomes, attempts, batches, environment.recentWrites());
     this.watermarks = writer.watermarks();
     this.points = new PointReader(database, rows, horizon, watermarks);
     this.ranges = new RangeScanner(database, horizon, watermarks);
@@ -163,7 +170,8 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   /// Applies the effects of a log entry atomically with its position.
   ///
   /// An entry at or below the applied index is ignored. An entry whose evaluated term differs from
-  /// its term in the log is a no-op (S2). The entry is left rewound.
+  /// its term in the log is a no-op (S2). The entry is left rewound, and with the puts and
+  /// deletions of the batches that it has resolved.
   ///
   /// Across entries, a key's timestamps may arrive in any order; a late write goes into history.
   /// Within one entry they must ascend strictly.
@@ -399,7 +407,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   /// Runs `reads` on one snapshot of this store, unaffected by entries applied meanwhile. They must
   /// not read another store.
   public <T> T onSnapshot(Supplier<T> reads) {
-    return guarded(() -> ReadScope.onSnapshot(database, rows.sequence(), reads));
+    return guarded(() -> batches.onSnapshot(rows.sequence(), reads));
   }
 
   /// Returns the stored outcome of a request, or null.
@@ -424,6 +432,21 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   public List<StoredRecord> intents(
       byte[] start, byte @Nullable [] end, boolean reverse, int bytes) {
     return guarded(() -> records.intents(start, end, reverse, bytes));
+  }
+
+  /// Returns the headers of the intent batches. Never blocks.
+  public SpanIndex<StoredBatch> batches() {
+    return batches.headers();
+  }
+
+  /// Returns the writes of a listed batch; null if they are not stored yet, or no longer.
+  public @Nullable BatchWrites writesOf(StoredBatch batch) {
+    gate.enter();
+    try {
+      return batches.writes(batch.name());
+    } finally {
+      gate.leave();
+    }
   }
 
   public byte @Nullable [] txn(byte[] key) {

@@ -32,9 +32,13 @@ public enum EffectKind {
   /// Marks the store after this entry as the initial state of a new shard.
   SPLIT(20),
   /// Removes the records of some tokens from a key range of one column family.
-  PURGE(21);
+  PURGE(21),
+  /// Stores an intent batch.
+  BATCH_PUT(24),
+  /// Removes an intent batch. With a timestamp, the batch's writes become versions first.
+  BATCH_RESOLVE(25);
 
-  private static final EffectKind[] BY_CODE = new EffectKind[22];
+  private static final EffectKind[] BY_CODE = new EffectKind[26];
 
   static {
     for (EffectKind kind : values()) {

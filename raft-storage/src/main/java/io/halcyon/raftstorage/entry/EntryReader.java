@@ -12,10 +12,10 @@ import java.util.Arrays;
 /// Except for the header's accessors, all accessors refer to the effect that {@link #next} moved
 /// to. Not thread-safe. The buffer must not change while the reader is in use.
 public final class EntryReader {
-  private final byte[] buffer;
-  private final int start;
-  private final int end;
-  private final int count;
+  private byte[] buffer;
+  private int start;
+  private int end;
+  private int count;
 
   private int read;
   private int position;
@@ -44,6 +44,15 @@ public final class EntryReader {
     check();
   }
 
+  /// Makes this reader read an equivalent entry, from its start.
+  public void replace(byte[] entry) {
+    buffer = entry;
+    start = 0;
+    end = entry.length;
+    count = (int) EntryWriter.INT.get(entry, 25);
+    rewind();
+  }
+
   /// Returns the term in which the entry was evaluated. If it was appended in another term, the
   /// entry is a no-op (S2).
   public long evaluatedTerm() {
@@ -67,6 +76,10 @@ public final class EntryReader {
 
   int effectsOffset() {
     return start + EntryWriter.HEADER;
+  }
+
+  int effectOffset() {
+    return effect;
   }
 
   int effectBytes() {
@@ -108,10 +121,10 @@ public final class EntryReader {
     return keyLength;
   }
 
-  /// Returns the timestamp of a put, delete or load, packed; 0 for other effects.
+  /// Returns the timestamp of a put, delete, load or batch resolution, packed; 0 for other effects.
   public long timestamp() {
     return switch (kind) {
-      case PUT, DELETE, INGEST -> (long) EntryWriter.LONG.get(buffer, effect + 3);
+      case PUT, DELETE, INGEST, BATCH_RESOLVE -> (long) EntryWriter.LONG.get(buffer, effect + 3);
       case LOAD -> (long) EntryWriter.LONG.get(buffer, effect + 1);
       case OUTCOME,
           META,
@@ -125,6 +138,7 @@ public final class EntryReader {
           PURGE,
           RECORD_PUT,
           RECORD_REMOVE,
+          BATCH_PUT,
           DROP ->
           0;
     };
@@ -203,6 +217,8 @@ public final class EntryReader {
           RECORD_PUT,
           RECORD_REMOVE,
           DROP,
+          BATCH_PUT,
+          BATCH_RESOLVE,
           INGEST ->
           true;
     };
@@ -219,10 +235,11 @@ public final class EntryReader {
         need(EntryWriter.OUTCOME_HEADER);
         place(EntryWriter.OUTCOME_HEADER, 0, (int) EntryWriter.INT.get(buffer, effect + 25));
       }
-      case META, INTENT_PUT, TXN_PUT, RECORD_PUT, PURGE, DROP ->
+      case META, INTENT_PUT, TXN_PUT, RECORD_PUT, PURGE, DROP, BATCH_PUT ->
           slices(EntryWriter.RECORD_HEADER, 3);
       case INTENT_REMOVE, TXN_REMOVE, RECORD_REMOVE, SPLIT -> slices(EntryWriter.REMOVE_HEADER, 0);
       case REMEMBER -> slices(EntryWriter.REMEMBER_HEADER, 11);
+      case BATCH_RESOLVE -> slices(EntryWriter.BATCH_RESOLVE_HEADER, 11);
       case INGEST -> {
         slices(EntryWriter.INGEST_HEADER, 11);
         if (read > 0 || valueLength <= SstFile.ENCODED_BYTES) {

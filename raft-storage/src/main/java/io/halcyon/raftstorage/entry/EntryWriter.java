@@ -8,6 +8,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Builds one log entry at a time in a reused buffer. The package's documentation has the layout.
 /// Effects are applied in the order in which they were added.
@@ -32,6 +33,7 @@ public final class EntryWriter {
   static final int FORGET_BYTES = 9;
   static final int LOAD_HEADER = 13;
   static final int INGEST_HEADER = 15;
+  static final int BATCH_RESOLVE_HEADER = 15;
 
   /// Longest key of an effect, in bytes.
   public static final int KEY_BYTES_MAX = 0xFFFF;
@@ -184,6 +186,46 @@ public final class EntryWriter {
         EffectKind.PURGE,
         ByteBuffer.allocate(1 + first.length).put(family).put(first).array(),
         ByteBuffer.allocate(ranges.length + last.length).put(ranges).put(last).array());
+  }
+
+  /// Stores an intent batch under a name.
+  public void putBatch(byte[] name, byte[] header, ByteBuffer writes) {
+    checkKey(name);
+    int valueLength = Integer.BYTES + header.length + writes.remaining();
+    int at = effect(EffectKind.BATCH_PUT, RECORD_HEADER + name.length + valueLength);
+    ByteBuffer.wrap(buffer)
+        .position(at + 1)
+        .putShort((short) name.length)
+        .putInt(valueLength)
+        .put(name)
+        .putInt(header.length)
+        .put(header)
+        .put(writes);
+  }
+
+  /// Removes an intent batch.
+  ///
+  /// @param ts the timestamp at which its writes become versions; 0 to discard them
+  /// @param tokens the tokens whose writes become versions; null for all
+  public void resolveBatch(byte[] name, long ts, @Nullable TokenSet tokens) {
+    checkKey(name);
+    checkTimestamp(ts);
+    byte[] ranges = tokens == null ? new byte[0] : tokens.encode();
+    int at = effect(EffectKind.BATCH_RESOLVE, BATCH_RESOLVE_HEADER + name.length + ranges.length);
+    ByteBuffer.wrap(buffer)
+        .position(at + 1)
+        .putShort((short) name.length)
+        .putLong(ts)
+        .putInt(ranges.length)
+        .put(name)
+        .put(ranges);
+  }
+
+  /// Adds the effect at which another entry's reader is.
+  public void appendEffect(EntryReader entry) {
+    int bytes = entry.valueOffset() + entry.valueLength() - entry.effectOffset();
+    int at = effect(entry.kind(), bytes);
+    System.arraycopy(entry.buffer(), entry.effectOffset(), buffer, at, bytes);
   }
 
   /// Adds all effects of another entry.

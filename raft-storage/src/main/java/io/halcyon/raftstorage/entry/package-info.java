@@ -23,9 +23,12 @@
 /// INGEST:            15 | key length (2) | ts (8) | value length (4) | first key | file (16) | last key
 /// SPLIT:             20 | key length (2) | child shard (4)
 /// PURGE:             21 | key length (2) | length (4) | family (1) | first key | tokens | last key
+/// BATCH_PUT:         24 | key length (2) | value length (4) | name | header length (4) | header | writes
+/// BATCH_RESOLVE:     25 | key length (2) | ts (8) | value length (4) | name | tokens
 /// ```
 ///
-/// The key length of a record includes its family byte. Only the first effect may be an `INGEST`.
+/// The key length of a record includes its family byte. Only the first effect may be an `INGEST`. A
+/// `BATCH_RESOLVE` with the timestamp 0 writes no versions, and one without tokens writes all.
 ///
 /// Codes are never reused. A reader that does not know a code rejects the whole entry, because it
 /// cannot determine the effect's length and must not apply part of an entry.

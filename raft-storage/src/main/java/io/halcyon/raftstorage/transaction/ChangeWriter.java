@@ -1,13 +1,20 @@
 package io.halcyon.raftstorage.transaction;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.ring.TokenSet;
+import io.halcyon.raftstorage.engine.batch.BatchWrites;
+import io.halcyon.raftstorage.engine.batch.StoredBatch;
 import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.txn.record.BatchHeader;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Intent;
+import io.halcyon.txn.record.IntentBatch;
+import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.Value;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /// Encodes the changes that the participant proposes as effects of a log entry. This runs on the
@@ -19,10 +26,13 @@ import java.util.function.ToLongFunction;
 /// Immutable. Thread-safe as long as the entry is not shared.
 public final class ChangeWriter {
   private final RecordKeys keys;
+  private final Supplier<TokenSet> owned;
 
   /// @param tokens maps a stored key to its token; must be the same function as that of {@link
   ///   StoredShardState}
-  public ChangeWriter(ToLongFunction<byte[]> tokens) {
+  /// @param owned returns the tokens that the shard owns
+  public ChangeWriter(ToLongFunction<byte[]> tokens, Supplier<TokenSet> owned) {
+    this.owned = owned;
     this.keys = new RecordKeys(tokens);
   }
 
@@ -44,6 +54,17 @@ public final class ChangeWriter {
         entry.putIntent(intent.key().bytes(), RecordBytes.intent(intent));
       }
       case Change.RemoveIntent remove -> entry.removeIntent(remove.key().bytes());
+      case Change.PutBatch put -> batch(put.batch(), entry);
+      case Change.ResolveBatch resolve -> {
+        long at = resolve.outcome() instanceof TxnOutcome.Committed committed ? committed.at() : 0;
+        entry.resolveBatch(
+            RecordKeys.batch(resolve.batch()),
+            at,
+            resolve.inherited() && at > 0 ? owned.get() : null);
+      }
+      case Change.RememberEnded(TxnId txn, TxnOutcome outcome) ->
+          entry.remember(
+              RecordKeys.ended(txn), txn.request().createdMillis(), RecordBytes.outcome(outcome));
       case Change.PutRecord put -> record(put, entry);
       case Change.RemoveRecord remove -> entry.removeTxn(keys.committed(remove.txn()));
       case Change.RememberRequest remember -> request(remember, entry);
@@ -57,6 +78,17 @@ public final class ChangeWriter {
       case Change.ForgetBefore forget -> entry.forgetBefore(forget.millis());
       case Change.Load load -> entry.load(load.pairs().bytes(), load.at());
     }
+  }
+
+  private static void batch(IntentBatch batch, EntryWriter entry) {
+    BatchHeader header = batch.header();
+    byte[] name = RecordKeys.batch(header);
+    byte[] common =
+        RecordBytes.intent(new Intent(header.first(), batch.txn(), batch.preparedAt(), null));
+    var stored =
+        new StoredBatch(
+            new Key(name), header.first(), header.last(), header.count(), header.bytes(), common);
+    entry.putBatch(name, stored.encode(), BatchWrites.encode(batch.writes(), header.bytes()));
   }
 
   private static void version(Change.PutVersion put, EntryWriter entry) {

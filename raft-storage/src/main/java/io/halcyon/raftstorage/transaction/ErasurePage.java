@@ -7,6 +7,7 @@ import io.halcyon.raftstorage.engine.maintenance.ErasableRecords.Family;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.TxnRef;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
@@ -55,6 +56,7 @@ public final class ErasurePage {
   /// Finds requests that clients with fast clocks have dated after the horizon. Intents are scanned
   /// first, because resolving one creates a record in a family that is scanned later.
   public byte[] survey(byte[] cursor) {
+    noteBatches(cursor);
     byte[] recent = ErasableRecords.bucketStart(requestMillis);
     return read(
         cursor,
@@ -72,6 +74,7 @@ public final class ErasurePage {
 
   /// Scans the intents to compute {@link #hasOldIntents}.
   public byte[] intents(byte[] cursor) {
+    noteBatches(cursor);
     return read(cursor, READ_BYTES, new Range(Family.INTENTS, NONE, null, this::noteIntent));
   }
 
@@ -155,9 +158,22 @@ public final class ErasurePage {
 
   private void noteIntent(byte[] key, byte[] value) {
     Intent intent = RecordReader.intent(store.shard(), new Key(key), value);
-    long created = intent.txn().id().request().createdMillis();
+    noteIntent(intent.txn(), intent.preparedAt());
+  }
+
+  /// The first page covers all batches.
+  private void noteBatches(byte[] cursor) {
+    if (cursor.length == 0) {
+      new StoredBatches(store)
+          .headers()
+          .forEach(batch -> noteIntent(batch.txn(), batch.preparedAt()));
+    }
+  }
+
+  private void noteIntent(TxnRef txn, long preparedAt) {
+    long created = txn.id().request().createdMillis();
     note(created);
-    oldIntents |= created < requestMillis || intent.preparedAt() <= horizon;
+    oldIntents |= created < requestMillis || preparedAt <= horizon;
   }
 
   private void note(long createdMillis) {

@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.transaction;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.txn.record.BatchHeader;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
@@ -17,6 +18,7 @@ final class RecordKeys {
   private static final byte NO_KIND = 0;
   private static final byte RESOLVED = 1;
   private static final byte ABORTED = 2;
+  private static final byte ENDED = 3;
 
   private final ToLongFunction<byte[]> tokens;
 
@@ -42,6 +44,21 @@ final class RecordKeys {
   /// Returns the key in `remembered` of an attempt that has been resolved on `key`.
   byte[] resolved(TxnId txn, Key key) {
     return key(key, RESOLVED, txn);
+  }
+
+  /// Returns the key in `remembered` of an attempt that has ended on the whole shard.
+  static byte[] ended(TxnId txn) {
+    ByteBuffer target = ByteBuffer.allocate(Long.BYTES + Short.BYTES + Byte.BYTES + TXN_ID_BYTES);
+    putTxn(target.putLong(0).putShort((short) 0).put(ENDED), txn);
+    return target.array();
+  }
+
+  /// Returns the name of an intent batch.
+  static byte[] batch(BatchHeader batch) {
+    byte[] first = batch.first().bytes();
+    ByteBuffer target = ByteBuffer.allocate(TXN_ID_BYTES + first.length);
+    putTxn(target, batch.txn().id());
+    return target.put(first).array();
   }
 
   static void putTxn(ByteBuffer target, TxnId txn) {

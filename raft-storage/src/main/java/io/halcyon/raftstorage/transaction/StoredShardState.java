@@ -10,6 +10,7 @@ import io.halcyon.raftstorage.engine.read.StoredRecord;
 import io.halcyon.raftstorage.engine.rocks.ReadScope;
 import io.halcyon.txn.participant.AsyncRead;
 import io.halcyon.txn.participant.ShardState;
+import io.halcyon.txn.record.BatchHeader;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.RequestOutcome;
@@ -21,6 +22,8 @@ import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -35,10 +38,10 @@ import org.jspecify.annotations.Nullable;
 /// neither {@link #lastWriteAfter} nor {@link #changed}.
 ///
 /// **Costs**, in native calls: `at` and `lastWriteAfter` cost 1 for an existing key, and 2 and 1
-/// for an absent one. `intent` costs 1. `outcome`, `resolved` and `record` cost 1 if the record
-/// exists, and otherwise usually none. An iterator is opened only for a key that was overwritten
-/// after the read timestamp, for an absent key if any key of the shard was deleted after it, and
-/// for an absent key that has an intent.
+/// for an absent one. `intent` costs 1, and 1 for each uncached batch around the key. `outcome`,
+/// `resolved` and `record` cost 1 if the record exists, and otherwise usually none. An iterator is
+/// opened only for a key that was overwritten after the read timestamp, for an absent key if any
+/// key of the shard was deleted after it, and for an absent key that has an intent.
 ///
 /// **Failures** are those of {@link ShardStore}. Reads below the GC horizon fail with `OutOfRange`,
 /// and malformed records with `Corrupted`.
@@ -55,6 +58,7 @@ public final class StoredShardState implements ShardState {
 
   private final ShardStore store;
   private final RecordKeys keys;
+  private final StoredBatches batches;
   private final Predicate<byte[]> owns;
 
   /// @param tokens maps a stored key to its token; must be the same function as that of {@link
@@ -64,6 +68,7 @@ public final class StoredShardState implements ShardState {
     this.store = store;
     this.keys = new RecordKeys(tokens);
     this.owns = owns;
+    this.batches = new StoredBatches(store);
   }
 
   @Override
@@ -159,11 +164,31 @@ public final class StoredShardState implements ShardState {
   @Override
   public @Nullable Intent intent(Key key) {
     byte[] record = store.intent(key.bytes());
-    return record == null ? null : RecordReader.intent(store.shard(), key, record);
+    return record == null ? batches.intent(key) : RecordReader.intent(store.shard(), key, record);
+  }
+
+  @Override
+  public List<BatchHeader> batches() {
+    return batches.headers();
   }
 
   @Override
   public Stream<Intent> intents(Span span, boolean reverse) {
+    List<Iterator<Intent>> runs = new ArrayList<>(batches.runs(span, reverse, owns));
+    if (runs.isEmpty()) {
+      return unbatched(span, reverse);
+    }
+    runs.add(unbatched(span, reverse).iterator());
+    Comparator<Intent> order = Comparator.comparing(Intent::key);
+    return MergedIntents.of(runs, reverse ? order.reversed() : order);
+  }
+
+  @Override
+  public Stream<Intent> unbatchedIntents(Span span) {
+    return unbatched(span, false);
+  }
+
+  private Stream<Intent> unbatched(Span span, boolean reverse) {
     return Stream.iterate(
             page(span, reverse),
             page -> !page.records().isEmpty(),
@@ -220,6 +245,12 @@ public final class StoredShardState implements ShardState {
   @Override
   public @Nullable TxnOutcome resolved(TxnId txn, Key key) {
     byte[] record = remembered(txn.request(), keys.resolved(txn, key));
+    return record == null ? null : RecordReader.outcome(store.shard(), record);
+  }
+
+  @Override
+  public @Nullable TxnOutcome ended(TxnId txn) {
+    byte[] record = remembered(txn.request(), RecordKeys.ended(txn));
     return record == null ? null : RecordReader.outcome(store.shard(), record);
   }
 

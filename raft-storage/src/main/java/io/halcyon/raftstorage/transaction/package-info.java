@@ -9,12 +9,14 @@
 /// ```
 /// txn id:            session (8) | sequence (8) | created millis (8) | coordinator (8) | attempt (4)
 /// intents:           key
+/// batches:           txn id (36) | first key
 /// txns:              token (8) | anchor length (2) | anchor | txn id (36)
 /// outcomes:          created, in buckets (4) | session (8) | sequence (8); the value begins with the
 ///                    token (8) of the request's first key
 /// remembered:        created, in buckets (4) | token (8) | key length (2) | key | kind (1) | txn id (36)
 ///   kind 1:            the attempt was resolved on the key
 ///   kind 2:            the attempt, anchored at the key, was aborted
+///   kind 3:            the attempt has ended on the whole shard; the token is 0 and the key is empty
 /// ```
 ///
 /// **Values.** Each begins with a format byte, so that later formats can be distinguished.
@@ -30,6 +32,9 @@
 /// request's outcome: format 0x81 (1) | at (8) | created millis (8) | coordinator (8) | attempt (4)
 ///                      | response expires at millis (8) | response
 /// ```
+///
+/// The header of a batch holds an intent of kind 2, for the transaction and the timestamp. {@link
+/// io.halcyon.raftstorage.engine.batch} has the rest of its layout.
 ///
 /// The format byte of a request's outcome has its high bit set. This distinguishes it from the
 /// outcome of a single operation in plain mode (ADR-0012), which is `at (8) | response`, because a

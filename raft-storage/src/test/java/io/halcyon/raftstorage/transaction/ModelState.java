@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.transaction;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.txn.record.BatchHeader;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
@@ -30,6 +31,8 @@ final class ModelState {
   private final Map<TxnRef, TxnOutcome> records = new HashMap<>();
   private final Map<RequestId, RequestOutcome> outcomes = new HashMap<>();
   private final Map<Resolved, TxnOutcome> resolved = new HashMap<>();
+  private final List<BatchHeader> batches = new ArrayList<>();
+  private final Map<TxnId, TxnOutcome> ended = new HashMap<>();
   private long mark;
 
   void apply(Change change) {
@@ -37,6 +40,12 @@ final class ModelState {
       case Change.PutVersion put -> write(put.key(), put.at(), put.value());
       case Change.PutIntent put -> intents.put(put.intent().key(), put.intent());
       case Change.RemoveIntent remove -> intents.remove(remove.key());
+      case Change.PutBatch put -> {
+        batches.add(put.batch().header());
+        put.batch().intents().forEach(intent -> intents.put(intent.key(), intent));
+      }
+      case Change.ResolveBatch resolve -> resolve(resolve.batch(), resolve.outcome());
+      case Change.RememberEnded remember -> ended.put(remember.txn(), remember.outcome());
       case Change.PutRecord put -> records.put(put.txn(), put.outcome());
       case Change.RemoveRecord remove -> {
         if (records.get(remove.txn()) instanceof TxnOutcome.Committed) {
@@ -50,11 +59,33 @@ final class ModelState {
       case Change.ForgetBefore forget -> mark = Math.max(mark, forget.millis());
     }
     outcomes.keySet().removeIf(this::old);
+    ended.keySet().removeIf(txn -> old(txn.request()));
     resolved.keySet().removeIf(one -> old(one.txn().request()));
     records
         .entrySet()
         .removeIf(one ->
             one.getValue() instanceof TxnOutcome.Aborted && old(one.getKey().id().request()));
+  }
+
+  private void resolve(BatchHeader batch, TxnOutcome outcome) {
+    batches.remove(batch);
+    for (Intent intent :
+        List.copyOf(intents.subMap(batch.first(), true, batch.last(), true).values())) {
+      if (intent.txn().equals(batch.txn()) && batch.first().equals(intent.batch())) {
+        if (outcome instanceof TxnOutcome.Committed committed) {
+          apply(new Change.PutVersion(intent.key(), committed.at(), intent.value()));
+        }
+        intents.remove(intent.key());
+      }
+    }
+  }
+
+  List<BatchHeader> batches() {
+    return List.copyOf(batches);
+  }
+
+  @Nullable TxnOutcome ended(TxnId txn) {
+    return ended.get(txn);
   }
 
   private boolean old(RequestId request) {

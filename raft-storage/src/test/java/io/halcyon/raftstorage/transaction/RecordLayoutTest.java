@@ -7,6 +7,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.txn.record.Change;
@@ -113,7 +114,7 @@ class RecordLayoutTest {
   @Test
   void changesBecomeEffectsOfAnEntry() {
     EntryWriter entry = new EntryWriter().begin(3);
-    new ChangeWriter(_ -> 0x4142434445464748L)
+    new ChangeWriter(_ -> 0x4142434445464748L, () -> TokenSet.EMPTY)
         .write(
             List.of(
                 new Change.PutVersion(KEY, 0x500, new Value(new byte[] {(byte) 0xAA}, 77)),
@@ -219,7 +220,7 @@ class RecordLayoutTest {
 
   @Test
   void whatTheLayoutsCanNotHoldIsRefusedBeforeItIsProposed() {
-    ChangeWriter writer = new ChangeWriter(StoredKey::token);
+    ChangeWriter writer = new ChangeWriter(StoredKey::token, () -> TokenSet.EMPTY);
     TxnId stranger = new TxnId(new RequestId(1, 1, 1), 1, 1);
     List<Change> refused =
         List.of(

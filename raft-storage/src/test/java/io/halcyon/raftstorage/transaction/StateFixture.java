@@ -3,6 +3,7 @@ package io.halcyon.raftstorage.transaction;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.TokenSet;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
@@ -25,7 +26,7 @@ final class StateFixture implements AutoCloseable {
       new StorageConfig(8 << 20, 8 << 20, 256 << 10, 64 << 10, 1 << 20, 0, 2, 64, true);
 
   private final Path directory;
-  private final ChangeWriter writer = new ChangeWriter(StoredKey::token);
+  private final ChangeWriter writer = new ChangeWriter(StoredKey::token, () -> TokenSet.EMPTY);
   private StorageEnvironment environment = StorageEnvironment.open(CONFIG);
   private ShardStore store;
   private StoredShardState state;

@@ -578,6 +578,7 @@ public final class TransactionDriver {
           Request.Abort _,
           Request.Heartbeat _,
           Request.Touch _,
+          Request.ResolveAll _,
           Request.Resolve _,
           Request.Forget _,
           Request.Release _,

@@ -77,6 +77,7 @@ public enum TxnCoveragePoint {
           Response.Locked _,
           Response.Prepared _,
           Response.NotDecided _,
+          Response.Resolving _,
           Response.TooLarge _ ->
           null;
     };

@@ -8,6 +8,7 @@ import io.halcyon.txn.participant.Input;
 import io.halcyon.txn.participant.PageLimits;
 import io.halcyon.txn.participant.ShardState;
 import io.halcyon.txn.participant.WouldBlockException;
+import io.halcyon.txn.record.BatchHeader;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.RequestOutcome;
@@ -182,6 +183,16 @@ final class TxnDisk implements ShardState {
   @Override
   public @Nullable TxnOutcome resolved(TxnId txn, Key key) {
     return cached(state).resolved(txn, key);
+  }
+
+  @Override
+  public List<BatchHeader> batches() {
+    return state.batches();
+  }
+
+  @Override
+  public @Nullable TxnOutcome ended(TxnId txn) {
+    return state.ended(txn);
   }
 
   @Override

@@ -127,6 +127,8 @@ final class TxnOracle {
           }
         }
         case Change.PutIntent put -> lays(put.intent(), lowWater);
+        case Change.PutBatch _, Change.ResolveBatch _, Change.RememberEnded _ ->
+            throw new AssertionError("no coordinator sends batched prepares");
         case Change.RemoveIntent remove -> intents.remove(remove.key());
         case Change.PutRecord put -> records(put, lowWater);
         case Change.RemoveRecord remove ->

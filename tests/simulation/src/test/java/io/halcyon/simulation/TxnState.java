@@ -2,6 +2,7 @@ package io.halcyon.simulation;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.txn.participant.ShardState;
+import io.halcyon.txn.record.BatchHeader;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
@@ -74,6 +75,8 @@ final class TxnState implements ShardState {
               .computeIfAbsent(put.key(), _ -> new TreeMap<>())
               .put(put.at(), Optional.ofNullable(put.value()));
       case Change.PutIntent put -> intents.put(put.intent().key(), put.intent());
+      case Change.PutBatch _, Change.ResolveBatch _, Change.RememberEnded _ ->
+          throw new AssertionError("no coordinator sends batched prepares");
       case Change.RemoveIntent remove -> intents.remove(remove.key());
       case Change.PutRecord put -> {
         records.put(put.txn().id(), put.outcome());
@@ -260,6 +263,16 @@ final class TxnState implements ShardState {
     return context.hasMutation(TxnMutation.PREPARE_OF_RESOLVED_LAYS_INTENT)
         ? null
         : resolved.get(new OnKey(txn, key));
+  }
+
+  @Override
+  public List<BatchHeader> batches() {
+    return List.of();
+  }
+
+  @Override
+  public @Nullable TxnOutcome ended(TxnId txn) {
+    return null;
   }
 
   @Override

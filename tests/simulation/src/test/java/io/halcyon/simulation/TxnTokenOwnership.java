@@ -157,7 +157,7 @@ final class TxnTokenOwnership {
       case Request.NextValues next -> owns(List.of(next.txn().anchor()));
       case Request.Forget forget -> owns(List.of(forget.txn().anchor()));
       case Request.Status status -> owns(List.of(status.txn().anchor()));
-      case Request.Release _, Request.Unlock _, Request.Touch _ -> true;
+      case Request.Release _, Request.Unlock _, Request.Touch _, Request.ResolveAll _ -> true;
     };
   }
 

@@ -233,6 +233,11 @@ public final class LockTable {
     }
   }
 
+  /// Returns whether any owner holds or waits for a key's lock.
+  public boolean isClaimed(Key key) {
+    return entries.containsKey(key);
+  }
+
   /// Returns the grant number of the newest lock.
   public long lastGrant() {
     return lastGrant;

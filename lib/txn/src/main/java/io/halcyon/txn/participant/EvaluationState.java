@@ -1,6 +1,7 @@
 package io.halcyon.txn.participant;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.txn.record.BatchHeader;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.RequestOutcome;
@@ -9,6 +10,7 @@ import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Version;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +102,16 @@ final class EvaluationState implements ShardState {
   @Override
   public Stream<Intent> intents(Span span, boolean reverse) {
     return stored.intents(span, reverse);
+  }
+
+  @Override
+  public List<BatchHeader> batches() {
+    return stored.batches();
+  }
+
+  @Override
+  public @Nullable TxnOutcome ended(TxnId txn) {
+    return stored.ended(txn);
   }
 
   @Override

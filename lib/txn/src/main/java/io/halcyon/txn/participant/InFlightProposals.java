@@ -3,13 +3,17 @@ package io.halcyon.txn.participant;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.record.Change;
+import io.halcyon.txn.record.IntentBatch;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -47,10 +51,24 @@ final class InFlightProposals {
     }
   }
 
+  /// The keys of a batched prepare.
+  private record SortedKeys(TxnRef txn, long at, List<Key> keys) {
+    /// Returns the first key at or above `start`, or null.
+    @Nullable Key ceiling(Key start) {
+      if (keys.getLast().compareTo(start) < 0) {
+        return null;
+      }
+      int found = keys.getFirst().compareTo(start) >= 0 ? 0 : Collections.binarySearch(keys, start);
+      return keys.get(found < 0 ? -found - 1 : found);
+    }
+  }
+
   private final Map<Long, Proposal> byNumber = new HashMap<>();
   private final NavigableMap<Key, Long> keys = new TreeMap<>();
   private final Set<RequestId> decisions = new HashSet<>();
   private final Map<Key, Version> resolving = new HashMap<>();
+  // The keys of these proposals are not in `keys`.
+  private final Map<Long, SortedKeys> batched = new LinkedHashMap<>();
   private long proposals;
 
   /// Proposes changes.
@@ -73,6 +91,22 @@ final class InFlightProposals {
             callback),
         at);
     step.add(new Effect.Propose(proposals, changes, at));
+  }
+
+  /// Proposes the batches of one prepare.
+  ///
+  /// @param sorted all their keys, in ascending order
+  void proposeBatches(
+      ParticipantStep step,
+      List<IntentBatch> batches,
+      List<Key> sorted,
+      CompletionCallback callback) {
+    IntentBatch first = batches.getFirst();
+    long at = first.preparedAt();
+    proposals++;
+    byNumber.put(proposals, new Proposal(sorted, at, null, callback));
+    batched.put(proposals, new SortedKeys(first.txn(), at, sorted));
+    step.add(new Effect.Propose(proposals, Lists.map(batches, Change.PutBatch::new), at));
   }
 
   /// Proposes a new version that belongs to no request.
@@ -99,15 +133,10 @@ final class InFlightProposals {
     }
   }
 
-  /// Lets reads pass the resolution in flight on these keys. They must use a snapshot.
-  void admitReads(List<Key> resolved) {
-    resolved.forEach(key -> keys.put(key, Long.MAX_VALUE));
-  }
-
   /// Removes a completed proposal and returns it; null if it is unknown (reported twice).
   @Nullable Proposal complete(long proposal) {
     Proposal completed = byNumber.remove(proposal);
-    if (completed != null) {
+    if (completed != null && batched.remove(proposal) == null) {
       completed.keys().forEach(keys::remove);
       completed.keys().forEach(resolving::remove);
       RequestId decision = completed.decision();
@@ -130,7 +159,19 @@ final class InFlightProposals {
   }
 
   boolean isBusy(Key key) {
-    return keys.containsKey(key);
+    return keys.containsKey(key) || batchOwner(key) != null;
+  }
+
+  /// Returns the attempt whose batch in flight has this key, or null.
+  @Nullable TxnRef batchOwner(Key key) {
+    if (!batched.isEmpty()) {
+      for (SortedKeys batch : batched.values()) {
+        if (key.equals(batch.ceiling(key))) {
+          return batch.txn();
+        }
+      }
+    }
+    return null;
   }
 
   boolean isDeciding(RequestId request) {
@@ -139,6 +180,14 @@ final class InFlightProposals {
 
   /// Returns a key of `span` with changes in flight that a read at `readAt` depends on.
   @Nullable Key firstBusyKey(Span span, long readAt) {
+    if (!batched.isEmpty()) {
+      for (SortedKeys batch : batched.values()) {
+        Key first = batch.at() <= readAt ? batch.ceiling(span.start()) : null;
+        if (first != null && span.contains(first)) {
+          return first;
+        }
+      }
+    }
     if (span.isPoint()) {
       Long at = keys.get(span.start());
       return at != null && at <= readAt ? span.start() : null;

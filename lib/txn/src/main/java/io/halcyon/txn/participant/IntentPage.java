@@ -2,11 +2,11 @@ package io.halcyon.txn.participant;
 
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
-import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The first intents of a span.
@@ -18,10 +18,10 @@ record IntentPage(List<Intent> intents, @Nullable Key resume) {
   /// The approximate size of an intent, excluding its keys and its value.
   private static final int OVERHEAD_BYTES = 64;
 
-  static IntentPage read(ShardState state, Span span, int keysMax) {
+  static IntentPage read(Stream<Intent> stored, int keysMax) {
     List<Intent> intents = new ArrayList<>();
     long bytes = 0;
-    for (Iterator<Intent> all = state.intents(span, false).iterator(); all.hasNext(); ) {
+    for (Iterator<Intent> all = stored.iterator(); all.hasNext(); ) {
       Intent intent = all.next();
       if (intents.size() == keysMax || bytes >= BYTES_MAX) {
         return new IntentPage(intents, intent.key());

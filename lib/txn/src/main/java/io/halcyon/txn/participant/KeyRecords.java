@@ -34,7 +34,9 @@ record KeyRecords(
     Key key = wanted.key();
     Intent stored = wanted.mayHaveIntent() ? state.intent(key) : null;
     Intent intent =
-        stored == null ? null : new Intent(key, stored.txn(), stored.preparedAt(), null);
+        stored == null
+            ? null
+            : new Intent(key, stored.txn(), stored.preparedAt(), null, stored.batch());
     if (request instanceof Request.Resolve resolve) {
       TxnId txn = resolve.txn().id();
       return stored != null && stored.txn().id().equals(txn)

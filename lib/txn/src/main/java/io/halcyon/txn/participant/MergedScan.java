@@ -4,8 +4,9 @@ import io.halcyon.txn.record.Span;
 import java.util.List;
 import java.util.Map;
 
-/// Reads a page of a range, treating the intents of ended bulk transactions as resolved. It serves
-/// a reader outside the participant's step, whose timestamp the participant has already admitted.
+/// Reads a page of a range, treating the intents of ended batched transactions as resolved. It
+/// serves a reader outside the participant's step, whose timestamp the participant has already
+/// admitted.
 public final class MergedScan {
   private static final int PAGE_ROWS = 2048;
 

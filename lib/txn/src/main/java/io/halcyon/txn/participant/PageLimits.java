@@ -4,9 +4,9 @@ package io.halcyon.txn.participant;
 ///
 /// @param inlineKeys a call with more keys, spans or checks reads the state asynchronously
 /// @param pageKeys the number of keys in a page of validation or resolution
-/// @param indexedKeys a transaction with more intents is tracked by key spans only
+/// @param indexedKeys how many unbatched intents of one transaction the leader keeps in memory
 public record PageLimits(int inlineKeys, int pageKeys, int indexedKeys) {
-  public static final PageLimits DEFAULT = new PageLimits(256, 2048, 2048);
+  public static final PageLimits DEFAULT = new PageLimits(256, 2048, 65_536);
 
   public PageLimits {
     if (inlineKeys < 1 || pageKeys < 1 || indexedKeys < 0) {

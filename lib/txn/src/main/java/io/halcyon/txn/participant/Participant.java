@@ -8,6 +8,7 @@ import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
 import java.util.ArrayList;
@@ -62,6 +63,9 @@ public final class Participant {
   /// An attempt's first reservation lasts for the heartbeat timeout divided by this.
   private static final int RESERVATION_DIVISOR = 4;
 
+  /// A `ResolveAll` gets a response after the heartbeat timeout divided by this, or a tick later.
+  private static final int PROGRESS_DIVISOR = 4;
+
   private final ParticipantConfig config;
   private final EvaluationState state;
   private final IntentIndex intents;
@@ -76,7 +80,9 @@ public final class Participant {
   private final SequenceAllocator sequences;
   private final Resolver resolver;
   private final Validator validator;
-  private final IntentPager pager;
+  private final Preparer preparer;
+  private final BatchResolver batchResolver;
+  private final IntentLoader loader;
   private boolean advancingHorizon;
   private long protectedFromMillis = Long.MAX_VALUE;
   private long renewing;
@@ -113,17 +119,21 @@ public final class Participant {
     this.txnRecords = new TxnRecords(context, config);
     this.resolver = new Resolver(context, this::wakeLockWaiters);
     this.validator = new Validator(context);
-    this.pager = new IntentPager(context, resolver);
+    this.batchResolver =
+        new BatchResolver(context, resolver, this::wakeLockWaiters, this::onBatchResolved);
+    this.loader = new IntentLoader(context);
     this.reader = new Reader(context, resolver, validator, locator);
     this.writer = new Writer(context, txnRecords, reader, validator, this::wakeLockWaiters);
+    this.preparer = new Preparer(context, txnRecords, writer, batchResolver);
     this.sequences = new SequenceAllocator(context, txnRecords, writer, this::wakeLockWaiters);
   }
 
   /// Processes one input and returns the effects that the host must execute.
   public List<Effect> step(Input input, StepTime now) {
     ParticipantStep step = new ParticipantStep(now);
-    pager.begin(step);
-    for (Input next = input; next != null; next = step.nextFollowUp()) {
+    loader.begin(step);
+    Input next = input;
+    while (next != null) {
       switch (next) {
         case Input.RequestReceived received ->
             onRequest(step, new Call(received, now.monotonicMillis()));
@@ -132,8 +142,10 @@ public final class Participant {
         case Input.BoundMoved _ -> evaluate(step, waitQueue.takeBoundWaiters());
         case Input.Tick _ -> tick(step);
       }
+      batchResolver.advance(step);
+      next = step.nextFollowUp();
     }
-    pager.advance(step);
+    loader.advance(step);
     return step.effects();
   }
 
@@ -159,6 +171,12 @@ public final class Participant {
   /// transactions may outlive the retry window.
   public void protectRequestsFrom(long createdMillis) {
     protectedFromMillis = createdMillis;
+  }
+
+  /// Sets whether attempts that have no batch here get separate intents for batched prepares. A
+  /// token move waits until its source has no batch, which it might otherwise never see.
+  public void avoidBatches(boolean avoid) {
+    preparer.avoidBatches(avoid);
   }
 
   /// Returns whether any call is waiting.
@@ -258,7 +276,7 @@ public final class Participant {
 
   /// Brings the stored state of the keys that a request locks up to date.
   private WaitReason clearFor(ParticipantStep step, Request request) {
-    WaitReason wait = resolver.clearFor(step, request);
+    WaitReason wait = batchResolver.clearFor(request);
     return wait.isSettled() ? sequences.writeBackFor(step, request) : wait;
   }
 
@@ -272,7 +290,7 @@ public final class Participant {
       case Request.Read read -> reader.read(step, call, read);
       case Request.Refresh refresh -> reader.refresh(step, call, refresh);
       case Request.Lock lock -> writer.lock(step, call, lock);
-      case Request.Prepare prepare -> writer.prepare(step, call, prepare);
+      case Request.Prepare prepare -> preparer.prepare(step, call, prepare);
       case Request.CommitOnePhase commit -> writer.commitOnePhase(step, call, commit);
       case Request.Apply apply -> writer.apply(step, call, apply);
       case Request.NextValues next -> sequences.next(step, call, next);
@@ -284,7 +302,13 @@ public final class Participant {
       case Request.Status status -> txnRecords.status(step, call, status);
       case Request.Resolve resolve -> {
         txnRecords.stopTracking(resolve.txn());
-        yield resolver.resolve(step, call, resolve);
+        boolean batched = intents.decided(resolve.txn().id(), resolve.outcome());
+        WaitReason wait = batched ? batchResolver.clearFor(resolve) : ParticipantStep.SETTLED;
+        yield wait.isSettled() ? resolver.resolve(step, call, resolve) : wait;
+      }
+      case Request.ResolveAll all -> {
+        txnRecords.stopTracking(all.txn());
+        yield batchResolver.resolveAll(call, all);
       }
       case Request.Release release -> release(step, call, release);
       case Request.Unlock unlock -> unlock(step, call, unlock);
@@ -351,7 +375,7 @@ public final class Participant {
       return;
     }
     prefetches.invalidate(proposal);
-    pager.wake();
+    batchResolver.wake();
     proposal.callback().onCompleted(step, completed.applied());
     List<Call> next = new ArrayList<>();
     proposal.keys().forEach(key -> next.addAll(waitQueue.takeKeyWaiters(key)));
@@ -360,6 +384,11 @@ public final class Participant {
     }
     evaluate(step, next);
     wakeLockWaiters(step, proposal.keys());
+  }
+
+  private void onBatchResolved(ParticipantStep step, Span span) {
+    prefetches.invalidate(span);
+    evaluate(step, waitQueue.takeWaitersIn(span));
   }
 
   /// Re-evaluates the calls that wait for locks on these keys.
@@ -374,7 +403,8 @@ public final class Participant {
       validator.expire(now);
       long heardBefore = step.silenceMillis() - config.heartbeatTimeoutMillis();
       sequences.expire(step, heardBefore);
-      pager.wake();
+      batchResolver.wake();
+      batchResolver.reportProgress(step, now - config.heartbeatTimeoutMillis() / PROGRESS_DIVISOR);
       wakeLockWaiters(
           step, locks.expire(step.silenceMillis() - config.keepPlaceMillis(), heardBefore, now));
     }
@@ -451,6 +481,7 @@ public final class Participant {
           Request.Abort _,
           Request.Heartbeat _,
           Request.Resolve _,
+          Request.ResolveAll _,
           Request.Forget _,
           Request.Release _,
           Request.Unlock _,

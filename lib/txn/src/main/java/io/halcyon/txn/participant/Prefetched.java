@@ -3,10 +3,12 @@ package io.halcyon.txn.participant;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.RequestOutcome;
+import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Write;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,15 +34,26 @@ final class Prefetched {
     private final Map<Key, Set<Prefetched>> byKey = new HashMap<>();
     private final Map<RequestId, Set<Prefetched>> byRequest = new HashMap<>();
 
+    private final Set<Prefetched> all = new HashSet<>();
+    // Those of batched prepares, whose many keys are searched instead of being in `byKey`.
+    private final Set<Prefetched> sorted = new HashSet<>();
+
+    /// Invalidates the records of all keys in the span of a resolved batch.
+    void invalidate(Span span) {
+      for (Prefetched stale : all) {
+        stale.requestKeys.stream().filter(span::contains).forEach(stale::invalidate);
+      }
+    }
+
     void invalidate(InFlightProposals.Proposal proposal) {
-      if (byKey.isEmpty() && byRequest.isEmpty()) {
+      if (all.isEmpty()) {
         return;
       }
+      for (Prefetched stale : sorted) {
+        proposal.keys().stream().filter(stale::searchFinds).forEach(stale::invalidate);
+      }
       for (Key key : proposal.keys()) {
-        for (Prefetched stale : byKey.getOrDefault(key, Set.of())) {
-          stale.keys.remove(key);
-          stale.changedKeys.add(key);
-        }
+        byKey.getOrDefault(key, Set.of()).forEach(stale -> stale.invalidate(key));
       }
       for (Prefetched stale : byRequest.getOrDefault(proposal.decision(), Set.of())) {
         stale.decision = null;
@@ -64,17 +77,36 @@ final class Prefetched {
     this.request = request;
     this.requestKeys = RequestKeys.keysOf(request);
     this.txn = RequestKeys.decisionOf(request);
-    requestKeys.forEach(key -> register(registry.byKey, key));
+    registry.all.add(this);
+    if (request instanceof Request.Prepare prepare && prepare.batched() && !requestKeys.isEmpty()) {
+      registry.sorted.add(this);
+    } else {
+      requestKeys.forEach(key -> register(registry.byKey, key));
+    }
     if (txn != null) {
       register(registry.byRequest, txn.id().request());
     }
   }
 
   void close() {
-    requestKeys.forEach(key -> unregister(registry.byKey, key));
+    registry.all.remove(this);
+    if (!registry.sorted.remove(this)) {
+      requestKeys.forEach(key -> unregister(registry.byKey, key));
+    }
     if (txn != null) {
       unregister(registry.byRequest, txn.id().request());
     }
+  }
+
+  private boolean searchFinds(Key key) {
+    return key.compareTo(requestKeys.getFirst()) >= 0
+        && key.compareTo(requestKeys.getLast()) <= 0
+        && Collections.binarySearch(requestKeys, key) >= 0;
+  }
+
+  private void invalidate(Key key) {
+    keys.remove(key);
+    changedKeys.add(key);
   }
 
   private <K> void register(Map<K, Set<Prefetched>> watchers, K name) {

@@ -21,7 +21,8 @@ public sealed interface Request {
     return this instanceof CommitOnePhase
         || this instanceof Commit
         || this instanceof Status
-        || this instanceof Release;
+        || this instanceof Release
+        || this instanceof ResolveAll;
   }
 
   /// Returns the greatest timestamp in the request; 0 if there is none. The leader's HLC must reach
@@ -40,6 +41,7 @@ public sealed interface Request {
           Abort _,
           Heartbeat _,
           Resolve _,
+          ResolveAll _,
           Forget _,
           Release _,
           Unlock _,
@@ -163,9 +165,17 @@ public sealed interface Request {
   /// ended, `TooOld`, `LockLost`.
   ///
   /// @param atLeast the minimum timestamp; 0 lets this leader use its clock
-  record Prepare(TxnRef txn, List<Write> writes, long atLeast) implements Request {
+  /// @param batched whether the leader may store the intents as one record; from cluster version
+  ///   16. The keys must ascend. An attempt sets it on all of its prepares or on none, and then
+  ///   resolves its intents with {@link ResolveAll}
+  record Prepare(TxnRef txn, List<Write> writes, long atLeast, boolean batched) implements Request {
     public Prepare {
       writes = List.copyOf(writes);
+    }
+
+    /// Creates a prepare whose intents are separate records.
+    public Prepare(TxnRef txn, List<Write> writes, long atLeast) {
+      this(txn, writes, atLeast, false);
     }
   }
 
@@ -328,6 +338,12 @@ public sealed interface Request {
       keys = keys.stream().distinct().toList();
     }
   }
+
+  /// Resolves all intents that an attempt with batched prepares has in this shard, stops its late
+  /// prepares, and releases its locks. From cluster version 16.
+  ///
+  /// Responses: `Done` once nothing of the attempt is left in this ownership epoch; `Resolving`.
+  record ResolveAll(TxnRef txn, TxnOutcome outcome) implements Request {}
 
   /// Removes the record of a committed attempt whose intents are all resolved. Response: `Done`.
   record Forget(TxnRef txn) implements Request {}

@@ -49,6 +49,7 @@ final class RequestKeys {
           Request.Refresh _,
           Request.Lock _,
           Request.Resolve _,
+          Request.ResolveAll _,
           Request.Release _,
           Request.Unlock _,
           Request.Touch _ ->

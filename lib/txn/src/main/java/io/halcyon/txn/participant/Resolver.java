@@ -11,11 +11,10 @@ import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Resolves intents: turns them into versions or removes them. Resolution is idempotent.
+/// Resolves unbatched intents: turns them into versions or removes them. Resolution is idempotent.
 final class Resolver {
   private static final long PART_BYTES = 1 << 20;
 
@@ -27,8 +26,9 @@ final class Resolver {
     this.unlockListener = unlockListener;
   }
 
+  /// The caller has waited until no batch of the attempt holds one of the keys.
   WaitReason resolve(ParticipantStep step, Call call, Request.Resolve resolve) {
-    context.intents().decided(resolve.txn().id(), resolve.outcome());
+
     for (Key key : resolve.keys()) {
       if (context.inFlight().isBusy(key)) {
         return new WaitReason.ForKey(key);
@@ -149,10 +149,7 @@ final class Resolver {
               }
               callback.onCompleted(then, applied);
             });
-    if (context.intents().isBulk(txn) && context.intents().unscanned() == null) {
-      // A bulk transaction always has a page in flight, so a scan would wait for all its pages.
-      context.inFlight().admitReads(part.keys());
-    } else if (at > 0) {
+    if (at > 0) {
       removed.forEach(key -> context.writers().wrote(key, at, resolve.txn()));
     }
   }
@@ -180,36 +177,12 @@ final class Resolver {
   /// Resolves intents whose transaction record a read has found in this shard. Possibly no other
   /// request will ever resolve them.
   void resolveDecided(ParticipantStep step, TxnRef txn, TxnOutcome outcome, List<Key> keys) {
-    context.intents().decided(txn.id(), outcome);
+    boolean batched = context.intents().decided(txn.id(), outcome);
     List<Key> free = Lists.filter(keys, key -> !context.inFlight().isBusy(key));
-    if (!free.isEmpty() && !context.intents().isBulk(txn.id())) {
+    if (!free.isEmpty() && !batched) {
       step.followUp(
           new Input.RequestReceived(Call.INTERNAL, new Request.Resolve(txn, free, outcome, false)));
     }
-  }
-
-  /// Resolves, ahead of the pager, the intents of ended bulk transactions on the keys that a call
-  /// wants to lock. Otherwise the call would push and resolve them one by one.
-  WaitReason clearFor(ParticipantStep step, Request request) {
-    for (IntentIndex.Entry ended : context.intents().resolving()) {
-      List<Key> held =
-          Lists.filter(
-              RequestKeys.keysOf(request),
-              key -> ended.spans.contains(key) && holds(ended.txn, key));
-      if (!held.isEmpty()) {
-        TxnOutcome outcome = Objects.requireNonNull(ended.outcome);
-        step.followUp(
-            new Input.RequestReceived(
-                Call.INTERNAL, new Request.Resolve(ended.txn, held, outcome, true)));
-        return new WaitReason.ForKey(held.getFirst());
-      }
-    }
-    return ParticipantStep.SETTLED;
-  }
-
-  private boolean holds(TxnRef txn, Key key) {
-    Intent intent = context.state().intent(key);
-    return intent != null && intent.txn().id().equals(txn.id());
   }
 
   /// Releases the attempt's locks if it no longer needs them. An aborted attempt needs none,
@@ -231,7 +204,10 @@ final class Resolver {
       changes.add(new Change.RemoveIntent(key));
     }
     boolean worthKnowing = !context.isTooOld(resolve.txn());
-    if (worthKnowing && (found || context.state().resolved(txn, key) == null)) {
+    if (worthKnowing
+        && (found
+            || (context.state().resolved(txn, key) == null
+                && context.state().ended(txn) == null))) {
       // Also for keys without an intent, so that a prepare still in flight does not write one.
       changes.add(new Change.RememberResolved(txn, key, resolve.outcome()));
     }

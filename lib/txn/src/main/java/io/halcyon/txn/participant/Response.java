@@ -157,6 +157,9 @@ public sealed interface Response {
 
   record Done() implements Response {}
 
+  /// The leader is still resolving the attempt's intents. The coordinator must ask again.
+  record Resolving() implements Response {}
+
   /// The request is older than the deduplication horizon. It was not evaluated, and it is unknown
   /// whether it took effect earlier.
   record TooOld() implements Response {}

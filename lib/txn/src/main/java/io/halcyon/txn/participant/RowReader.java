@@ -134,7 +134,7 @@ final class RowReader {
     ShardState.Page page = state.scan(span, readAt, limit, read.reverse());
     shown = Math.max(shown, page.shown());
     Span rest = page.rest();
-    Span overlaid = KeySpans.intersection(withIntents, rest == null ? span : span.without(rest));
+    Span overlaid = Span.intersection(withIntents, rest == null ? span : span.without(rest));
     if (overlaid == null) {
       return page;
     }

@@ -1,6 +1,7 @@
 package io.halcyon.txn.participant;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.txn.record.BatchHeader;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.RequestOutcome;
@@ -52,12 +53,21 @@ public interface ShardState {
   /// @param limit the maximum number of rows
   Page scan(Span span, long readAt, int limit, boolean reverse);
 
-  /// Returns the intent on `key`, or null.
+  /// Returns the intent on `key`, which may be in a batch, or null.
   @Nullable Intent intent(Key key);
 
   /// Returns the intents on keys of `span` in key order (descending if `reverse`). The stream is
   /// lazy, because one transaction's intents may exceed the heap.
   Stream<Intent> intents(Span span, boolean reverse);
+
+  /// Like {@link #intents}, in ascending order and without the intents of batches.
+  default Stream<Intent> unbatchedIntents(Span span) {
+    return intents(span, false).filter(intent -> intent.batch() == null);
+  }
+
+  /// Returns all stored batches, even those that a split has left without a key of this shard.
+  /// Never blocks.
+  List<BatchHeader> batches();
 
   /// Returns the transaction record of an attempt anchored in this shard, or null.
   @Nullable TxnOutcome record(TxnRef txn);
@@ -67,6 +77,9 @@ public interface ShardState {
 
   /// Returns the outcome with which an attempt was resolved on `key`; null if none is stored.
   @Nullable TxnOutcome resolved(TxnId txn, Key key);
+
+  /// Returns the outcome with which an attempt was marked as ended on the whole shard, or null.
+  @Nullable TxnOutcome ended(TxnId txn);
 
   /// Returns the deduplication horizon, set by {@link io.halcyon.txn.record.Change.ForgetBefore};
   /// initially 0.

@@ -63,12 +63,11 @@ record ValidationPage(TxnId own, long upTo, List<PushResult> known, List<Item> i
       return Result.failed(new Response.Changed(span.start(), upTo, null));
     }
     Span rest = changes.rest();
-    Span withIntents =
-        KeySpans.intersection(item.intents(), rest == null ? span : span.without(rest));
+    Span withIntents = Span.intersection(item.intents(), rest == null ? span : span.without(rest));
     if (withIntents == null) {
       return byIntents(visibility, item, List.of(), rest);
     }
-    IntentPage page = IntentPage.read(state, withIntents, keysMax);
+    IntentPage page = IntentPage.read(state.intents(withIntents, false), keysMax);
     Key resume = page.resume();
     return byIntents(
         visibility, item, page.intents(), resume == null ? rest : new Span(resume, span.end()));

@@ -3,6 +3,7 @@ package io.halcyon.txn.participant;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -53,6 +54,16 @@ final class WaitQueue {
   /// Removes and returns the calls that wait for a key's lock.
   List<Call> takeLockWaiters(Key key) {
     return take(forLock, key);
+  }
+
+  /// Removes and returns the calls that wait for the lock or the changes of a key in a span.
+  List<Call> takeWaitersIn(Span span) {
+    List<Call> taken = new ArrayList<>();
+    for (Map<Key, List<Call>> waiting : List.of(forKey, forLock)) {
+      Lists.filter(waiting.keySet(), span::contains)
+          .forEach(key -> taken.addAll(take(waiting, key)));
+    }
+    return taken;
   }
 
   /// Removes a call whose prefetch has completed; returns false if it was withdrawn meanwhile.

@@ -24,14 +24,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates the requests that lock or write keys: locks, prepares, commits and single operations.
+/// Evaluates the requests that lock or write keys: locks, commits and single operations. {@link
+/// Preparer} shares its checks.
 ///
 /// A write gets the lowest timestamp that is above the term's low-water mark (C1), the closed
 /// timestamp, every other transaction's read of its keys (T1), and every version of its keys.
 final class Writer {
-  /// A prepare of this many keys drops their locks, which would take five times the heap of the
-  /// intents.
-  private static final int MANY_KEYS = 100;
 
   /// Limits the reported intents, because the coordinator queries the anchor of each.
   private static final int INTENTS_REPORTED_MAX = 8;
@@ -156,6 +154,11 @@ final class Writer {
     if (intent != null && foreign) {
       context.locks().adopt(intent.txn(), key, step.millis());
     }
+    TxnRef preparing = context.inFlight().batchOwner(key);
+    if (preparing != null && !preparing.id().equals(txn.id())) {
+      // The batch takes the place of its keys' locks.
+      context.locks().adopt(preparing, key, step.millis());
+    }
     List<Blocker> blockers =
         context.locks().acquire(txn, key, mode, mayQueue, step.millis(), call.deadlineMillis);
     // An intent blocks even if its lock was lost.
@@ -215,95 +218,6 @@ final class Writer {
     return found;
   }
 
-  WaitReason prepare(ParticipantStep step, Call call, Request.Prepare prepare) {
-    TxnRef txn = prepare.txn();
-    if (context.isTooOld(txn)) {
-      return step.reply(call, new Response.TooOld(), 0);
-    }
-    txnRecords.recordActivity(step, txn);
-    Response ended = knownOutcome(txn, prepare.writes());
-    if (ended != null) {
-      return step.reply(call, ended, TxnRecords.exposedTimestamp(ended));
-    }
-    Response rejection = earlyRejection(step, txn, prepare.writes());
-    if (rejection != null) {
-      return step.reply(call, rejection, 0);
-    }
-    WaitReason wait = lockAll(step, call, txn, prepare.writes());
-    if (!wait.isSettled()) {
-      return wait;
-    }
-    List<Write> missing = new ArrayList<>();
-    long preparedAt = 0;
-    for (Write write : prepare.writes()) {
-      Intent own = context.state().intent(write.key());
-      if (own == null) {
-        missing.add(write);
-      } else {
-        preparedAt = Math.max(preparedAt, own.preparedAt());
-      }
-    }
-    if (missing.isEmpty()) {
-      return step.reply(call, new Response.Prepared(preparedAt), 0);
-    }
-    Response conflict = conflict(missing);
-    if (conflict != null) {
-      return step.reply(call, conflict, Reader.exposedTimestamp(conflict));
-    }
-    long at = timestamp(step, txn.id().owner(), missing, Math.max(prepare.atLeast(), preparedAt));
-    if (at == Long.MAX_VALUE) {
-      return step.drop(call);
-    }
-    MaterializedWrites materialized = MaterializedWrites.of(context, missing, at);
-    if (materialized.conflict() != null) {
-      return step.reply(call, materialized.conflict(), materialized.conflict().at());
-    }
-    if (materialized.response() != null) {
-      // Only the commit entry can store a response.
-      return step.reply(
-          call, new Response.WriteConflict(missing.getFirst().key(), 0, null, true), 0);
-    }
-    List<Change> changes = new ArrayList<>();
-    for (Write write : materialized.writes()) {
-      changes.add(new Change.PutIntent(new Intent(write.key(), txn, at, write.value())));
-    }
-    List<Key> keys = keys(missing);
-    context.intents().preparing(txn, keys, at, step.millis());
-    InFlightProposals.CompletionCallback answer =
-        InFlightProposals.CompletionCallback.responding(call, new Response.Prepared(at), 0);
-    context
-        .inFlight()
-        .propose(
-            step,
-            changes,
-            keys,
-            at,
-            null,
-            (then, applied) -> {
-              context.intents().prepared(txn.id(), keys, applied);
-              if (applied && (keys.size() >= MANY_KEYS || context.intents().isBulk(txn.id()))) {
-                keys.forEach(key -> context.locks().replaceWithIntent(txn.id().owner(), key));
-              }
-              answer.onCompleted(then, applied);
-            });
-    return ParticipantStep.SETTLED;
-  }
-
-  /// Returns the attempt's outcome if it is known here. Such an attempt must write no intent.
-  private @Nullable Response knownOutcome(TxnRef txn, List<Write> writes) {
-    Response decided = txnRecords.decided(txn);
-    if (decided != null) {
-      return decided;
-    }
-    for (Write write : writes) {
-      TxnOutcome outcome = context.state().resolved(txn.id(), write.key());
-      if (outcome != null) {
-        return new Response.Ended(txn, outcome, null);
-      }
-    }
-    return null;
-  }
-
   WaitReason lockAll(ParticipantStep step, Call call, TxnRef txn, List<Write> writes) {
     for (Write write : writes) {
       if (!acquire(step, call, txn, write.key(), modeOf(write), true).isEmpty()) {
@@ -324,7 +238,7 @@ final class Writer {
 
   /// Returns the response with which to reject writes before they wait for locks; null if they may
   /// wait.
-  private @Nullable Response earlyRejection(ParticipantStep step, TxnRef txn, List<Write> writes) {
+  @Nullable Response earlyRejection(ParticipantStep step, TxnRef txn, List<Write> writes) {
     Response failed = failedPrecondition(step, txn, writes);
     return failed == null ? predictedConflict(step, txn, writes) : failed;
   }
@@ -359,7 +273,7 @@ final class Writer {
   }
 
   /// First committer wins: returns a conflict if a key has a version above its write's basis.
-  private @Nullable Response conflict(List<Write> writes) {
+  @Nullable Response conflict(List<Write> writes) {
     for (Write write : writes) {
       if (write.basis() != Write.BLIND) {
         long newer = context.state().lastWriteAfter(write.key(), write.basis());

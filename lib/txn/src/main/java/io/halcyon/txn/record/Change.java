@@ -13,6 +13,20 @@ public sealed interface Change {
 
   record RemoveIntent(Key key) implements Change {}
 
+  /// Writes many intents as one record. From cluster version 16.
+  record PutBatch(IntentBatch batch) implements Change {}
+
+  /// Removes a batch. If its transaction has committed, each replica first writes the versions of
+  /// the batch's keys that the shard owns (R1). Does nothing if the batch is not stored.
+  ///
+  /// @param inherited false if this participant has prepared the batch, so that the shard owns all
+  ///   of its keys
+  record ResolveBatch(BatchHeader batch, TxnOutcome outcome, boolean inherited) implements Change {}
+
+  /// Marks the attempt as ended on the whole shard, so that a late batched prepare writes no
+  /// intent. The marker is kept for the retry window, and belongs to every token.
+  record RememberEnded(TxnId txn, TxnOutcome outcome) implements Change {}
+
   /// Writes the transaction record, on the anchor's shard.
   record PutRecord(TxnRef txn, TxnOutcome outcome) implements Change {}
 

@@ -48,6 +48,23 @@ public record Span(Key start, @Nullable Key end) {
     return new Span(least, last.compareTo(otherLast) >= 0 ? last : otherLast);
   }
 
+  /// Returns the smallest span that contains both spans, where null stands for no keys.
+  public static @Nullable Span cover(@Nullable Span one, @Nullable Span other) {
+    return one == null ? other : other == null ? one : one.hull(other);
+  }
+
+  /// Returns the keys that are in both spans; null if there are none.
+  public static @Nullable Span intersection(@Nullable Span one, Span other) {
+    if (one == null || !one.overlaps(other)) {
+      return null;
+    }
+    Key start = one.start.compareTo(other.start) >= 0 ? one.start : other.start;
+    Key end = one.end;
+    Key otherEnd = other.end;
+    return new Span(
+        start, end == null || (otherEnd != null && otherEnd.compareTo(end) < 0) ? otherEnd : end);
+  }
+
   /// Returns this span without `part`, which must be a prefix or a suffix of it.
   public Span without(Span part) {
     return part.start.equals(start) && part.end != null

@@ -1,5 +1,6 @@
 package io.halcyon.txn.record;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A buffered write.
@@ -36,5 +37,15 @@ public record Write(
   /// Creates a write of an unlocked key, which conflicts with every lock mode.
   public Write(Key key, @Nullable Value value, long basis, Kind kind) {
     this(key, value, basis, kind, false, 0);
+  }
+
+  /// Returns whether the keys of the writes ascend strictly.
+  public static boolean ascend(List<Write> writes) {
+    for (int i = 1; i < writes.size(); i++) {
+      if (writes.get(i - 1).key.compareTo(writes.get(i).key) >= 0) {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -2,6 +2,7 @@ package io.halcyon.txn.fake;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.txn.participant.ShardState;
+import io.halcyon.txn.record.BatchHeader;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
@@ -28,6 +29,8 @@ public final class FakeState implements ShardState {
   private final Map<TxnId, TxnOutcome> records = new HashMap<>();
   private final Map<RequestId, RequestOutcome> outcomes = new HashMap<>();
   private final Map<String, TxnOutcome> resolved = new HashMap<>();
+  private final List<BatchHeader> batches = new ArrayList<>();
+  private final Map<TxnId, TxnOutcome> ended = new HashMap<>();
   private long forgottenBefore;
 
   public void apply(Change change) {
@@ -38,6 +41,12 @@ public final class FakeState implements ShardState {
               .put(put.at(), new Version(put.at(), put.value()));
       case Change.PutIntent put -> intents.put(put.intent().key(), put.intent());
       case Change.RemoveIntent remove -> intents.remove(remove.key());
+      case Change.PutBatch put -> {
+        batches.add(put.batch().header());
+        put.batch().intents().forEach(intent -> intents.put(intent.key(), intent));
+      }
+      case Change.ResolveBatch resolve -> resolve(resolve.batch(), resolve.outcome());
+      case Change.RememberEnded remember -> ended.put(remember.txn(), remember.outcome());
       case Change.PutRecord put -> records.put(put.txn().id(), put.outcome());
       case Change.RemoveRecord remove -> records.remove(remove.txn().id());
       case Change.RememberRequest remember -> outcomes.put(remember.request(), remember.outcome());
@@ -49,6 +58,29 @@ public final class FakeState implements ShardState {
         outcomes.keySet().removeIf(request -> request.createdMillis() < forgottenBefore);
       }
     }
+  }
+
+  private void resolve(BatchHeader batch, TxnOutcome outcome) {
+    batches.remove(batch);
+    for (Intent intent :
+        List.copyOf(intents.subMap(batch.first(), true, batch.last(), true).values())) {
+      if (intent.txn().equals(batch.txn()) && batch.first().equals(intent.batch())) {
+        if (outcome instanceof TxnOutcome.Committed committed) {
+          apply(new Change.PutVersion(intent.key(), committed.at(), intent.value()));
+        }
+        intents.remove(intent.key());
+      }
+    }
+  }
+
+  @Override
+  public List<BatchHeader> batches() {
+    return List.copyOf(batches);
+  }
+
+  @Override
+  public @Nullable TxnOutcome ended(TxnId txn) {
+    return ended.get(txn);
   }
 
   @Override

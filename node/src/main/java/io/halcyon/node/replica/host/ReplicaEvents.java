@@ -94,7 +94,7 @@ final class ReplicaEvents implements LogListener {
         onMetadataApplied(index, entry.key(), value(entry));
       } else if (entry.kind() == EffectKind.SPLIT) {
         listener.storeReached(role.shard(), Objects.requireNonNull(store), data.ownedEpoch());
-      } else if (entry.kind() == EffectKind.INTENT_PUT) {
+      } else if (entry.kind() == EffectKind.INTENT_PUT || entry.kind() == EffectKind.BATCH_PUT) {
         data.recordIntentArrival();
       }
     }
@@ -125,7 +125,7 @@ final class ReplicaEvents implements LogListener {
   }
 
   private static boolean holdsIntents(ShardStore store) {
-    return !store.intents(FIRST_KEY, null, false, 1).isEmpty();
+    return !store.batches().isEmpty() || !store.intents(FIRST_KEY, null, false, 1).isEmpty();
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.halcyon.txn.participant.ParticipantConfig;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import java.time.Duration;
@@ -99,11 +100,16 @@ public final class IntentSweeper {
     log.atDebug().addKeyValue("failure", e.failure().message()).log("sweep of intents postponed");
   }
 
-  /// Resolves a transaction's intents. One request suffices for a bulk transaction: the participant
-  /// resolves the rest in pages.
+  /// Resolves a transaction's intents. If it has batches, the participant needs only the outcome.
   private void resolve(Leaders leaders, IntentHolder holder, TxnOutcome outcome) {
     IntentIndex index = modes.current().intentIndex();
-    List<Key> keys = index == null ? List.of() : index.keysToResolve(holder.txn().id());
+    if (index == null) {
+      return;
+    }
+    TxnId txn = holder.txn().id();
+    boolean known = index.isDecided(txn);
+    boolean batched = index.decided(txn, outcome);
+    List<Key> keys = batched ? List.of() : index.unbatchedKeys(txn);
     int from = 0;
     int bytes = 0;
     for (int to = 1; to <= keys.size(); to++) {
@@ -117,7 +123,7 @@ public final class IntentSweeper {
         bytes = 0;
       }
     }
-    if (!keys.isEmpty()) {
+    if (batched ? !known : !keys.isEmpty()) {
       log.atInfo()
           .addKeyValue("shard", shard)
           .addKeyValue("txn", holder.txn().id())

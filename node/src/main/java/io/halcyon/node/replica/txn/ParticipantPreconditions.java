@@ -64,7 +64,7 @@ public final class ParticipantPreconditions {
       case Request.NextValues next -> ownership.check(next.txn().anchor().bytes());
       case Request.Forget forget -> ownership.check(forget.txn().anchor().bytes());
       case Request.Status status -> ownership.check(status.txn().anchor().bytes());
-      case Request.Release _, Request.Unlock _, Request.Touch _ -> null;
+      case Request.Release _, Request.Unlock _, Request.Touch _, Request.ResolveAll _ -> null;
       case Request.Apply _ -> new Failure.Invalid("an operation is not sent as a transaction");
     };
   }

@@ -32,7 +32,7 @@ public final class ProposalQueue {
   private final int entryBytesMax;
   private final KeylessWriteQueue keylessWrites;
   private final StagedLoads loads;
-  private final ChangeWriter changes = new ChangeWriter(StoredKey::token);
+  private final ChangeWriter changes;
   private final Deque<Effect.Propose> ready = new ArrayDeque<>();
   // Proposals that no caller waits for. They share an entry with other proposals, or are proposed
   // after a delay.
@@ -55,6 +55,7 @@ public final class ProposalQueue {
     this.entryBytesMax = entryBytesMax;
     this.keylessWrites = new KeylessWriteQueue(recordsCheck, entryBytesMax);
     this.loads = loads;
+    this.changes = new ChangeWriter(StoredKey::token, () -> data.ownership().tokens());
   }
 
   /// See {@link StagedLoads#register}.
@@ -91,8 +92,25 @@ public final class ProposalQueue {
 
   /// Without enough CPU, fewer changes take as long, and routers send smaller chunks.
   private boolean isLarge(Effect.Propose propose) {
-    int count = propose.changes().size();
+    int count = 0;
+    for (Change change : propose.changes()) {
+      count +=
+          switch (change) {
+            case Change.PutBatch put -> put.batch().writes().size();
+            case Change.ResolveBatch resolve -> resolve.batch().count();
+            default -> 1;
+          };
+    }
     return count >= LARGE_CHANGES || (count >= LARGE_CHANGES / 4 && clock.physical().lacksCpu());
+  }
+
+  /// Returns the size of the batches that replicas read in order to apply a proposal.
+  private static long resolvedBytes(Effect.Propose propose) {
+    long bytes = 0;
+    for (Change change : propose.changes()) {
+      bytes += change instanceof Change.ResolveBatch resolve ? resolve.batch().bytes() : 0;
+    }
+    return bytes;
   }
 
   /// Returns how long changes may wait to share an entry with others. Only cleanup waits, because
@@ -106,6 +124,9 @@ public final class ProposalQueue {
             case Change.RemoveIntent _, Change.RememberResolved _, Change.PutVersion _ ->
                 RESOLVE_DELAY_NANOS;
             case Change.PutIntent _,
+                Change.PutBatch _,
+                Change.ResolveBatch _,
+                Change.RememberEnded _,
                 Change.PutRecord _,
                 Change.RememberRequest _,
                 Change.ForgetBefore _,
@@ -155,11 +176,13 @@ public final class ProposalQueue {
     if (tookLarge) {
       ready.add(large.remove());
     }
+    long resolvedBytes = 0;
     while (!(ready.isEmpty() && deferrable.isEmpty())
-        && (writer.count() == 0 || writer.bytes() < entryBytesMax)) {
+        && (writer.count() == 0 || writer.bytes() + resolvedBytes < entryBytesMax)) {
       boolean awaited = !ready.isEmpty();
       Effect.Propose propose = awaited ? ready.remove() : deferrable.remove();
       entry.awaitedCount += awaited ? 1 : 0;
+      resolvedBytes += resolvedBytes(propose);
       latest = Math.max(latest, write(propose, writer, entry));
     }
     if (!entry.proposals.isEmpty() && data.store().forgottenBeforeMillis() == 0) {

@@ -21,7 +21,9 @@ public enum ColumnFamily {
   EXPIRY(6, "expiry", Access.RANGE),
   /// `bucket of creation (4) | key → record`: how attempts ended. Records are dropped by age, below
   /// the deduplication horizon.
-  REMEMBERED(7, "remembered", Access.POINT);
+  REMEMBERED(7, "remembered", Access.POINT),
+  /// `name → the writes of an intent batch`. Only a store that has had a batch has this family.
+  BATCHES(8, "batches", Access.SMALL);
 
   /// The access pattern of a family, which determines its RocksDB options.
   public enum Access {
@@ -54,6 +56,12 @@ public enum ColumnFamily {
 
   public String familyName() {
     return familyName;
+  }
+
+  /// Returns whether the family is created by its first write. Release 0.2.0 cannot open a store
+  /// that has it.
+  public boolean isOptional() {
+    return this == BATCHES;
   }
 
   public Access access() {

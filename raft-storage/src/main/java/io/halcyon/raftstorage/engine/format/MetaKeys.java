@@ -3,7 +3,7 @@ package io.halcyon.raftstorage.engine.format;
 import java.util.Arrays;
 
 /// Keys of the meta family: `00 | name` for the store's internal records, `01 | name` for the
-/// shard's named metadata.
+/// shard's named metadata, `02 | name` for the headers of intent batches.
 @SuppressWarnings("MutablePublicArray") // RocksDB takes arrays, and each entry writes APPLIED
 public final class MetaKeys {
   /// The applied state, {@link AppliedState}.
@@ -27,16 +27,27 @@ public final class MetaKeys {
 
   private static final byte NAMED = 1;
 
+  /// The first byte of the key of an intent batch's header.
+  public static final byte BATCH = 2;
+
   private MetaKeys() {}
 
   /// Returns whether a record was written through the log, and so is the same on every replica.
   public static boolean isReplicated(byte[] key) {
-    return key[0] == NAMED || Arrays.equals(key, FORGOTTEN);
+    return key[0] == NAMED || key[0] == BATCH || Arrays.equals(key, FORGOTTEN);
   }
 
   public static byte[] named(byte[] name) {
+    return prefixed(NAMED, name);
+  }
+
+  public static byte[] batch(byte[] name) {
+    return prefixed(BATCH, name);
+  }
+
+  private static byte[] prefixed(byte prefix, byte[] name) {
     byte[] key = new byte[name.length + 1];
-    key[0] = NAMED;
+    key[0] = prefix;
     System.arraycopy(name, 0, key, 1, name.length);
     return key;
   }

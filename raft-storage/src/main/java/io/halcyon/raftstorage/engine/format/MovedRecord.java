@@ -3,10 +3,14 @@ package io.halcyon.raftstorage.engine.format;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.MalformedEntryException;
+import java.util.Arrays;
 
 /// Decodes the column family and token of raw records that move between stores.
 public final class MovedRecord {
   private static final ColumnFamily[] FAMILIES = ColumnFamily.values();
+
+  /// The token 0, an empty key and kind 3.
+  private static final byte[] SHARED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 3};
 
   private MovedRecord() {}
 
@@ -18,7 +22,9 @@ public final class MovedRecord {
   }
 
   public static ColumnFamily family(byte code) {
-    if (code <= ColumnFamily.META.code() || code >= FAMILIES.length) {
+    if (code <= ColumnFamily.META.code()
+        || code >= FAMILIES.length
+        || code == ColumnFamily.BATCHES.code()) {
       throw new MalformedEntryException("records of family " + code + " do not move");
     }
     return FAMILIES[code];
@@ -33,7 +39,7 @@ public final class MovedRecord {
           (long)
               Layout.LONG.get(
                   entry.buffer(), entry.keyOffset() + entry.keyLength() - Layout.TIMESTAMP_BYTES);
-      case META, INTENTS, TXNS, OUTCOMES, EXPIRY, REMEMBERED -> 0;
+      case META, INTENTS, TXNS, OUTCOMES, EXPIRY, REMEMBERED, BATCHES -> 0;
     };
   }
 
@@ -42,6 +48,16 @@ public final class MovedRecord {
     return family(entry) == ColumnFamily.HISTORY
         && entry.buffer()[entry.valueOffset() + Layout.TIMESTAMP_BYTES]
             == Layout.SUPERSEDED_BY_DELETE;
+  }
+
+  /// Returns whether a record belongs to every token, so that each move copies it and neither a
+  /// move nor a purge removes it. These are the markers of attempts that have ended on a whole
+  /// shard.
+  public static boolean isShared(ColumnFamily family, byte[] key, int keyAt, int keyLength) {
+    int from = keyAt + Layout.BUCKET_BYTES;
+    return family == ColumnFamily.REMEMBERED
+        && keyLength > Layout.BUCKET_BYTES + SHARED.length
+        && Arrays.equals(key, from, from + SHARED.length, SHARED, 0, SHARED.length);
   }
 
   /// Returns the token with which a record moves.
@@ -57,7 +73,8 @@ public final class MovedRecord {
       case TXNS -> (long) Layout.LONG.get(key, keyAt);
       case REMEMBERED -> (long) Layout.LONG.get(key, keyAt + Layout.BUCKET_BYTES);
       case OUTCOMES -> (long) Layout.LONG.get(value, valueAt);
-      case META -> throw new IllegalArgumentException("the store's own records have no token");
+      case META, BATCHES ->
+          throw new IllegalArgumentException("records of " + family + " have no token");
     };
   }
 }

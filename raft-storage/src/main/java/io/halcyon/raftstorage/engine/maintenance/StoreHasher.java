@@ -27,7 +27,7 @@ import org.rocksdb.Snapshot;
 ///
 /// Thread-safe. The snapshot keeps superseded records on disk until {@link #close}.
 public final class StoreHasher implements AutoCloseable {
-  private static final List<ColumnFamily> FAMILIES = List.of(ColumnFamily.values());
+
   private static final byte[] FIRST_KEY = {};
 
   /// The fixed cost of hashing a record, in bytes.
@@ -35,6 +35,7 @@ public final class StoreHasher implements AutoCloseable {
 
   private final Database database;
   private final Snapshot snapshot;
+  private final List<ColumnFamily> families;
   private final Supplier<Map<String, Integer>> firstCompleteBuckets;
   private final List<StoreHash.Part> parts = new ArrayList<>();
   private final MessageDigest digest = sha256();
@@ -53,6 +54,7 @@ public final class StoreHasher implements AutoCloseable {
     this.database = database;
     this.firstCompleteBuckets = firstCompleteBuckets;
     this.snapshot = database.longSnapshot();
+    this.families = database.families();
   }
 
   /// Hashes about `bytesMax` more bytes, and returns the actual number.
@@ -68,10 +70,10 @@ public final class StoreHasher implements AutoCloseable {
     long bytes = 0;
     database.gate().enter();
     try {
-      while (family < FAMILIES.size() && bytes < bytesMax) {
-        bytes += hashSome(FAMILIES.get(family), bytesMax - bytes);
+      while (family < families.size() && bytes < bytesMax) {
+        bytes += hashSome(families.get(family), bytesMax - bytes);
       }
-      if (family == FAMILIES.size()) {
+      if (family == families.size()) {
         result = new StoreHash(parts, firstCompleteBuckets.get());
         close();
       }
@@ -126,7 +128,7 @@ public final class StoreHasher implements AutoCloseable {
   private static boolean hasBuckets(ColumnFamily family) {
     return switch (family) {
       case HISTORY, OUTCOMES, REMEMBERED -> true;
-      case META, NEWEST, INTENTS, TXNS, EXPIRY -> false;
+      case META, NEWEST, INTENTS, TXNS, EXPIRY, BATCHES -> false;
     };
   }
 

@@ -34,7 +34,7 @@ public final class CopyBounds {
   /// @param timestamp an upper bound on all timestamps in the store
   public static CopyBounds of(Database database, long timestamp) {
     Map<ColumnFamily, byte[]> ends = new EnumMap<>(ColumnFamily.class);
-    for (ColumnFamily family : ColumnFamily.values()) {
+    for (ColumnFamily family : TokenRecords.SCAN_ORDER) {
       try (var last = new BoundedIterator(database, family, null, new byte[0], null)) {
         ends.put(
             family,
@@ -57,7 +57,7 @@ public final class CopyBounds {
     return switch (family) {
       case NEWEST -> (long) Layout.LONG.get(value, 0) > timestamp;
       case HISTORY -> Layout.historySuperseded(key, keyLength) > timestamp;
-      case META, INTENTS, TXNS, OUTCOMES, EXPIRY, REMEMBERED -> false;
+      case META, INTENTS, TXNS, OUTCOMES, EXPIRY, REMEMBERED, BATCHES -> false;
     };
   }
 }

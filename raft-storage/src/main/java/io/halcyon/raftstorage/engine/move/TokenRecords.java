@@ -81,7 +81,11 @@ public final class TokenRecords {
     byte[] key = iterator.keyBuffer();
     int length = iterator.keyLength();
     byte[] value = family == ColumnFamily.OUTCOMES ? iterator.value() : NONE;
-    if (!tokens.contains(MovedRecord.token(family, key, 0, length, value, 0))) {
+    boolean selected =
+        MovedRecord.isShared(family, key, 0, length)
+            ? !removing
+            : tokens.contains(MovedRecord.token(family, key, 0, length, value, 0));
+    if (!selected) {
       return;
     }
     if (removing) {

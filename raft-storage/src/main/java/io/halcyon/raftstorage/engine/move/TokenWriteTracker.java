@@ -60,9 +60,14 @@ public final class TokenWriteTracker implements BatchBuffer.Visitor {
   @Override
   public void record(ColumnFamily family, byte[] buffer, int keyAt, int keyLength, int valueAt) {
     // Outcomes are never deleted individually, so they always have a value here.
-    boolean moves = family != ColumnFamily.META && (family != ColumnFamily.OUTCOMES || valueAt > 0);
+    boolean moves =
+        family != ColumnFamily.META
+            && family != ColumnFamily.BATCHES
+            && (family != ColumnFamily.OUTCOMES || valueAt > 0);
     if (moves
-        && tokens.contains(MovedRecord.token(family, buffer, keyAt, keyLength, buffer, valueAt))) {
+        && (MovedRecord.isShared(family, buffer, keyAt, keyLength)
+            || tokens.contains(
+                MovedRecord.token(family, buffer, keyAt, keyLength, buffer, valueAt)))) {
       byte[] name = new byte[1 + keyLength];
       name[0] = family.code();
       System.arraycopy(buffer, keyAt, name, 1, keyLength);

@@ -57,7 +57,7 @@ public final class BatchBuffer {
 
   public static BatchBuffer of(Database database) {
     Map<ColumnFamily, Integer> ids = new EnumMap<>(ColumnFamily.class);
-    for (ColumnFamily family : ColumnFamily.values()) {
+    for (ColumnFamily family : database.families()) {
       ids.put(family, database.handle(family).getID());
     }
     return new BatchBuffer(ids);

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -18,8 +19,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
@@ -47,8 +51,13 @@ public final class Database implements AutoCloseable {
   private final MemtableBudget memtables;
   private final ReadPool readPool;
   private final RocksDB rocks;
-  private final List<ColumnFamilyHandle> handles;
-  private final Map<ColumnFamily, ColumnFamilyHandle> byFamily = new EnumMap<>(ColumnFamily.class);
+
+  /// Replaced, never modified.
+  private volatile Map<ColumnFamily, ColumnFamilyHandle> byFamily;
+
+  /// Flushes hold the read lock. One that missed a new family would not be atomic (S1).
+  private final ReadWriteLock familyLock = new ReentrantReadWriteLock();
+
   private final StoreGate gate = new StoreGate();
 
   /// The set's monitor serializes snapshot releases with closing the database.
@@ -77,18 +86,14 @@ public final class Database implements AutoCloseable {
       StoreOptions options,
       RocksResources resources,
       RocksDB rocks,
-      List<ColumnFamilyHandle> handles) {
+      Map<ColumnFamily, ColumnFamilyHandle> byFamily) {
     this.shard = shard;
     this.directory = directory;
     this.options = options;
     this.memtables = resources.memtables();
     this.readPool = resources.readPool();
     this.rocks = rocks;
-    this.handles = handles;
-    Iterator<ColumnFamilyHandle> inOrder = handles.iterator();
-    for (ColumnFamily family : ColumnFamily.values()) {
-      byFamily.put(family, inOrder.next());
-    }
+    this.byFamily = byFamily;
   }
 
   public static Database open(ShardId shard, Path directory, RocksResources resources) {
@@ -135,16 +140,58 @@ public final class Database implements AutoCloseable {
     options.database().setCreateIfMissing(mode == Mode.CREATE);
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     try {
+      List<ColumnFamily> families = familiesOf(directory, mode);
+      List<ColumnFamilyDescriptor> descriptors =
+          families.stream().map(options::descriptor).toList();
       RocksDB rocks =
           mode == Mode.READ_ONLY
-              ? RocksDB.openReadOnly(
-                  options.database(), directory.toString(), options.descriptors(), handles)
-              : RocksDB.open(
-                  options.database(), directory.toString(), options.descriptors(), handles);
-      return new Database(shard, directory, options, resources, rocks, List.copyOf(handles));
+              ? RocksDB.openReadOnly(options.database(), directory.toString(), descriptors, handles)
+              : RocksDB.open(options.database(), directory.toString(), descriptors, handles);
+      Map<ColumnFamily, ColumnFamilyHandle> byFamily = new EnumMap<>(ColumnFamily.class);
+      Iterator<ColumnFamilyHandle> inOrder = handles.iterator();
+      families.forEach(family -> byFamily.put(family, inOrder.next()));
+      return new Database(shard, directory, options, resources, rocks, byFamily);
     } catch (RocksDBException e) {
       options.close();
       throw new HalcyonException(classify(shard, directory, e), e);
+    }
+  }
+
+  /// Returns the families that every store has, and the optional ones that this store has.
+  private static List<ColumnFamily> familiesOf(Path directory, Mode mode) throws RocksDBException {
+    List<byte[]> stored;
+    try (Options listing = new Options()) {
+      stored =
+          mode == Mode.CREATE
+              ? List.of()
+              : RocksDB.listColumnFamilies(listing, directory.toString());
+    }
+    return Arrays.stream(ColumnFamily.values())
+        .filter(family ->
+            !family.isOptional()
+                || stored.stream().anyMatch(name -> Arrays.equals(name, family.nameBytes())))
+        .toList();
+  }
+
+  public List<ColumnFamily> families() {
+    return List.copyOf(byFamily.keySet());
+  }
+
+  public boolean has(ColumnFamily family) {
+    return byFamily.containsKey(family);
+  }
+
+  /// Creates an optional family. Waits for flushes in progress; a failure is fatal.
+  public void create(ColumnFamily family) {
+    familyLock.writeLock().lock();
+    try {
+      Map<ColumnFamily, ColumnFamilyHandle> more = new EnumMap<>(byFamily);
+      more.put(family, rocks.createColumnFamily(options.descriptor(family)));
+      byFamily = more;
+    } catch (RocksDBException e) {
+      throw fatal(e);
+    } finally {
+      familyLock.writeLock().unlock();
     }
   }
 
@@ -245,18 +292,23 @@ public final class Database implements AutoCloseable {
       return;
     }
     try (FlushOptions background = new FlushOptions()) {
-      rocks.flush(background.setWaitForFlush(false).setAllowWriteStall(true), handles);
-    } catch (RocksDBException e) {
-      throw fatal(e);
+      flush(background.setWaitForFlush(false).setAllowWriteStall(true));
     }
   }
 
   /// Flushes all families atomically and waits; a failure is fatal.
   public void flush() {
+    flush(flushes);
+  }
+
+  private void flush(FlushOptions how) {
+    familyLock.readLock().lock();
     try {
-      rocks.flush(flushes, handles);
+      rocks.flush(how, List.copyOf(byFamily.values()));
     } catch (RocksDBException e) {
       throw fatal(e);
+    } finally {
+      familyLock.readLock().unlock();
     }
   }
 
@@ -272,7 +324,7 @@ public final class Database implements AutoCloseable {
 
   private void compact(CompactRangeOptions how) {
     try {
-      for (ColumnFamilyHandle handle : handles) {
+      for (ColumnFamilyHandle handle : byFamily.values()) {
         rocks.compactRange(handle, null, null, how);
       }
     } catch (RocksDBException e) {
@@ -319,7 +371,7 @@ public final class Database implements AutoCloseable {
   /// Returns a property's sum over all families.
   public long property(String name) {
     long sum = 0;
-    for (ColumnFamily family : ColumnFamily.values()) {
+    for (ColumnFamily family : byFamily.keySet()) {
       sum += property(family, name);
     }
     return sum;
@@ -329,7 +381,7 @@ public final class Database implements AutoCloseable {
   public long filesAtLevel(int level) {
     long sum = 0;
     try {
-      for (ColumnFamilyHandle handle : handles) {
+      for (ColumnFamilyHandle handle : byFamily.values()) {
         sum += Long.parseLong(rocks.getProperty(handle, StoreProperties.filesAtLevel(level)));
       }
     } catch (RocksDBException e) {
@@ -402,7 +454,7 @@ public final class Database implements AutoCloseable {
       longSnapshots.forEach(this::release);
       longSnapshots.clear();
     }
-    for (ColumnFamilyHandle handle : handles) {
+    for (ColumnFamilyHandle handle : byFamily.values()) {
       handle.close();
     }
     rocks.close();

@@ -130,11 +130,9 @@ public final class StoreOptions implements AutoCloseable {
     return new Options(database, Objects.requireNonNull(families.get(family)));
   }
 
-  List<ColumnFamilyDescriptor> descriptors() {
-    List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-    families.forEach((family, options) ->
-        descriptors.add(new ColumnFamilyDescriptor(family.nameBytes(), options)));
-    return descriptors;
+  ColumnFamilyDescriptor descriptor(ColumnFamily family) {
+    return new ColumnFamilyDescriptor(
+        family.nameBytes(), Objects.requireNonNull(families.get(family)));
   }
 
   private ColumnFamilyOptions familyOptions(

@@ -106,7 +106,7 @@ final class EntryApplier {
         case LOAD -> load();
         case DROP -> drop();
         case PURGE -> purge();
-        case FORGET_BEFORE, SPLIT, INGEST -> {
+        case FORGET_BEFORE, SPLIT, INGEST, BATCH_PUT, BATCH_RESOLVE -> {
           // StoreWriter applies these.
         }
       }
@@ -277,7 +277,7 @@ final class EntryApplier {
       case OUTCOMES -> outcomes.add(buffer, keyOffset);
       case TXNS -> attempts.noteTxnWrite(buffer, keyOffset, keyLength, !removed);
       case REMEMBERED -> attempts.noteMovedRemembered(buffer, keyOffset, keyLength);
-      case META, HISTORY, INTENTS, EXPIRY -> {}
+      case META, HISTORY, INTENTS, EXPIRY, BATCHES -> {}
     }
     if (removed) {
       batch.delete(family, buffer, keyOffset, keyLength);

@@ -11,13 +11,16 @@ import java.nio.ByteBuffer;
 /// @param deletion greatest timestamp of any deletion; 0 if there is none
 /// @param forgetBeforeMillis the deduplication horizon that the entry sets; 0 if there is none
 /// @param child the shard that the entry splits off; 0 if there is none
-record EntrySummary(long timestamp, long deletion, long forgetBeforeMillis, int child) {
+/// @param batches whether it stores or resolves an intent batch
+record EntrySummary(
+    long timestamp, long deletion, long forgetBeforeMillis, int child, boolean batches) {
   /// Scans the entry and leaves it rewound.
   static EntrySummary of(EntryReader entry) {
     long timestamp = 0;
     long deletion = 0;
     long forgetBefore = 0;
     int child = 0;
+    boolean batches = false;
     entry.rewind();
     while (entry.next()) {
       switch (entry.kind()) {
@@ -30,6 +33,7 @@ record EntrySummary(long timestamp, long deletion, long forgetBeforeMillis, int 
           deletion = MovedRecord.deletes(entry) ? Math.max(deletion, written) : deletion;
         }
         case SPLIT -> child = ByteBuffer.wrap(entry.key()).getInt();
+        case BATCH_PUT, BATCH_RESOLVE -> batches = true;
         case OUTCOME,
             PURGE,
             META,
@@ -43,6 +47,6 @@ record EntrySummary(long timestamp, long deletion, long forgetBeforeMillis, int 
       }
     }
     entry.rewind();
-    return new EntrySummary(Math.max(timestamp, deletion), deletion, forgetBefore, child);
+    return new EntrySummary(Math.max(timestamp, deletion), deletion, forgetBefore, child, batches);
   }
 }

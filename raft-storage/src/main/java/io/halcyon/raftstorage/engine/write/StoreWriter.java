@@ -5,6 +5,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.raftstorage.engine.batch.BatchDirectory;
+import io.halcyon.raftstorage.engine.batch.BatchEffects;
 import io.halcyon.raftstorage.engine.cache.AttemptFilter;
 import io.halcyon.raftstorage.engine.cache.NewestRows;
 import io.halcyon.raftstorage.engine.cache.OutcomeFilter;
@@ -40,7 +42,10 @@ public final class StoreWriter {
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private final BatchBuffer batch;
+  private BatchBuffer batch;
+
+  @GuardedBy("lock")
+  private final BatchEffects batchEffects;
 
   @GuardedBy("lock")
   private @Nullable EntryApplier applier;
@@ -68,7 +73,9 @@ public final class StoreWriter {
       NewestRows rows,
       OutcomeFilter outcomes,
       AttemptFilter attempts,
+      BatchDirectory batches,
       RecentWrites.Budget budget) {
+    this.batchEffects = new BatchEffects(batches);
     this.attempts = attempts;
     this.outcomes = outcomes;
     this.database = database;
@@ -121,6 +128,11 @@ public final class StoreWriter {
         return false;
       }
       EntrySummary summary = EntrySummary.of(entry);
+      if (summary.batches()) {
+        addBatchFamily();
+        batchEffects.expand(entry);
+        summary = EntrySummary.of(entry);
+      }
       AppliedState after =
           before.after(term, index, entry.bound(), entry.closedTs(), summary.timestamp());
       long dedupHorizon = Math.max(forgottenBeforeMillis, summary.forgetBeforeMillis());
@@ -150,7 +162,11 @@ public final class StoreWriter {
           batch.put(ColumnFamily.META, MetaKeys.SPLIT, split.encode());
         }
         watermarks.raise(entry, summary.timestamp(), summary.deletion());
+        if (summary.batches()) {
+          batchEffects.beforeWrite(entry, batch);
+        }
         write(after);
+        batchEffects.afterWrite();
         written = true;
       } finally {
         if (!written) {
@@ -163,6 +179,15 @@ public final class StoreWriter {
       return true;
     } finally {
       lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void addBatchFamily() {
+    if (!database.has(ColumnFamily.BATCHES)) {
+      database.create(ColumnFamily.BATCHES);
+      batch = BatchBuffer.of(database);
+      applier = null;
     }
   }
 

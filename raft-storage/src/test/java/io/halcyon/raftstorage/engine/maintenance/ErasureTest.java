@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.ring.TokenSet;
 import io.halcyon.raftstorage.engine.StoreFixture;
 import io.halcyon.raftstorage.engine.maintenance.ErasableRecords.Family;
 import io.halcyon.raftstorage.transaction.ChangeWriter;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A store's part of an erasure whose horizon is at 100 s, inside the second bucket.
 class ErasureTest {
   private static final long HORIZON = seconds(100);
-  private static final ChangeWriter CHANGES = new ChangeWriter(_ -> 0);
+  private static final ChangeWriter CHANGES = new ChangeWriter(_ -> 0, () -> TokenSet.EMPTY);
 
   @TempDir Path directory;
 

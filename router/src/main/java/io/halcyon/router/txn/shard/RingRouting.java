@@ -176,6 +176,7 @@ public final class RingRouting implements Routing {
           Request.Abort _,
           Request.Heartbeat _,
           Request.Touch _,
+          Request.ResolveAll _,
           Request.Resolve _,
           Request.Forget _,
           Request.Release _,

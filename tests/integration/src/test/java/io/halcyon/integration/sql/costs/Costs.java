@@ -112,6 +112,7 @@ final class Costs implements AutoCloseable {
         case Request.Heartbeat _,
             Request.Touch _,
             Request.Resolve _,
+            Request.ResolveAll _,
             Request.Forget _,
             Request.Release _ -> {
           return _ -> {};

@@ -1,0 +1,286 @@
+package io.halcyon.txn.participant;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.txn.record.BatchHeader;
+import io.halcyon.txn.record.Change;
+import io.halcyon.txn.record.Intent;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.TxnId;
+import io.halcyon.txn.record.TxnOutcome;
+import io.halcyon.txn.record.TxnRef;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves all intents of attempts with batched prepares, in the background and a few batches at a
+/// time. It starts on a `ResolveAll`, or when any other source reveals the outcome of an attempt
+/// with batches. Its progress belongs to no call, so no timeout resets it.
+///
+/// - The first proposal stores the marker that stops late prepares, and no other precedes it.
+/// - Reads never wait for a resolution. They merge the batches on a snapshot.
+/// - A call that locks keys waits while a batch around one of them is being resolved, so it reads a
+///   state that does not change. A batch that holds one of its keys is resolved next.
+final class BatchResolver {
+  /// The most batches of one attempt in flight. They also have about a page of keys at most.
+  private static final int IN_FLIGHT_MAX = 4;
+
+  private static final class Resolution {
+    private final TxnRef txn;
+    private final TxnOutcome outcome;
+    private final List<Call> waiters = new ArrayList<>(1);
+    private final List<BatchHeader> inFlight = new ArrayList<>();
+    // The first keys of the batches that calls wait for.
+    private final SequencedSet<Key> urgent = new LinkedHashSet<>();
+    private boolean marked;
+    // Whether the marker, or a page of unbatched intents, is in progress.
+    private boolean busy;
+    // Whether the last proposal made no progress.
+    private boolean stalled;
+
+    Resolution(TxnRef txn, TxnOutcome outcome) {
+      this.txn = txn;
+      this.outcome = outcome;
+    }
+  }
+
+  private final ParticipantContext context;
+  private final IntentIndex index;
+  private final Resolver resolver;
+  private final UnlockListener unlockListener;
+  private final BiConsumer<ParticipantStep, Span> spanListener;
+  private final Map<TxnId, Resolution> resolutions = new LinkedHashMap<>();
+
+  /// @param spanListener is told the span of each batch whose resolution has completed
+  BatchResolver(
+      ParticipantContext context,
+      Resolver resolver,
+      UnlockListener unlockListener,
+      BiConsumer<ParticipantStep, Span> spanListener) {
+    this.context = context;
+    this.index = context.intents();
+    this.resolver = resolver;
+    this.unlockListener = unlockListener;
+    this.spanListener = spanListener;
+  }
+
+  WaitReason resolveAll(Call call, Request.ResolveAll all) {
+    var _ = index.decided(all.txn().id(), all.outcome());
+    start(all.txn(), all.outcome()).waiters.add(call);
+    return ParticipantStep.SETTLED;
+  }
+
+  private Resolution start(TxnRef txn, TxnOutcome outcome) {
+    return resolutions.computeIfAbsent(txn.id(), _ -> new Resolution(txn, outcome));
+  }
+
+  private void startDecided() {
+    index.resolving().forEach(entry -> start(entry.txn, Objects.requireNonNull(entry.outcome)));
+  }
+
+  /// Returns the outcome of an attempt that has ended on this shard, or null.
+  @Nullable TxnOutcome outcome(TxnId txn) {
+    startDecided();
+    Resolution resolution = resolutions.get(txn);
+    return resolution == null ? context.state().ended(txn) : resolution.outcome;
+  }
+
+  /// Returns the wait of a request whose keys are in or near batches of ended attempts.
+  WaitReason clearFor(Request request) {
+    startDecided();
+    if (resolutions.isEmpty()) {
+      return ParticipantStep.SETTLED;
+    }
+    Key awaited = null;
+    for (Key key : RequestKeys.keysOf(request)) {
+      for (Resolution resolution : resolutions.values()) {
+        awaited = expedite(resolution, key) ? key : awaited;
+      }
+    }
+    return awaited == null ? ParticipantStep.SETTLED : new WaitReason.ForKey(awaited);
+  }
+
+  /// Makes the attempt's batch that holds a key urgent. Returns whether a call must wait.
+  private boolean expedite(Resolution resolution, Key key) {
+    IntentIndex.Entry entry = index.entryOf(resolution.txn.id());
+    List<BatchHeader> around = entry == null ? List.of() : entry.spans.containing(key);
+    if (around.isEmpty()) {
+      return false;
+    }
+    if (Lists.any(around, resolution.inFlight::contains)) {
+      return true;
+    }
+    Intent intent = context.state().intent(key);
+    if (intent == null
+        || intent.batch() == null
+        || !intent.txn().id().equals(resolution.txn.id())) {
+      return false;
+    }
+    resolution.urgent.add(intent.batch());
+    return true;
+  }
+
+  /// Allows a retry after a proposal made no progress.
+  void wake() {
+    resolutions.values().forEach(resolution -> resolution.stalled = false);
+  }
+
+  /// Answers the calls that have waited since before `beforeMillis`, so that none times out.
+  void reportProgress(ParticipantStep step, long beforeMillis) {
+    for (Resolution resolution : resolutions.values()) {
+      List<Call> due = Lists.filter(resolution.waiters, call -> call.sinceMillis < beforeMillis);
+      resolution.waiters.removeAll(due);
+      due.forEach(call -> step.reply(call, new Response.Resolving(), 0));
+    }
+  }
+
+  /// Makes the next proposals, and finishes the resolutions that have nothing left.
+  void advance(ParticipantStep step) {
+    startDecided();
+    if (!resolutions.isEmpty()) {
+      List.copyOf(resolutions.values()).forEach(resolution -> advance(step, resolution));
+    }
+  }
+
+  private void advance(ParticipantStep step, Resolution resolution) {
+    IntentIndex.Entry entry = index.entryOf(resolution.txn.id());
+    if (resolution.busy || resolution.stalled || (entry != null && entry.preparing > 0)) {
+      return;
+    }
+    resolution.marked = resolution.marked || needsNoMarker(resolution.txn);
+    if (!resolution.marked) {
+      propose(step, resolution, entry == null ? null : next(resolution, entry));
+    } else if (entry == null) {
+      if (index.isComplete()) {
+        finish(step, resolution);
+      }
+    } else if (entry.batches.isEmpty()) {
+      resolveUnbatched(step, resolution, entry);
+    } else {
+      for (BatchHeader batch; (batch = next(resolution, entry)) != null; ) {
+        propose(step, resolution, batch);
+      }
+    }
+  }
+
+  private boolean needsNoMarker(TxnRef txn) {
+    try {
+      return context.isTooOld(txn) || context.state().ended(txn.id()) != null;
+    } catch (WouldBlockException _) {
+      return false; // storing it again is cheaper than a read from the disk
+    }
+  }
+
+  /// Returns the batch to resolve now; null if there is none, or enough are in flight.
+  private @Nullable BatchHeader next(Resolution resolution, IntentIndex.Entry entry) {
+    if (resolution.inFlight.size() >= IN_FLIGHT_MAX
+        || resolution.inFlight.stream().mapToInt(BatchHeader::count).sum()
+            > context.state().limits().pageKeys() / 2) {
+      return null;
+    }
+    while (!resolution.urgent.isEmpty()) {
+      BatchHeader batch = entry.batches.get(resolution.urgent.removeFirst());
+      if (batch != null && !resolution.inFlight.contains(batch)) {
+        return batch;
+      }
+    }
+    for (BatchHeader batch : entry.batches.values()) {
+      if (!resolution.inFlight.contains(batch)) {
+        return batch;
+      }
+    }
+    return null;
+  }
+
+  /// Proposes the marker unless it is stored, and the resolution of a batch unless it is null.
+  private void propose(ParticipantStep step, Resolution resolution, @Nullable BatchHeader batch) {
+    List<Change> changes = new ArrayList<>(2);
+    boolean marks = !resolution.marked;
+    if (marks) {
+      changes.add(new Change.RememberEnded(resolution.txn.id(), resolution.outcome));
+      resolution.busy = true;
+    }
+    if (batch != null) {
+      boolean inherited = Objects.requireNonNull(index.entryOf(resolution.txn.id())).inherited;
+      changes.add(new Change.ResolveBatch(batch, resolution.outcome, inherited));
+      resolution.inFlight.add(batch);
+    }
+    long at = resolution.outcome instanceof TxnOutcome.Committed committed ? committed.at() : 0;
+    context
+        .inFlight()
+        .propose(
+            step,
+            changes,
+            List.of(),
+            at,
+            null,
+            (then, applied) -> {
+              resolution.stalled = !applied;
+              if (marks) {
+                resolution.busy = false;
+                resolution.marked = applied;
+              }
+              if (batch != null) {
+                onBatchCompleted(then, resolution, batch, applied);
+              }
+            });
+  }
+
+  private void onBatchCompleted(
+      ParticipantStep step, Resolution resolution, BatchHeader batch, boolean applied) {
+    resolution.inFlight.remove(batch);
+    if (applied) {
+      index.removedBatch(batch);
+    }
+    // Each time, because a waiter may have acquired a lock on the attempt's behalf.
+    Set<Key> released = context.locks().release(resolution.txn.id());
+    spanListener.accept(step, batch.span());
+    unlockListener.onUnlocked(step, released);
+  }
+
+  /// Resolves a page of the intents that were prepared while the shard avoided batches.
+  private void resolveUnbatched(
+      ParticipantStep step, Resolution resolution, IntentIndex.Entry entry) {
+    int pageKeys = context.state().limits().pageKeys();
+    List<Key> keys = entry.keys.stream().limit(pageKeys).toList();
+    resolution.busy = true;
+    AsyncRead.start(
+        step,
+        state ->
+            IntentPage.read(keys.stream().map(state::intent).filter(Objects::nonNull), pageKeys),
+        (later, page) -> {
+          // Other calls may be resolving some of them, or have done so.
+          List<Intent> free =
+              Lists.filter(
+                  page.intents(),
+                  intent ->
+                      intent.txn().id().equals(resolution.txn.id())
+                          && entry.keys.contains(intent.key())
+                          && !context.inFlight().isBusy(intent.key()));
+          InFlightProposals.CompletionCallback done =
+              (_, applied) -> {
+                resolution.busy = false;
+                resolution.stalled = !applied;
+              };
+          if (free.isEmpty()) {
+            done.onCompleted(later, false);
+          } else {
+            resolver.resolvePage(later, resolution.txn, resolution.outcome, free, done);
+          }
+        });
+  }
+
+  private void finish(ParticipantStep step, Resolution resolution) {
+    resolutions.remove(resolution.txn.id());
+    Set<Key> released = context.locks().release(resolution.txn.id());
+    resolution.waiters.forEach(call -> step.reply(call, new Response.Done(), 0));
+    unlockListener.onUnlocked(step, released);
+  }
+}
