@@ -4,7 +4,7 @@
 #   overload   puts at five times the rate that the cluster can do, beside that rate
 #   grow       YCSB-B at a fixed rate while a fourth node takes its share, beside a quiet time; twice
 #   roll       the same load while each node and router is restarted
-#   move       a shard is added, and another removed, without a throttle
+#   move       tokens move to a new shard, and away from another, at full speed
 #   majority   two nodes are killed, and one is started again while a put waits (Linux)
 #   replace    a node loses its disk, comes back empty, and the old one is named as gone
 #   backup     a backup, and its restore into a new cluster
@@ -102,7 +102,7 @@ disk() {
 move() {
   local before wrote
   disk
-  for change in add "remove s1"; do
+  for change in "add --throttle 1GiB" "remove s1"; do
     before=$(moved)
     wrote=$(written)
     # shellcheck disable=SC2086 # a verb and its argument

@@ -22,7 +22,7 @@ cluster:
   # Addresses (HOST:7410) of nodes of other releases. This release then joins their cluster and never creates one.
   join: []
   # What a new cluster begins with. Changing these two later changes nothing.
-  # 0: as few as the nodes need. Shards split automatically, and never merge below a number given here.
+  # 0: start with one. Shards split automatically, and never merge below a number given here.
   shards: 0
   replication: 3
 

@@ -34,8 +34,7 @@ public final class ClusterBuilder {
   }
 
   /// Sets the number of data shards of a new cluster. The default is 3, so that tests exercise
-  /// two-phase commit. With 0, the cluster starts with the minimum for its node count, as a
-  /// production cluster does.
+  /// two-phase commit. With 0, the cluster starts with one shard, as a production cluster does.
   public ClusterBuilder shards(int count) {
     shards = count;
     return this;

@@ -23,14 +23,13 @@ final class InitialState {
   private InitialState() {}
 
   /// @param members the first nodes' addresses, at least one
-  /// @param chosenShards number of data shards; 0 for as few as the nodes need
+  /// @param chosenShards number of data shards; 0 for one, without that being a choice
   /// @param replication replicas of each shard; fewer if there are fewer nodes
   static ClusterState of(
       String clusterId, List<HelloResponse> members, int chosenShards, int replication) {
-    int shards =
-        chosenShards > 0
-            ? chosenShards
-            : ShardingRecords.initialShards(members.size(), replication);
+    int shards = Math.max(1, chosenShards);
+    // A single shard avoids the system shard's nodes if it can, or balancing would move it at once.
+    int stride = chosenShards > 0 ? 1 : Math.clamp(members.size() - replication, 1, replication);
     List<HelloResponse> ordered =
         members.stream().sorted(Comparator.comparing(HelloResponse::getRpcAddress)).toList();
     ClusterState.Builder state =
@@ -50,7 +49,7 @@ final class InitialState {
       ShardRecord.Builder record = ShardRecord.newBuilder().setId(shard);
       for (int r = 0; r < Math.min(replication, ordered.size()); r++) {
         // The first replica is the preferred leader, so the leaders spread over the nodes.
-        int node = (shard + r) % ordered.size() + 1;
+        int node = (shard * stride + r) % ordered.size() + 1;
         record.addReplicas(ReplicaRecord.newBuilder().setNode(node).setGeneration(1));
       }
       state.addShards(record);

@@ -8,8 +8,7 @@ import java.util.List;
 /// @param bootstrapNodes number of nodes needed to bootstrap a cluster: when this many `join`
 ///   addresses respond and none belongs to a cluster, the one whose address sorts first creates it;
 ///   0 never bootstraps
-/// @param shards data shards of a new cluster, and the minimum that merges keep; 0 starts with as
-///   few as its nodes need
+/// @param shards data shards of a new cluster, and the minimum that merges keep; 0 starts with one
 /// @param replication replication factor of a new cluster
 public record MembershipConfig(List<String> join, int bootstrapNodes, int shards, int replication) {
   public static final MembershipConfig DEFAULT = new MembershipConfig(List.of(), 0, 0, 3);

@@ -23,10 +23,14 @@ import java.util.function.Predicate;
 public final class Layout {
   /// The replicas and leaders of one node.
   private static final class Assigned {
-    int replicas;
+    int load;
     int leads;
     final List<ShardRecord> fullyAvailable = new ArrayList<>();
   }
+
+  /// The weight of a data shard's replica. It exceeds the system shard's, so that a node with only
+  /// that replica receives a half of a split.
+  static final int DATA_LOAD = 2;
 
   /// Outweighs every difference in spread.
   private static final long LEADER_ZONE_SCORE = 1L << 32;
@@ -72,7 +76,7 @@ public final class Layout {
   private void add(ShardRecord shard, boolean splitting) {
     List<Long> hosts = hosts(shard);
     for (long host : hosts) {
-      assigned(host).replicas++;
+      assigned(host).load += hasData(shard) ? DATA_LOAD : 1;
     }
     if (hasData(shard)) {
       assigned(leader(shard)).leads++;
@@ -219,8 +223,9 @@ public final class Layout {
     return nodes.getOrDefault(node, NodeRecord.getDefaultInstance());
   }
 
+  /// Returns the weight of a node's replicas: {@link #DATA_LOAD} each, and 1 for the system shard.
   int load(long node) {
-    return assigned(node).replicas;
+    return assigned(node).load;
   }
 
   /// Returns the best node for another replica of a shard that has replicas on `others`: first by

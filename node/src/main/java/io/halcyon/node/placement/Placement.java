@@ -25,9 +25,8 @@ import java.util.function.Predicate;
 ///
 /// Pure: every system leader makes the same decision for the same state.
 public final class Placement {
-  /// Nodes that differ by fewer replicas count as balanced; a move would only reverse the
-  /// imbalance.
-  private static final int UNEVEN = 2;
+  /// Nodes whose loads differ by less count as balanced; a move would only reverse the imbalance.
+  private static final int UNEVEN = Layout.DATA_LOAD + 1;
 
   private final ClusterState state;
   private final Layout layout;

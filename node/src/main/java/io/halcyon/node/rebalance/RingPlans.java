@@ -17,6 +17,7 @@ import io.halcyon.proto.v1.RingOrder;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.ShardRecord;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +91,10 @@ public final class RingPlans {
     Ring ring = RingCodec.parse(state.getRing());
     try {
       return switch (request.getChangeCase()) {
-        case ADD_SHARD -> added(state, ring);
+        case ADD_SHARD ->
+            shardToSplit(state, ring)
+                .map(parent -> split(state, parent))
+                .orElseGet(() -> added(state, ring));
         case REMOVE_SHARD -> {
           ShardId leaving = new ShardId(request.getRemoveShard().getShard());
           yield changed(state, ring, ring.withoutShard(leaving), leaving.value(), 0);
@@ -103,7 +107,7 @@ public final class RingPlans {
           long token = ring.token(ring.entryOf(request.getMoveVnode().getToken()));
           yield changed(state, ring, ring.withMoved(Set.of(token), to, ring.epoch()), 0, 0);
         }
-        case SPLIT_SHARD -> split(state);
+        case SPLIT_SHARD -> split(state, new ShardId(request.getSplitShard().getShard()));
         case EVEN_SHARES -> changed(state, ring, ring.evened(), 0, 0);
         case UNDO, CHANGE_NOT_SET -> throw invalid("no change was specified");
       };
@@ -134,8 +138,23 @@ public final class RingPlans {
     return new HalcyonException(new Failure.Invalid(why));
   }
 
-  private ClusterState split(ClusterState state) {
-    ClusterState begun = ShardSplits.begin(state, new ShardId(request.getSplitShard().getShard()));
+  /// Returns the shard whose split adds a shard: one of the largest unpinned ones. Empty if tokens
+  /// must move instead, which can wait for a replica move or for the end of a pause.
+  private Optional<ShardId> shardToSplit(ClusterState state, Ring ring) {
+    if (!request.getAddShard().getPreferSplit() || TokenMoves.paused(state)) {
+      return Optional.empty();
+    }
+    Map<Integer, Integer> vnodes = ring.ofGroup(PlacementGroups.UNPINNED).counts();
+    int most = Collections.max(vnodes.values());
+    return vnodes.entrySet().stream()
+        .filter(shard -> shard.getValue() == most)
+        .map(shard -> new ShardId(shard.getKey()))
+        .filter(shard -> ShardSplits.rejection(state, shard).isEmpty())
+        .findFirst();
+  }
+
+  private ClusterState split(ClusterState state, ShardId parent) {
+    ClusterState begun = ShardSplits.begin(state, parent);
     ShardId child = new ShardId(begun.getSplit().getChild());
     response =
         ChangeRingResponse.newBuilder()

@@ -91,14 +91,25 @@ record ClusterUsage(List<ShardUsage> shards, Map<Long, MachineLoad> machines) {
                 shard,
                 leader.getNode(),
                 share,
-                leader.getStoreBytes(),
-                leader.getPurging(),
-                rate(leader.getLoad(), owned),
-                hottestKeyRate(leader.getLoad(), owned),
+                hasEstimate(leader) ? leader.getOwnedBytes() : leader.getStoreBytes(),
+                leader.getPurging() && !hasEstimate(leader),
+                load(leader.getLoad(), owned),
                 unhealthy));
   }
 
-  private static double rate(ReplicaLoad load, LongPredicate owned) {
+  private static boolean hasEstimate(ReplicaStatus leader) {
+    return leader.getPurging() && leader.getOwnedBytes() > 0;
+  }
+
+  private static ShardUsage.Load load(ReplicaLoad load, LongPredicate owned) {
+    return new ShardUsage.Load(
+        keyRate(load, owned) + load.getRangeRate() + load.getRowRate(),
+        hottestKeyRate(load, owned),
+        load.getFanOutRate(),
+        load.getRowRate());
+  }
+
+  private static double keyRate(ReplicaLoad load, LongPredicate owned) {
     return load.getVnodesList().stream()
         .filter(vnode -> owned.test(vnode.getToken()))
         .mapToDouble(VnodeLoad::getRate)

@@ -6,20 +6,29 @@ import java.util.List;
 /// The size and load of a data shard, as its leader reports them.
 ///
 /// @param share its fraction of its placement group's tokens, from 0 to 1
-/// @param purging whether `bytes` still includes keys that it lost in a split
-/// @param rate key requests per second
-/// @param hottestKeyRate the part of `rate` that is for one key
+/// @param includesOtherHalf whether `bytes` includes keys that it lost in a split, because its
+///   leader has no estimate without them
 /// @param unhealthyNodes the nodes whose replica is down, failed or not reporting
 record ShardUsage(
     ShardRecord record,
     long leader,
     double share,
     long bytes,
-    boolean purging,
-    double rate,
-    double hottestKeyRate,
+    boolean includesOtherHalf,
+    Load load,
     List<Long> unhealthyNodes) {
+  /// Requests per second, and three disjoint parts of them.
+  ///
+  /// @param hottestKey those for the most requested key
+  /// @param fanOut range reads that every shard receives
+  /// @param rows the equivalent of the rows that scans read
+  record Load(double total, double hottestKey, double fanOut, double rows) {}
+
   int id() {
     return record.getId();
+  }
+
+  double rate() {
+    return load.total();
   }
 }

@@ -9,7 +9,7 @@ public record ShardingConfig(
     @Describe("Size on disk at which a shard splits. Shards below 1/16 of it may merge.")
         long splitBytes,
     @Describe(
-            "Key requests per second at which a shard splits if another machine has spare CPU; "
+            "Requests per second at which a shard splits if another machine has spare CPU; "
                 + "1/10 of it if the leader's machine is saturated. Shards below 1/100 of it may "
                 + "merge.")
         int splitRate,

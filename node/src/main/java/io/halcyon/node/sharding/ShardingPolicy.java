@@ -30,14 +30,7 @@ final class ShardingPolicy {
   record Plan(@Nullable ShardingDecision next, List<ShardingDecision> heldBack) {}
 
   /// A reason whose duration is measured. It starts again when the shard's tokens change.
-  private record Condition(Cause cause, int shard, double share) {
-    /// Added nodes are one reason for all shards, so the halves do not wait again.
-    static Condition of(Cause cause, ShardUsage shard) {
-      return cause == Cause.NODES
-          ? new Condition(cause, 0, 0)
-          : new Condition(cause, shard.id(), shard.share());
-    }
-  }
+  private record Condition(Cause cause, int shard, double share) {}
 
   private final ShardingConfig config;
   private final boolean balancing;
@@ -120,7 +113,7 @@ final class ShardingPolicy {
 
     /// Records that a condition holds, and returns for how long it has held.
     private Duration observe(Cause cause, ShardUsage shard) {
-      Condition condition = Condition.of(cause, shard);
+      Condition condition = new Condition(cause, shard.id(), shard.share());
       long since = sinceNanos.getOrDefault(condition, nowNanos);
       observed.put(condition, since);
       return Duration.ofNanos(nowNanos - since);

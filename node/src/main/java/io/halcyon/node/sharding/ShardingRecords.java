@@ -26,14 +26,8 @@ public final class ShardingRecords {
 
   private ShardingRecords() {}
 
-  /// Returns the shard count of a new cluster: one while every node holds all data, else one for
-  /// each node to lead.
-  public static int initialShards(int nodes, int replication) {
-    return nodes <= replication ? 1 : nodes;
-  }
-
-  /// Returns the state in which the current shard count is an operator's choice. Merges do not go
-  /// below it, and only additional nodes cause splits for the node count.
+  /// Returns the state in which the current shard count is an operator's choice, below which merges
+  /// do not go. The node count keeps a system leader of release 0.2.0 from raising it.
   public static ClusterState chosen(ClusterState state) {
     if (ClusterVersions.of(state) < ClusterVersions.SPLITS) {
       return state;

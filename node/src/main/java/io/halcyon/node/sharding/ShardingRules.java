@@ -1,6 +1,5 @@
 package io.halcyon.node.sharding;
 
-import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.v1.ClusterState;
@@ -10,6 +9,7 @@ import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingDecision.Cause;
 import io.halcyon.rpc.state.Placements;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -21,14 +21,11 @@ import java.util.stream.Stream;
 /// The splits and merges that one observation calls for in one placement group. Pure.
 ///
 /// Two shards that may merge are together far below every threshold of a split: at most 1/8 of the
-/// size, 1/5 of the lowest rate, and one node's fair share of the ring. So a merge never causes a
-/// split, and the halves of a split never merge, until size, load or nodes change.
+/// size and 1/5 of the lowest rate. So a merge never causes a split, and the halves of a split
+/// never merge, until size or load change. The number of nodes is no reason for either.
 final class ShardingRules {
   private static final double CPU_SATURATED = 0.8;
   private static final double CPU_SPARE = 0.6;
-
-  /// A shard splits if it owns more than this many fair shares of a node.
-  private static final double FAIR_SHARES_MAX = 1.4;
 
   /// Hashing spreads keys evenly, so a shard with this multiple of the mean per token owes that to
   /// a few shard keys. No split divides those, so the shard would split endlessly.
@@ -68,7 +65,7 @@ final class ShardingRules {
 
   /// Returns each reason to split a shard, held back if a split would not help.
   List<ShardingDecision> splits(ShardUsage shard) {
-    return Stream.of(bySize(shard), byNodes(shard), byLoad(shard))
+    return Stream.of(bySize(shard), byLoad(shard))
         .flatMap(Optional::stream)
         .map(split -> split.setShard(shard.id()).build())
         .toList();
@@ -86,42 +83,12 @@ final class ShardingRules {
                 "%,d MiB on disk; the limit is %,d MiB",
                 shard.bytes() >> 20,
                 config.splitBytes() >> 20));
-    if (shard.purging()) {
+    if (shard.includesOtherHalf()) {
       split.setHeldBack("its size still includes the other half of its last split");
     } else if (shard.bytes() > SIZE_SKEW_MAX * shard.share() * totalBytes) {
       split.setHeldBack("most of its data is under a few shard keys, which a split cannot divide");
     }
     return Optional.of(split);
-  }
-
-  private Optional<ShardingDecision.Builder> byNodes(ShardUsage shard) {
-    int nodes = activeNodes.size();
-    if (!spreadsOver(nodes, shard) || shard.share() * nodes <= FAIR_SHARES_MAX) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        decision(
-            Cause.NODES,
-            String.format(
-                Locale.ROOT,
-                "owns %.3g%% of the ring; the fair share of each of %d nodes is %.3g%%",
-                100 * shard.share(),
-                nodes,
-                100.0 / nodes)));
-  }
-
-  /// Returns whether the shard's data should spread over more nodes. While every node holds all
-  /// data, more shards add two-phase commits and no capacity.
-  private boolean spreadsOver(int nodes, ShardUsage shard) {
-    String setting = state.getSettingsOrDefault(ClusterSettings.REPLICATION, "");
-    int replication =
-        setting.isEmpty() ? shard.record().getReplicasCount() : Integer.parseInt(setting);
-    return nodes > replication && (isPinned() || nodes > state.getSharding().getChosenForNodes());
-  }
-
-  /// An operator's choice of the shard count applies to unpinned data only.
-  private boolean isPinned() {
-    return rule.getGroup() != PlacementGroups.UNPINNED;
   }
 
   private Optional<ShardingDecision.Builder> byLoad(ShardUsage shard) {
@@ -138,12 +105,18 @@ final class ShardingRules {
                 shard.rate(),
                 shard.leader(),
                 100 * machine.getCpu()));
-    if (shard.hottestKeyRate() > shard.rate() / 2) {
+    if (shard.load().hottestKey() > shard.rate() / 2) {
       split.setHeldBack("most requests are for one key; see halcyon admin hot");
+    } else if (shard.load().fanOut() > shard.rate() / 2) {
+      split.setHeldBack("most requests are short scans of all shards, which a split would double");
     } else if (shard.rate() > LOAD_SKEW_MAX * shard.share() * totalRate) {
       split.setHeldBack("most requests are for a few shard keys, which a split cannot divide");
     } else if (usage.machines().values().stream().allMatch(other -> same(machine, other))) {
       split.setHeldBack("all nodes share one machine");
+    } else if (machine.getCpu() < CPU_SATURATED
+        && shard.rate() - shard.load().rows() < config.splitRate()) {
+      // Scans run in parallel. They would read as many rows in each half, which would split again.
+      split.setHeldBack("the machine of its leader has spare CPU for its scans");
     } else {
       nodeWithSpareCpu(machine)
           .ifPresentOrElse(
@@ -180,7 +153,7 @@ final class ShardingRules {
     return shard.bytes() < config.mergeBytes() && shard.rate() < config.mergeRate();
   }
 
-  /// Returns the merge of two small, cold shards, held back if the cluster needs both.
+  /// Returns the merge of two small, cold shards, held back if it would not last.
   ShardingDecision merge(ShardUsage source, ShardUsage target) {
     var merge =
         decision(
@@ -191,14 +164,18 @@ final class ShardingRules {
                 (source.bytes() + target.bytes()) >> 20,
                 source.rate() + target.rate()));
     int minimum = state.getSharding().getShardsMin();
-    // Nodes that are down count here, or their return would undo the merge.
-    int nodes = members.size();
     if (!isPinned() && ShardingRecords.plannedShards(state) <= minimum) {
       merge.setHeldBack("an operator chose " + minimum + " shards");
-    } else if (spreadsOver(nodes, target) && (source.share() + target.share()) * nodes > 1.001) {
-      merge.setHeldBack("both are needed to spread the data over " + nodes + " nodes");
+    } else if (ClusterVersions.of(state) < ClusterVersions.INTENT_BATCHES
+        && members.size() > target.record().getReplicasCount()) {
+      merge.setHeldBack("release 0.2.0 would split it again; finalize the upgrade");
     }
     return merge.setShard(source.id()).setOtherShard(target.id()).build();
+  }
+
+  /// An operator's choice of the shard count applies to unpinned data only.
+  private boolean isPinned() {
+    return rule.getGroup() != PlacementGroups.UNPINNED;
   }
 
   private static ShardingDecision.Builder decision(Cause cause, String reason) {

@@ -17,6 +17,7 @@ import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.TokenMove;
 import io.halcyon.proto.v1.UndoRingChange;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.movement.MoveRecord;
 import java.util.List;
 import java.util.Map;
@@ -144,6 +145,30 @@ class RingPlansTest {
     assertThat(after.hasRingChange()).isFalse();
     assertThat(after.getShardsList()).hasSize(3);
     assertThat(TokenMoves.paused(after)).as("automatic balancing stays paused").isTrue();
+  }
+
+  @Test
+  void aShardIsAddedByASplitOnlyIfThatIsPreferredAndCanBeginNow() {
+    var bySplit = ADD.toBuilder().setAddShard(AddShard.newBuilder().setPreferSplit(true)).build();
+    ClusterState able = state().toBuilder().setLevel(ClusterVersions.SPLITS).build();
+    RingPlans plans = new RingPlans(bySplit, 1_000);
+    assertThat(plans.apply(able).getSplit().getParent()).isOne();
+    assertThat(plans.response().getShard()).isEqualTo(3);
+    assertThat(plans.response().getVnodes()).isEqualTo(64);
+
+    ClusterState.Builder moving = able.toBuilder();
+    moving.getShardsBuilder(1).getMoveBuilder().setFrom(1);
+    assertThat(planned(moving.build(), bySplit).getSplit().getParent()).isEqualTo(2);
+
+    moving.getShardsBuilder(2).getMoveBuilder().setFrom(1);
+    var pause = SetRebalanceRequest.newBuilder().setPaused(true).build();
+    assertThat(
+            List.of(
+                planned(able, ADD),
+                planned(state(), bySplit),
+                planned(moving.build(), bySplit),
+                planned(RingPlans.rebalance(able, pause), bySplit)))
+        .allMatch(state -> state.hasRingChange() && !state.hasSplit());
   }
 
   @Test

@@ -19,6 +19,8 @@ import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each reason for a split or merge, and each reason to hold one back.
 class AutoSharderTest {
@@ -35,14 +37,38 @@ class AutoSharderTest {
   void aLargeShardSplitsOnceAlthoughBothHalvesKeepItsFilesForAWhile() {
     one.bytes = 5 * GIB;
     one.poll(10);
-    assertThat(one.heldBack())
-        .containsExactly("its size still includes the other half of its last split");
+    assertThat(one.leaders()).hasSize(2).allMatch(half -> half.getStoreBytes() == 5 * GIB);
+    assertThat(one.heldBack()).isEmpty();
 
     settlesAt(one, 2);
     assertThat(one.decisions)
         .extracting(ShardingDecision::getReason)
         .containsExactly("5,120 MiB on disk; the limit is 4,096 MiB");
     assertThat(one.meters.counter("halcyon.sharding.decisions", "cause", "size").count()).isOne();
+  }
+
+  @Test
+  void aHalfThatIsTooLargeSplitsDuringItsPurge() {
+    one.bytes = 9 * GIB;
+    one.poll(11);
+
+    assertThat(one.leaders()).allMatch(ReplicaStatus::getPurging);
+    assertThat(one.decisions)
+        .extracting(ShardingDecision::getReason)
+        .startsWith(
+            "9,216 MiB on disk; the limit is 4,096 MiB",
+            "4,608 MiB on disk; the limit is 4,096 MiB");
+    settlesAt(one, 4);
+  }
+
+  @Test
+  void aHalfWhoseLeaderCannotEstimateItsSizeWaitsForThePurge() {
+    one.estimatesOwnedBytes = false;
+    one.bytes = 5 * GIB;
+    one.poll(10);
+    assertThat(one.heldBack())
+        .containsExactly("its size still includes the other half of its last split");
+    settlesAt(one, 2);
   }
 
   @Test
@@ -122,19 +148,63 @@ class AutoSharderTest {
   }
 
   @Test
-  void addedNodesCauseSplitsAndOnlyTheirRemovalUndoesThem() {
-    String needed = "both are needed to spread the data over 6 nodes";
-    one.addNodes(3);
-    settlesAt(one, 8, needed);
-    one.edit(state ->
-        state.getNodesBuilderList().subList(4, 6).forEach(node -> node.setLiveness(Liveness.DOWN)));
-    settlesAt(one, 8, needed);
-    one.edit(state ->
-        state
-            .getNodesBuilderList()
-            .subList(3, 6)
-            .forEach(node -> node.setLiveness(Liveness.ACTIVE).setDecommissioning(true)));
+  void longScansSplitAShardOnlyIfTheySaturateItsMachine() {
+    one.rowRate = 30_000;
+    settlesAt(one, 1, "the machine of its leader has spare CPU for its scans");
+
+    one.rowRate = 3_000;
+    one.cpuOfNode = node -> node == 2 ? 0.9 : 0.1;
+    settlesAt(one, 2);
+    assertThat(one.leaders()).extracting(ReplicaStatus::getLeaderNode).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void shortScansOfAllShardsDoNotSplit() {
+    one.fanOutRate = 30_000;
+    one.rowRate = 6_000;
+    settlesAt(one, 1, "most requests are short scans of all shards, which a split would double");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 9})
+  void addedNodesReceiveTheHalvesOfASplitAndCauseNone(int added) {
+    one.addNodes(added);
     settlesAt(one, 1);
+    assertThat(one.decisions).isEmpty();
+
+    one.bytes = 5 * GIB;
+    settlesAt(one, 2);
+    assertThat(one.nodesWithData()).hasSize(Math.min(3 + added, 6));
+    assertThat(one.leaders()).extracting(ReplicaStatus::getLeaderNode).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void anAddedShardIsHalfOfTheLargestAndSpreadsToAnIdleNode() {
+    var add =
+        ChangeRingRequest.newBuilder().setAddShard(AddShard.newBuilder().setPreferSplit(true));
+    one.addNodes(1);
+    one.poll(1);
+    for (int parent : List.of(1, 1, 2)) {
+      one.command(add);
+      assertThat(one.state.getSplit().getParent()).isEqualTo(parent);
+      one.settle();
+      assertThat(one.nodesWithData()).hasSize(4);
+    }
+    settlesAt(one, 4, "an operator chose 4 shards");
+    assertThat(one.leaders()).extracting(ReplicaStatus::getLeaderNode).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void shardsThatAnEarlierReleaseSplitForNodesMergeOnceTheUpgradeIsFinalized() {
+    three.addNodes(1);
+    three.edit(state -> state.setLevel(ClusterVersions.PLACEMENT));
+    settlesAt(three, 3, "release 0.2.0 would split it again; finalize the upgrade");
+
+    three.edit(state -> state.setLevel(ClusterVersions.INTENT_BATCHES));
+    three.bytes = GIB;
+    settlesAt(three, 3);
+    three.bytes = GIB / 8;
+    settlesAt(three, 1);
   }
 
   @Test
@@ -157,6 +227,7 @@ class AutoSharderTest {
     one.command(ChangeRingRequest.newBuilder().setSplitShard(SplitShard.newBuilder().setShard(1)));
     settlesAt(one, 2, "an operator chose 2 shards");
     one.addNodes(3);
+    settlesAt(one, 2, "an operator chose 2 shards");
     one.command(
         ChangeRingRequest.newBuilder().setRemoveShard(RemoveShard.newBuilder().setShard(2)));
     settlesAt(one, 1);

@@ -15,6 +15,7 @@ import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
@@ -36,10 +37,12 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongToDoubleFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /// A cluster without servers, run by the real {@link AutoSharder} and {@link Placement}. Data and
-/// load are spread evenly over the tokens, except for one key. Whatever begins in a poll is
-/// finished before the next; the halves of a split keep the parent's size for a while.
+/// load are spread evenly over the tokens, except for one key and for scans of all shards. Whatever
+/// begins in a poll is finished before the next; the halves of a split keep the parent's size for a
+/// while.
 final class ModelCluster implements AutoSharder.Host {
   static final long GIB = 1L << 30;
   static final ShardingConfig CONFIG =
@@ -55,6 +58,9 @@ final class ModelCluster implements AutoSharder.Host {
   byte[] key = StoredKey.kv(new byte[] {1});
   long keyBytes;
   double keyRate;
+  double fanOutRate;
+  double rowRate;
+  boolean estimatesOwnedBytes = true;
   DoubleSupplier rateNoise = () -> 1;
   LongToDoubleFunction cpuOfNode = _ -> 0.1;
   boolean oneMachine;
@@ -74,7 +80,7 @@ final class ModelCluster implements AutoSharder.Host {
     sharder = new AutoSharder(this, config, true, clock, new ShardingMetrics(meters));
     ClusterState.Builder first =
         ClusterState.newBuilder()
-            .setLevel(ClusterVersions.SPLITS)
+            .setLevel(ClusterVersions.BUILD.newest())
             .putSettings(ClusterSettings.REPLICATION, "3")
             .setSharding(ShardingState.newBuilder().setShardsMin(1));
     TreeMap<ShardId, Integer> vnodes = new TreeMap<>();
@@ -113,6 +119,15 @@ final class ModelCluster implements AutoSharder.Host {
 
   Collection<ReplicaStatus> leaders() {
     return statuses.values();
+  }
+
+  /// Returns the nodes that have a replica of a data shard.
+  Set<Long> nodesWithData() {
+    return state.getShardsList().stream()
+        .skip(1)
+        .flatMap(shard -> shard.getReplicasList().stream())
+        .map(ReplicaRecord::getNode)
+        .collect(Collectors.toSet());
   }
 
   List<String> heldBack() {
@@ -197,9 +212,13 @@ final class ModelCluster implements AutoSharder.Host {
               .setShard(shard.getId())
               .setLeaderNode(shard.getReplicas(0).getNode())
               .setPurging(purge != null)
+              .setOwnedBytes(purge != null && estimatesOwnedBytes ? own : 0)
               .setStoreBytes(purge == null ? own : purge.bytes());
       status
           .getLoadBuilder()
+          .setRangeRate(fanOutRate)
+          .setFanOutRate(fanOutRate)
+          .setRowRate(share * rowRate)
           .addVnodesBuilder()
           .setToken(ring.token(state.getRing().getShardsList().indexOf(shard.getId())))
           .setRate(share * rate * rateNoise.getAsDouble() + (hasKey ? keyRate : 0));

@@ -17,7 +17,6 @@ import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.RemoveShard;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.rpc.state.Placements;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,10 +31,7 @@ class PinnedShardingTest {
   @BeforeEach
   void pinAShardToThreeOfSixNodes() {
     cluster.edit(state -> {
-      state
-          .setLevel(ClusterVersions.PLACEMENT)
-          .getNodesBuilderList()
-          .forEach(node -> node.putLabels("region", "eu"));
+      state.getNodesBuilderList().forEach(node -> node.putLabels("region", "eu"));
       state
           .getPlacementBuilder()
           .addRulesBuilder()
@@ -63,17 +59,17 @@ class PinnedShardingTest {
   }
 
   @Test
-  void aGroupSplitsForSizeAndMergesAgainButIgnoresOtherNodes() {
+  void aGroupSplitsForSizeAndMergesAgainOnItsOwnNodes() {
     cluster.settle();
-    assertShards(8, 1);
+    assertShards(1, 1);
 
     cluster.bytes = 10 * ModelCluster.GIB;
     cluster.settle();
-    assertShards(8, 4);
+    assertShards(4, 4);
 
     cluster.bytes = 0;
     cluster.settle();
-    assertShards(8, 1);
+    assertShards(1, 1);
   }
 
   @Test
@@ -95,9 +91,13 @@ class PinnedShardingTest {
                 ChangeRingRequest.newBuilder().setEvenShares(EvenShares.getDefaultInstance())))
         .hasMessageContaining("nothing would move");
 
-    cluster.command(ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance()));
-    cluster.settle();
+    cluster.poll(1);
+    for (boolean split : List.of(false, true)) {
+      cluster.command(
+          ChangeRingRequest.newBuilder().setAddShard(AddShard.newBuilder().setPreferSplit(split)));
+      cluster.settle();
+    }
 
-    assertShards(2, 1);
+    assertShards(3, 1);
   }
 }

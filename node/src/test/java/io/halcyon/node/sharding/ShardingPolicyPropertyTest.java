@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingDecision.Cause;
@@ -44,6 +43,8 @@ class ShardingPolicyPropertyTest {
     cluster.key = StoredKey.kv(new byte[] {(byte) random.nextInt()});
     cluster.keyBytes = random.nextInt(3) == 0 ? random.nextLong(20 * GIB) : 0;
     cluster.keyRate = random.nextInt(3) == 0 ? random.nextDouble(50_000) : 0;
+    cluster.fanOutRate = random.nextInt(3) == 0 ? random.nextDouble(50_000) : 0;
+    cluster.rowRate = random.nextInt(3) == 0 ? random.nextDouble(200_000) : 0;
     cluster.oneMachine = random.nextInt(5) == 0;
     cluster.addNodes(random.nextInt(3) == 0 ? random.nextInt(4) : 0);
     List<NodeRecord> members = ShardingRecords.members(cluster.state);
@@ -75,11 +76,10 @@ class ShardingPolicyPropertyTest {
     assertThat(cluster.leaders())
         .filteredOn(shard -> shard.getStoreBytes() >= CONFIG.splitBytes())
         .allMatch(shard -> cluster.keyBytes > shard.getStoreBytes() / 2, "is mostly one key");
-    int nodes = ShardingRecords.members(cluster.state).size();
-    if (nodes > 3) {
-      assertThat(ClusterUsage.shares(RingCodec.parse(cluster.state.getRing())).values())
-          .allMatch(share -> share * nodes <= 1.4);
-    } else if (cluster.bytes + cluster.keyBytes == 0 && cluster.rate + cluster.keyRate == 0) {
+    assertThat(cluster.nodesWithData())
+        .hasSize(Math.min(ShardingRecords.members(cluster.state).size(), 3 * cluster.shards()));
+    if (cluster.bytes + cluster.keyBytes == 0
+        && cluster.rate + cluster.keyRate + cluster.fanOutRate + cluster.rowRate == 0) {
       assertThat(cluster.shards()).isEqualTo(minimum);
     }
   }

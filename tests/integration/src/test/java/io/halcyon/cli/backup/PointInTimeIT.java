@@ -142,7 +142,7 @@ class PointInTimeIT {
             "TRUNCATE t")
         .forEach(statement -> events.add(() -> sql("seeded", statement)));
     events.add(2, () -> cluster.splitShard(1));
-    events.add(4, () -> halcyon("admin", "shard", "add", "--wait=3m"));
+    events.add(4, () -> halcyon("admin", "shard", "add", "--throttle=1GiB", "--wait=3m"));
     events.add(6, this::restartANode);
     List<Moment> moments = new ArrayList<>();
     writeSome(random);

@@ -51,8 +51,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "  halcyon admin shard list",
       "  halcyon admin shard split s1",
-      "  halcyon admin shard add --throttle 20MiB",
-      "  halcyon admin shard remove s3",
+      "  halcyon admin shard add",
+      "  halcyon admin shard remove s3 --throttle 20MiB",
       "  halcyon admin shard move-vnode --key user42 --to s2"
     })
 final class ShardCommand implements Runnable {
@@ -288,8 +288,12 @@ final class ShardCommand implements Runnable {
 
   @Command(
       name = "add",
-      header = "Adds a shard, which takes its share of the data evenly from the others.",
-      description = "Waits for completion; interrupting the wait does not stop the move.")
+      header = "Adds a shard by splitting the one with the largest share of the ring.",
+      description = {
+        "Waits until both halves serve. Their replicas then spread over the nodes.",
+        "With --throttle, or if rebalancing is paused or that shard cannot split, the new shard "
+            + "instead copies an even share from the others. Only that can be paused or undone."
+      })
   static final class Add implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     @Mixin private final MoveOptions pace = new MoveOptions();
@@ -301,10 +305,8 @@ final class ShardCommand implements Runnable {
 
     @Override
     public Integer call() {
-      return pace.change(
-          options,
-          terminal,
-          ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance()));
+      var add = AddShard.newBuilder().setPreferSplit(pace.throttle == null);
+      return pace.change(options, terminal, ChangeRingRequest.newBuilder().setAddShard(add));
     }
   }
 

@@ -61,7 +61,7 @@ final class StartCommand implements Callable<Integer> {
       defaultValue = "0",
       description =
           "Data shards of a new cluster, and the minimum that merges keep; 0, the default, starts "
-              + "with as few as its nodes need.")
+              + "with one.")
   private int shards;
 
   @Option(
