@@ -67,6 +67,11 @@ public final class Nemesis {
     return splitKills;
   }
 
+  /// Starts `halcyon admin shard add`. Pass the result to {@link #finished}.
+  public CompletableFuture<Void> addShard() {
+    return CompletableFuture.runAsync(operator::addShard, Thread::startVirtualThread);
+  }
+
   /// Resolves a fault that names its victim by role to the same fault with a concrete victim.
   ///
   /// @throws IllegalStateException if no server has the role
@@ -465,7 +470,10 @@ public final class Nemesis {
     cluster.revive(full.server());
   }
 
-  private static void finished(CompletableFuture<Void> command) {
+  /// Waits for a command.
+  ///
+  /// @throws IllegalStateException with its output, if it has failed
+  public static void finished(CompletableFuture<Void> command) {
     try {
       command.join();
     } catch (CompletionException e) {

@@ -106,11 +106,18 @@ final class Operator {
   /// Adds a data shard, or removes the one added last; waits until the data has moved.
   void changeShards() {
     if (added == null) {
-      added = created(cluster.operate("admin", "shard", "add", wait, "-o", "json"));
+      // A throttle makes the command move tokens. Splits are another fault.
+      added =
+          created(cluster.operate("admin", "shard", "add", "--throttle=1GiB", wait, "-o", "json"));
     } else {
       cluster.operate("admin", "shard", "remove", added, wait);
       added = null;
     }
+  }
+
+  /// Adds a data shard by a split, and waits for the end of the split.
+  void addShard() {
+    cluster.operate("admin", "shard", "add", wait);
   }
 
   /// Removes the shard that the last {@link #split} created, so that shards do not pile up.

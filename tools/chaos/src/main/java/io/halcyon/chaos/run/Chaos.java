@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /// Injects faults one after the other. The cluster must become available again after each, or the
@@ -39,7 +40,7 @@ final class Chaos implements FaultInjector {
   /// How long the workloads run before nodes are added, and after the cluster has grown.
   private static final Duration AROUND_GROWTH = Duration.ofSeconds(10);
 
-  private static final long GROWTH_CHECK_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final Duration GROWTH_CHECK = Duration.ofSeconds(1);
 
   private record Healed(
       NemesisKind kind, Fault fault, io.halcyon.checker.report.Fault times, Topology topology) {}
@@ -125,7 +126,7 @@ final class Chaos implements FaultInjector {
     }
   }
 
-  /// Adds nodes without issuing a command: the cluster must split its shards automatically.
+  /// Adds nodes, and then shards until there is one for each node. The cluster must spread them.
   private void grow(Probe probe, Stop stop, FaultLog faults) throws InterruptedException {
     if (!available(probe, faults.nowNanos(), "at the start", faults)) {
       return;
@@ -136,19 +137,14 @@ final class Chaos implements FaultInjector {
     faults.report("adding " + spec.addedNodes());
     spec.addedNodes().forEach(cluster::start);
     ClusterState state = before;
-    // Waiting for each recovery would let the next splits pass without a kill.
-    List<Healed> recovering = new ArrayList<>();
     try (NodeViews views = new NodeViews(cluster)) {
       while (Growth.missing(state, nodes).isPresent() && problems.isEmpty() && !stop.isNow()) {
-        killIfSplitting(views, faults).ifPresent(recovering::add);
-        while (!recovering.isEmpty() && isDecided(recovering.getFirst(), probe, faults)) {
-          recovered(recovering.removeFirst(), probe, faults);
+        if (Growth.awaitsShard(state, nodes)) {
+          addShard(views, probe, faults);
         }
+        stop.await(GROWTH_CHECK);
         state = admin.state();
       }
-    }
-    for (Healed healed : recovering) {
-      recovered(healed, probe, faults);
     }
     growth = Optional.of(Growth.summary(before, state));
     Growth.missing(state, nodes)
@@ -156,25 +152,22 @@ final class Chaos implements FaultInjector {
     stop.await(AROUND_GROWTH);
   }
 
-  private Optional<Healed> killIfSplitting(NodeViews views, FaultLog faults)
-      throws InterruptedException {
-    long until = faults.nowNanos() + GROWTH_CHECK_NANOS;
-    Optional<ClusterState> splitting =
-        nemesis.splitKills().awaitSplit(views, () -> faults.nowNanos() >= until);
-    if (splitting.isEmpty()) {
-      return Optional.empty();
+  /// Adds a shard, kills nodes during its split, and waits for the recovery.
+  private void addShard(NodeViews views, Probe probe, FaultLog faults) throws InterruptedException {
+    CompletableFuture<Void> command = nemesis.addShard();
+    Optional<ClusterState> splitting = nemesis.splitKills().awaitSplit(views, command::isDone);
+    if (splitting.isPresent()) {
+      Fault.Split fault = plan.split();
+      long number = faults.begin(fault.describe());
+      faults.report(nemesis.splitKills().kill(views, splitting.get(), fault));
+      var healed = new Healed(NemesisKind.SPLIT, fault, faults.healed(number), admin.topology());
+      recovered(healed, probe, faults);
     }
-    Fault.Split fault = plan.split();
-    long number = faults.begin(fault.describe());
-    faults.report(nemesis.splitKills().kill(views, splitting.get(), fault));
-    return Optional.of(
-        new Healed(NemesisKind.SPLIT, fault, faults.healed(number), admin.topology()));
-  }
-
-  /// Returns whether {@link #recovered} would return at once.
-  private boolean isDecided(Healed healed, Probe probe, FaultLog faults) {
-    long since = healed.times().toNanos();
-    return probe.stuck(since).isEmpty() || !patienceLeft(since, faults).isPositive();
+    try {
+      Nemesis.finished(command);
+    } catch (IllegalStateException e) {
+      problems.add("no shard was added: " + e.getMessage());
+    }
   }
 
   private Duration patienceLeft(long sinceNanos, FaultLog faults) {

@@ -3,32 +3,42 @@ package io.halcyon.chaos.run;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
-import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Judges whether a cluster has spread over the nodes that were added to it.
 final class Growth {
-  /// The documented guarantee: no shard owns more than this multiple of a node's fair share.
-  private static final double FAIR_SHARES_MAX = 1.4;
-
   private Growth() {}
 
-  /// Returns the first unmet condition; empty if the cluster has spread over `nodes` nodes.
-  static Optional<String> missing(ClusterState state, int nodes) {
+  /// Returns whether the cluster is at rest on `nodes` nodes, and has fewer data shards than that.
+  static boolean awaitsShard(ClusterState state, int nodes) {
+    return unsettled(state, nodes).isEmpty() && state.getShardsCount() - 1 < nodes;
+  }
+
+  private static Optional<String> unsettled(ClusterState state, int nodes) {
     if (activeNodes(state) < nodes) {
       return Optional.of("only " + activeNodes(state) + " nodes are active");
     }
-    if (state.hasSplit() || state.getShardsList().stream().anyMatch(ShardRecord::hasMove)) {
-      return Optional.of("a split or replica move is in progress");
+    if (state.hasSplit()
+        || state.hasRingChange()
+        || state.getShardsList().stream().anyMatch(ShardRecord::hasMove)) {
+      return Optional.of("a split or move is in progress");
     }
-    if (largestShare(state.getRing()) * nodes > FAIR_SHARES_MAX) {
-      return Optional.of("a shard owns too much of the ring");
+    return Optional.empty();
+  }
+
+  /// Returns the first unmet condition; empty if the cluster has spread over `nodes` nodes.
+  static Optional<String> missing(ClusterState state, int nodes) {
+    if (awaitsShard(state, nodes)) {
+      return Optional.of("it has fewer data shards than nodes");
     }
+    return unsettled(state, nodes).or(() -> unevenReplicas(state, nodes));
+  }
+
+  private static Optional<String> unevenReplicas(ClusterState state, int nodes) {
     Map<Long, Long> replicas =
         state.getShardsList().stream()
             .flatMap(shard -> shard.getReplicasList().stream())
@@ -37,15 +47,6 @@ final class Growth {
         replicas.size() == nodes
             && Collections.max(replicas.values()) - Collections.min(replicas.values()) <= 1;
     return even ? Optional.empty() : Optional.of("the nodes' replica counts are " + replicas);
-  }
-
-  private static double largestShare(RingRecord ring) {
-    Map<Integer, Double> shares = new HashMap<>();
-    for (int i = 0; i < ring.getTokensCount(); i++) {
-      long width = ring.getTokens((i + 1) % ring.getTokensCount()) - ring.getTokens(i);
-      shares.merge(ring.getShards(i), (double) (width >>> 1) / 0x1p63, Double::sum);
-    }
-    return Collections.max(shares.values());
   }
 
   private static long activeNodes(ClusterState state) {

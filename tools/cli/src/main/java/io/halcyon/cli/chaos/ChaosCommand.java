@@ -382,7 +382,7 @@ public final class ChaosCommand implements Callable<Integer> {
     try {
       List<String> nodeFlags =
           new ArrayList<>(logEntries == null ? List.of() : LocalSpec.shortLogs(logEntries));
-      nodeFlags.addAll(LocalSpec.flags(ServerId.Kind.NODE, growth.withDefaults(settings)));
+      nodeFlags.addAll(LocalSpec.flags(ServerId.Kind.NODE, settings));
       return new LocalCluster(
           new LocalSpec(
               chosen,

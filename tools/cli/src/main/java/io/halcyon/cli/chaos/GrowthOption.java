@@ -4,19 +4,17 @@ import io.halcyon.chaos.cluster.ServerId;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// The option `--grow-to` of `halcyon chaos`, and the defaults that it changes.
+/// The option `--grow-to` of `halcyon chaos`, and the default that it changes.
 final class GrowthOption {
   private static final int NODES_MIN = 3;
   private static final int NODES_MAX = 30;
   private static final Duration TIME_LIMIT = Duration.ofMinutes(10);
-  private static final String SPLIT_AFTER = "node.sharding.split-after=";
 
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init") // set by picocli
@@ -26,7 +24,7 @@ final class GrowthOption {
       names = "--grow-to",
       paramLabel = "N",
       description =
-          "Adds nodes up to N, and kills nodes during the automatic splits that follow. Ends when "
+          "Adds nodes and then shards up to N, and kills nodes during the splits. Ends when "
               + "the shards have spread; --time is the limit (10m).")
   private @Nullable Integer nodes;
 
@@ -54,12 +52,6 @@ final class GrowthOption {
 
   Duration timeLimit(Duration time) {
     return isGiven() && !matched("--time") ? TIME_LIMIT : time;
-  }
-
-  List<String> withDefaults(List<String> settings) {
-    return isGiven() && settings.stream().noneMatch(setting -> setting.startsWith(SPLIT_AFTER))
-        ? Stream.concat(settings.stream(), Stream.of(SPLIT_AFTER + "3s")).toList()
-        : settings;
   }
 
   private boolean matched(String option) {
