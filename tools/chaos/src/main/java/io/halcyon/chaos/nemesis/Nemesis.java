@@ -388,11 +388,6 @@ public final class Nemesis {
     }
     int shard = shards.get(late.choice() % shards.size());
     ServerId leader = leaders.getOrDefault(shard, ServerId.node(1));
-    List<String> others =
-        cluster.servers().stream()
-            .filter(server -> server.isNode() && !server.equals(leader))
-            .map(operator::node)
-            .toList();
     String first = operator.node(leader);
 
     Machine machine = cluster.machine(leader);
@@ -405,10 +400,16 @@ public final class Nemesis {
       // Kill the routers, so that the delayed write is not retried at the other leader.
       kill(cluster.servers().stream().filter(server -> !server.isNode()).toList(), Duration.ZERO);
       cluster.awaitReady(timeout);
-      if (others.stream().anyMatch(other -> operator.transferLeader(shard, other))) {
+      // A transfer would first log the shard's locks, and so wait behind the delayed entry.
+      cluster.pause(leader);
+      try {
+        var _ = leaders("shard " + shard, led -> led == shard);
         elapse(late.away());
-        operator.transferLeader(shard, first);
+      } finally {
+        cluster.resume(leader);
       }
+      cluster.awaitReady(timeout);
+      operator.transferLeader(shard, first);
     } finally {
       machine.letEntriesGo();
     }

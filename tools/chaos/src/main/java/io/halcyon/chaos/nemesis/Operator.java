@@ -80,20 +80,20 @@ final class Operator {
   }
 
   /// @param node its name in the cluster
-  /// @return false if it has no replica of the shard
-  boolean transferLeader(int shard, String node) {
-    return transfer("s" + shard, node);
+  void transferLeader(int shard, String node) {
+    transfer("s" + shard, node);
   }
 
   /// Retries, because the command does not wait for an election or an automatic transfer to finish.
-  private boolean transfer(String shard, String node) {
+  /// Does nothing if the node has no replica of the shard.
+  private void transfer(String shard, String node) {
     for (int tries = 1; ; tries++) {
       try {
         cluster.operate("admin", "transfer-leader", shard, node);
-        return true;
+        return;
       } catch (IllegalStateException e) {
         if (String.valueOf(e.getMessage()).contains("has no replica of")) {
-          return false;
+          return;
         }
         if (tries == TRANSFER_TRIES) {
           throw e;
