@@ -11,6 +11,7 @@ import io.halcyon.node.rebalance.RingPlans;
 import io.halcyon.node.rebalance.RuleRecords;
 import io.halcyon.node.repair.ReplicaHealth;
 import io.halcyon.node.replica.host.Replica;
+import io.halcyon.node.replica.ownership.Purge;
 import io.halcyon.node.replica.state.IntentStats;
 import io.halcyon.node.rpc.AdminService;
 import io.halcyon.node.sharding.ShardingRecords;
@@ -128,11 +129,15 @@ final class Administration implements AdminService.Host {
     ring.ifPresent(known -> answer.setLoad(replica.load(known)));
     node.checkpoints().progress(replica.shard()).ifPresent(answer::setCopy);
     IntentStats intents = replica.intentStats();
+    Purge purge = replica.tokenOwnership().purge();
+    if (purge.hasForeignRecords()) {
+      answer.setOwnedBytes(Math.round(storeBytes * purge.ownedFraction()));
+    }
     return answer
         .setIntents(intents.count())
         .setOldestIntentMillis(intents.oldest().toMillis())
         .setBehind(replica.isBehind())
-        .setPurging(replica.tokenOwnership().purge().isUnfinished())
+        .setPurging(purge.isUnfinished())
         .setRole(status.role().name())
         .setTerm(status.term())
         .setAppliedIndex(status.appliedIndex())

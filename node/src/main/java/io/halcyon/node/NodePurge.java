@@ -79,6 +79,10 @@ final class NodePurge {
     if (ReplicaErasure.generation(store) < generation) {
       return Optional.of("the replica has yet to apply the erasure");
     }
+    if (!store.splits().discarded().unpurged().isEmpty()) {
+      // The erasure has deleted nothing from these records, and a rewrite would keep them.
+      return Optional.of("the other half of a split is being purged");
+    }
     boolean logErased = raft.eraseLog(store.shard(), generation);
     if (store.filePurge().generation() < generation) {
       due.add(store);

@@ -204,8 +204,8 @@ final class PeriodicTasks implements AutoCloseable {
     schedulePeriodic(PLACEMENT_PERIOD, creatingGroup);
     nonOverlapping(SWEEP_PERIOD, this::leadsSystem, groups::remove);
     Purger purger = new Purger(node.replicas(), resources.view(), resources.clock().physical());
-    nonOverlapping(PLACEMENT_PERIOD, purger::needed, purger::delete);
-    nonOverlapping(PLACEMENT_PERIOD, purger::needed, purger::compact);
+    nonOverlapping(PLACEMENT_PERIOD, purger::needed, purger::lead);
+    nonOverlapping(PLACEMENT_PERIOD, purger::needed, purger::rewrite);
     nonOverlapping(PLACEMENT_PERIOD, this::leadsSystem, tokenMover::round);
     Duration loadAfter = resources.config().placement().loadAfter();
     if (loadAfter.isPositive()) {

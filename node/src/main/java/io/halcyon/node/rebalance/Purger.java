@@ -10,29 +10,33 @@ import io.halcyon.node.replica.host.ReplicaSet;
 import io.halcyon.node.replica.ownership.Purge;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.engine.move.RecordPage;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Removes the other half's records after a split, one shard of the node at a time. A new leader
-/// starts again at the first key.
+/// Removes the other half's records after a split. Leaders decide when, and each replica rewrites
+/// its own files. All replicas of the node share one thread and one {@link PurgeBudget} for that.
 ///
 /// Each method blocks, and is called by one thread at a time.
 public final class Purger {
   private static final Logger log = LoggerFactory.getLogger(Purger.class);
 
-  /// Bounds how long one entry occupies a replica's apply thread.
-  private static final int PAGE_BYTES = 1 << 20;
+  /// Bounds how long one entry with a `PURGE` effect occupies a replica's apply thread.
+  static final int PAGE_BYTES = 1 << 20;
 
   private final ReplicaSet replicas;
   private final ClusterView view;
   private final PhysicalClock clock;
+  private final PurgeBudget budget;
 
   public Purger(ReplicaSet replicas, ClusterView view, PhysicalClock clock) {
     this.replicas = replicas;
     this.view = view;
     this.clock = clock;
+    this.budget = new PurgeBudget(clock::monotonicNanos, LockSupport::parkNanos);
   }
 
   /// Returns whether there may be work; does not block.
@@ -41,23 +45,28 @@ public final class Purger {
         .anyMatch(replica -> replica.tokenOwnership().purge().isUnfinished());
   }
 
-  /// Deletes the records in the shards that this node leads.
-  public void delete() {
+  /// Starts the purge of the shards that this node leads, by discarding their tokens. Below cluster
+  /// version 16 it deletes the records through the log.
+  public void lead() {
     for (Replica replica : replicas.all()) {
       // Read in this order: a split entry sets the tokens before the epoch.
       long epoch = replica.ownedEpoch();
       TokenSet tokens = replica.tokenOwnership().purge().tokens();
       if (!tokens.isEmpty()) {
-        attempt(replica, () -> delete(replica, tokens, epoch));
+        var _ = attempt(replica, () -> lead(replica, tokens, epoch));
       }
     }
   }
 
-  private void delete(Replica leader, TokenSet tokens, long epoch) {
+  private boolean lead(Replica leader, TokenSet tokens, long epoch) {
     Purge purge = leader.tokenOwnership().purge();
     for (byte[] cursor = {}; cursor != null; ) {
       if (!mayDelete(leader, epoch)) {
-        return;
+        return false;
+      }
+      if (ClusterVersions.of(view.current()) >= ClusterVersions.DISCARDED_TOKENS) {
+        RecordWrites.await(leader.shard(), purge.discard(epoch));
+        return true;
       }
       long begun = clock.monotonicNanos();
       RecordPage page = leader.store().splits().planPurge(tokens, cursor, PAGE_BYTES);
@@ -69,7 +78,7 @@ public final class Purger {
       RecordCopy.pause(Duration.ofNanos(clock.monotonicNanos() - begun));
     }
     RecordWrites.await(leader.shard(), purge.finish(tokens, epoch));
-    log.atInfo().addKeyValue("shard", leader.shard()).log("records of the other half purged");
+    return true;
   }
 
   /// Returns whether the purge may proceed. Nothing is deleted before a quorum of the child's
@@ -82,28 +91,58 @@ public final class Purger {
         && !SplitPlacement.isSplitting(state, replica.shard().value());
   }
 
-  /// Frees the space of deleted records in all replicas of this node.
-  public void compact() {
-    for (Replica replica : replicas.all()) {
-      Purge purge = replica.tokenOwnership().purge();
-      if (purge.isCompactionDue() && replica.problem() == null) {
-        // A native call that takes minutes must not pin the carrier of a virtual thread.
-        CompletableFuture.runAsync(
-                () -> attempt(replica, purge::compact),
-                Thread.ofPlatform().daemon().name("halcyon-purge")::start)
-            .join();
+  /// Rewrites the files of this node's replicas, until each is purged or has to wait.
+  public void rewrite() {
+    // A native call that takes seconds must not pin the carrier of a virtual thread.
+    Thread thread = Thread.ofPlatform().daemon().name("halcyon-purge").start(this::rewriteInTurns);
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      thread.interrupt();
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// The replicas take turns. The halves of a split share their files, whose space is free only
+  /// when both have replaced them.
+  private void rewriteInTurns() {
+    for (boolean advanced = true; advanced; ) {
+      advanced = false;
+      for (Replica replica : replicas.all()) {
+        if (replica.problem() == null && !Thread.currentThread().isInterrupted()) {
+          advanced |= attempt(replica, () -> rewriteSome(replica));
+        }
       }
     }
   }
 
-  private static void attempt(Replica replica, Runnable work) {
+  private boolean rewriteSome(Replica replica) {
+    Purge purge = replica.tokenOwnership().purge();
+    if (purge.hasDiscardedRecords()) {
+      if (!budget.spend(() -> replica.store().splits().purge().step(budget::pause))) {
+        return false;
+      }
+    } else if (purge.isCompactionDue()) {
+      purge.compact();
+    } else {
+      return false;
+    }
+    if (!purge.isUnfinished()) {
+      log.atInfo().addKeyValue("shard", replica.shard()).log("records of the other half purged");
+    }
+    return true;
+  }
+
+  /// Returns whether the work has advanced.
+  private static boolean attempt(Replica replica, BooleanSupplier work) {
     try {
-      work.run();
+      return work.getAsBoolean();
     } catch (HalcyonException e) {
       log.atInfo()
           .addKeyValue("shard", replica.shard())
           .addKeyValue("failure", e.failure().message())
           .log("purge postponed");
+      return false;
     }
   }
 }

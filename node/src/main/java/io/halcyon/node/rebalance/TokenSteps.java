@@ -172,8 +172,14 @@ public final class TokenSteps {
     BooleanSupplier over = sliceTimer();
     byte[] cursor = request.getCursor().toByteArray();
     long bytes = 0;
+    // Followers may have records of discarded tokens that the leader no longer finds.
+    boolean discarded =
+        !source && !tokens.intersection(leader.tokenOwnership().purge().discarded()).isEmpty();
     while (cursor != null && !over.getAsBoolean()) {
-      RecordPage page = leader.store().records(tokens, cursor, CLEAR_BYTES, true);
+      RecordPage page =
+          discarded
+              ? leader.store().splits().planPurge(tokens, cursor, Purger.PAGE_BYTES)
+              : leader.store().records(tokens, cursor, CLEAR_BYTES, true);
       if (page.count() > 0) {
         writes.add(
             leader.internalWrites().writeRecords(source ? null : session, tokens, page.effects()));
@@ -182,6 +188,9 @@ public final class TokenSteps {
       cursor = page.next();
     }
     writes.awaitAll();
+    if (discarded && cursor == null) {
+      leader.tokenOwnership().readmit(session, tokens);
+    }
     return MoveTokensResponse.newBuilder()
         .setBytes(bytes)
         .setMore(cursor != null)

@@ -114,6 +114,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   private final TokenRecords byToken;
   private final GarbageCollector garbage;
   private final FilePurge filePurge;
+  private final StoreSplits splits;
 
   /// Held while raising the GC horizon or dropping data.
   private final ReentrantLock garbageLock = new ReentrantLock();
@@ -141,6 +142,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     this.byToken = new TokenRecords(database);
     this.garbage = new GarbageCollector(database, horizon);
     this.filePurge = new FilePurge(database, writer);
+    this.splits = new StoreSplits(database, writer);
   }
 
   /// Opens or creates the store in `directory`.
@@ -591,6 +593,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     return guarded(() ->
         new StoreHasher(
             database,
+            writer.discarded().all(),
             () ->
                 garbage.firstCompleteBuckets(
                     writer.forgottenBeforeMillis(), outcomesFromMillis.getAsLong())));
@@ -614,7 +617,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   }
 
   public StoreSplits splits() {
-    return new StoreSplits(database, writer);
+    return splits;
   }
 
   public StoreStats stats() {

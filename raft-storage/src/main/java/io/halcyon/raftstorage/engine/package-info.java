@@ -14,6 +14,7 @@
 /// | `read` | point reads and scans at a timestamp |
 /// | `change`, `export` | changes for watches and feeds, pages for backups |
 /// | `ingest`, `move` | SST files of bulk loads, records of moving tokens |
+/// | `purge` | dropping the other half's records after a split |
 /// | `write` | applying an entry |
 /// | `maintenance` | garbage collection, erasure, scrubs, hashes, checkpoints |
 ///

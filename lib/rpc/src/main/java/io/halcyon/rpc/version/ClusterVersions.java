@@ -88,6 +88,9 @@ public record ClusterVersions(int oldest, int newest) {
   /// A large prepare is one record, and every router's transactions validate their roles.
   public static final int INTENT_BATCHES = 16;
 
+  /// Each replica purges its own files after a split, and checksums skip the discarded tokens.
+  public static final int DISCARDED_TOKENS = 16;
+
   /// The cluster versions that this build supports.
   public static final ClusterVersions BUILD = new ClusterVersions(1, INTENT_BATCHES);
 

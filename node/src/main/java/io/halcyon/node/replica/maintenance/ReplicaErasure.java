@@ -98,7 +98,7 @@ public final class ReplicaErasure {
     long millis = HlcTimestamp.millisOf(request.getHorizon());
     var response = EraseRecordsResponse.newBuilder();
     byte[] cursor = request.getCursor().toByteArray();
-    if (!purge.tokens().isEmpty()) {
+    if (purge.hasForeignRecords()) {
       return response.setObstacle("the other half of a split is being purged").build();
     }
     switch (request.getStep()) {

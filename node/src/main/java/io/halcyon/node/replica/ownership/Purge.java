@@ -7,12 +7,16 @@ import io.halcyon.core.ring.TokenSet;
 import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.write.InternalWrites;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.purge.DiscardedTokens;
+import io.halcyon.raftstorage.engine.rocks.StoreProperties;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// Tracks the tokens whose records a split has left in this shard's store, although another shard
 /// owns them.
@@ -20,6 +24,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// The set is replicated, and is narrower than "all that the shard does not own": a token move
 /// needs unowned records at its source and at its target. The split entry writes one record for
 /// parent and child, `(shard (4) | tokens)*`.
+///
+/// Once the split is finished, the leader {@linkplain #discard discards} the tokens, and each
+/// replica drops their records from its own files. Below cluster version 16 the leader deletes the
+/// records through the log instead, and each replica then compacts its store.
 ///
 /// Thread-safe.
 public final class Purge {
@@ -31,32 +39,65 @@ public final class Purge {
   private final AtomicInteger compactionsDue = new AtomicInteger();
   private volatile TokenSet tokens = TokenSet.EMPTY;
 
+  /// Of the current store; null until it is open.
+  private volatile @Nullable DiscardedTokens discardedTokens;
+
   public Purge(ReplicaData data, InternalWrites internalWrites, OwnershipChanges ownershipChanges) {
     this.data = data;
     this.internalWrites = internalWrites;
     this.ownershipChanges = ownershipChanges;
   }
 
-  /// Returns the tokens that remain to be purged.
+  /// Returns the tokens that the leader has yet to discard, or to delete through the log.
   public TokenSet tokens() {
     return tokens;
   }
 
+  /// Returns the tokens that are discarded. They must be cleared before they can return (R5).
+  public TokenSet discarded() {
+    DiscardedTokens stored = discardedTokens;
+    return stored == null ? TokenSet.EMPTY : stored.all();
+  }
+
+  /// Returns whether this replica has yet to drop records of discarded tokens.
+  public boolean hasDiscardedRecords() {
+    DiscardedTokens stored = discardedTokens;
+    return stored != null && !stored.unpurged().isEmpty();
+  }
+
+  /// Returns whether the store can still return records of another shard.
+  public boolean hasForeignRecords() {
+    return !tokens.isEmpty() || hasDiscardedRecords();
+  }
+
   /// Returns whether the store's files still hold records of another shard.
   public boolean isUnfinished() {
-    return !tokens.isEmpty() || compactionsDue.get() > 0;
+    return hasForeignRecords() || compactionsDue.get() > 0;
+  }
+
+  /// Discards the tokens that remain, unless the shard's ownership has changed since `epoch`. Needs
+  /// cluster version 16.
+  public CompletableFuture<Boolean> discard(long epoch) {
+    return ownershipChanges.submit(entry -> {
+      TokenSet foreign = tokens;
+      if (data.ownedEpoch() == epoch && !foreign.isEmpty()) {
+        exclude(foreign, entry);
+        DiscardedTokens.write(discarded().union(foreign), entry);
+      }
+      return null;
+    });
   }
 
   /// Returns whether all records are deleted, and {@link #compact} has yet to free their space.
   public boolean isCompactionDue() {
-    return tokens.isEmpty() && compactionsDue.get() > 0;
+    return !hasForeignRecords() && compactionsDue.get() > 0;
   }
 
   /// Frees the space of the purged records. Blocks for a long time; one thread at a time.
   public void compact() {
     int due = compactionsDue.get();
     data.store().splits().compact();
-    compactionsDue.addAndGet(-due);
+    var _ = compactionsDue.updateAndGet(now -> Math.max(0, now - due));
   }
 
   /// Replicates effects that were planned for `planned`, unless some of these tokens have returned.
@@ -79,15 +120,19 @@ public final class Purge {
     return planned.minus(tokens).isEmpty();
   }
 
-  /// Estimates the fraction of the store that the shard owns. The estimate is too low late in a
-  /// purge.
+  /// Estimates the fraction of the store that the shard owns, if tokens have equal shares of data.
+  /// Purged files, and those written since the tokens were discarded, count in full.
   public double ownedFraction() {
-    TokenSet foreign = tokens;
-    if (foreign.isEmpty()) {
+    if (!hasForeignRecords()) {
       return 1;
     }
     double owned = data.ownership().tokens().fraction();
-    return owned / (owned + foreign.fraction());
+    double ofPurgedFiles = owned + tokens.fraction();
+    DiscardedTokens stored = Objects.requireNonNull(discardedTokens);
+    double ofOtherFiles = ofPurgedFiles + stored.unpurged().fraction();
+    long storeBytes = data.store().property(StoreProperties.SST_BYTES);
+    double unpurged = Math.min(1, (double) stored.unpurgedBytes() / Math.max(1, storeBytes));
+    return owned == 0 ? 0 : owned * (unpurged / ofOtherFiles + (1 - unpurged) / ofPurgedFiles);
   }
 
   /// Removes tokens from the set, in the entry of an ownership change.
@@ -112,11 +157,14 @@ public final class Purge {
     if (Arrays.equals(name, META)) {
       compactionsDue.incrementAndGet();
       tokens = decode(value);
+    } else if (DiscardedTokens.isNamed(name)) {
+      compactionsDue.set(0);
     }
   }
 
   /// Reloads the set from a store that was opened or replaced.
   void onStoreRestored(ShardStore store) {
+    discardedTokens = store.splits().discarded();
     byte[] record = store.meta(META);
     tokens = record == null ? TokenSet.EMPTY : decode(record);
   }

@@ -14,6 +14,7 @@ import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.purge.DiscardedTokens;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.txn.movement.MoveSession;
 import io.halcyon.txn.movement.OwnershipFence;
@@ -142,6 +143,19 @@ public final class TokenOwnership {
     });
   }
 
+  /// Records that a session has cleared `tokens` on every replica with `PURGE` effects, so that
+  /// they are no longer discarded (R5).
+  public void readmit(MoveSession session, TokenSet tokens) {
+    await(
+        ownershipChanges.submit(entry -> {
+          if (!fence().mayWrite(session)) {
+            return superseded();
+          }
+          DiscardedTokens.write(purge.discarded().minus(tokens), entry);
+          return null;
+        }));
+  }
+
   /// Writes the admission of a session for tokens that the shard does not own, or returns why it is
   /// rejected.
   private @Nullable Failure writeAdmission(MoveSession session, EntryWriter entry) {
@@ -177,6 +191,9 @@ public final class TokenOwnership {
     }
     if (!fence().mayOwn(ring.getEpoch())) {
       return superseded();
+    }
+    if (data.parseOwnership(ring.toByteArray()).ownsAny(purge.discarded())) {
+      return new Failure.Invalid("shard " + data.shard() + " has discarded some of these tokens");
     }
     if (fence().open()) {
       write(fence().withEpoch(ring.getEpoch()), entry);

@@ -25,6 +25,9 @@ public final class MetaKeys {
   /// The last erasure for which this store's files were rewritten, `generation (8)`.
   public static final byte[] PURGED = {0, 'p'};
 
+  /// How far this replica has purged the records of discarded tokens.
+  public static final byte[] PURGE_PROGRESS = {0, 'd'};
+
   private static final byte NAMED = 1;
 
   /// The first byte of the key of an intent batch's header.

@@ -78,7 +78,7 @@ public final class FilePurge {
   private void purge(long generation) {
     long sequence = guarded(() -> database.rocks().getLatestSequenceNumber());
     long previous = generation();
-    await("an old snapshot is in use", SNAPSHOT_WAIT, () -> !hasSnapshotBefore(sequence));
+    await("an old snapshot is in use", SNAPSHOT_WAIT, () -> !database.hasSnapshotBefore(sequence));
     List<Path> replaced = guarded(() -> rewrite(sequence, previous));
     await(
         "replaced files are in use",
@@ -99,11 +99,6 @@ public final class FilePurge {
           record(generation);
           return true;
         });
-  }
-
-  private boolean hasSnapshotBefore(long sequence) {
-    return database.property(ColumnFamily.META, "rocksdb.num-snapshots") > 0
-        && database.property(ColumnFamily.META, "rocksdb.oldest-snapshot-sequence") < sequence;
   }
 
   /// Compacts all files. Returns the files that must end up either live or deleted.

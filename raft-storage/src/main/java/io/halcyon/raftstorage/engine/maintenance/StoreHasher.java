@@ -2,9 +2,11 @@ package io.halcyon.raftstorage.engine.maintenance;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.ring.TokenSet;
 import io.halcyon.raftstorage.engine.format.ColumnFamily;
 import io.halcyon.raftstorage.engine.format.Layout;
 import io.halcyon.raftstorage.engine.format.MetaKeys;
+import io.halcyon.raftstorage.engine.purge.PurgedRecords;
 import io.halcyon.raftstorage.engine.rocks.BoundedIterator;
 import io.halcyon.raftstorage.engine.rocks.Database;
 import java.nio.ByteBuffer;
@@ -23,7 +25,8 @@ import org.rocksdb.Snapshot;
 ///
 /// It hashes records as iterators return them, so flushes and compactions do not affect the hash.
 /// Records of moving tokens are written and removed through the log, so they are hashed like any
-/// others. Replica-local records, such as the GC horizon, are excluded.
+/// others. Replica-local records, such as the GC horizon, are excluded, and so are the records of
+/// discarded tokens, which each replica drops at its own pace.
 ///
 /// Thread-safe. The snapshot keeps superseded records on disk until {@link #close}.
 public final class StoreHasher implements AutoCloseable {
@@ -36,6 +39,7 @@ public final class StoreHasher implements AutoCloseable {
   private final Database database;
   private final Snapshot snapshot;
   private final List<ColumnFamily> families;
+  private final TokenSet discarded;
   private final Supplier<Map<String, Integer>> firstCompleteBuckets;
   private final List<StoreHash.Part> parts = new ArrayList<>();
   private final MessageDigest digest = sha256();
@@ -50,8 +54,10 @@ public final class StoreHasher implements AutoCloseable {
   ///
   /// @param firstCompleteBuckets called at the end, because garbage collection deletes whole files
   ///   regardless of snapshots
-  public StoreHasher(Database database, Supplier<Map<String, Integer>> firstCompleteBuckets) {
+  public StoreHasher(
+      Database database, TokenSet discarded, Supplier<Map<String, Integer>> firstCompleteBuckets) {
     this.database = database;
+    this.discarded = discarded;
     this.firstCompleteBuckets = firstCompleteBuckets;
     this.snapshot = database.longSnapshot();
     this.families = database.families();
@@ -101,7 +107,11 @@ public final class StoreHasher implements AutoCloseable {
         byte[] key = iterator.key();
         byte[] value = iterator.value();
         bytes += RECORD_BYTES + key.length + value.length;
-        if (current != ColumnFamily.META || MetaKeys.isReplicated(key)) {
+        boolean replicated =
+            current == ColumnFamily.META
+                ? MetaKeys.isReplicated(key)
+                : !PurgedRecords.matches(discarded, current, key, key.length, value);
+        if (replicated) {
           add(current, key, value);
         }
       }

@@ -35,7 +35,7 @@ public final class TokenRecords {
   private static final long SCANNED_BYTES_MAX = 32 << 20;
 
   /// The cost of an iterator step, in bytes.
-  static final int STEP_BYTES = 128;
+  private static final int STEP_BYTES = 128;
 
   private static final byte[] NONE = {};
 
@@ -95,7 +95,7 @@ public final class TokenRecords {
     }
   }
 
-  static byte[] cursor(ColumnFamily family, BoundedIterator iterator) {
+  private static byte[] cursor(ColumnFamily family, BoundedIterator iterator) {
     byte[] cursor = new byte[1 + iterator.keyLength()];
     cursor[0] = family.code();
     System.arraycopy(iterator.keyBuffer(), 0, cursor, 1, iterator.keyLength());

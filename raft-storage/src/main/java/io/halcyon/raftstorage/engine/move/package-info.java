@@ -1,5 +1,5 @@
-/// Finds the raw records of some tokens, to copy them to another shard or to purge them, and tracks
-/// the writes to them meanwhile.
+/// Finds the raw records of some tokens, to copy them to another shard, and tracks the writes to
+/// them meanwhile.
 ///
 /// Must not know the steps of a move or a split. Start reading at {@link
 /// io.halcyon.raftstorage.engine.move.TokenRecords}.

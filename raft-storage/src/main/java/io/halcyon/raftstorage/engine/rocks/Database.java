@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactionOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -71,13 +72,17 @@ public final class Database implements AutoCloseable {
   private final WriteOptions writes = new WriteOptions().setDisableWAL(true);
   private final FlushOptions flushes = new FlushOptions().setWaitForFlush(true);
   private final CompactRangeOptions compactions =
-      new CompactRangeOptions().setExclusiveManualCompaction(false).setCanceled(false);
+      new CompactRangeOptions()
+          .setExclusiveManualCompaction(false)
+          .setCanceled(false)
+          .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kSkip);
   private final CompactRangeOptions rewrites =
       new CompactRangeOptions()
           .setExclusiveManualCompaction(false)
           .setCanceled(false)
           .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForce);
   private final ReentrantLock fileDrops = new ReentrantLock();
+  private final ReentrantLock compactingFiles = new ReentrantLock();
   private final AtomicBoolean closing = new AtomicBoolean();
 
   private Database(
@@ -332,6 +337,40 @@ public final class Database implements AutoCloseable {
     }
   }
 
+  /// Compacts files on the calling thread, and returns the new ones; {@link #close} cancels it.
+  public List<String> compactFiles(
+      ColumnFamily family, List<String> files, int level, CompactionOptions how)
+      throws RocksDBException {
+    compactingFiles.lock();
+    try {
+      if (closing.get()) {
+        throw new HalcyonException(new Failure.Unavailable("the replica's store is closed"));
+      }
+      return rocks.compactFiles(how, handle(family), files, level, 0, null);
+    } finally {
+      compactingFiles.unlock();
+    }
+  }
+
+  private void cancelCompactFiles() {
+    if (compactingFiles.isLocked()) {
+      rocks.abortAllCompactions();
+      compactingFiles.lock();
+      try {
+        // A flush that is in progress may wait for a compaction.
+        rocks.resumeAllCompactions();
+      } finally {
+        compactingFiles.unlock();
+      }
+    }
+  }
+
+  /// Returns whether a snapshot is in use that does not see the write with this sequence number.
+  public boolean hasSnapshotBefore(long sequence) {
+    return property(ColumnFamily.META, "rocksdb.num-snapshots") > 0
+        && property(ColumnFamily.META, "rocksdb.oldest-snapshot-sequence") < sequence;
+  }
+
   public Snapshot snapshot() {
     return rocks.getSnapshot();
   }
@@ -448,6 +487,7 @@ public final class Database implements AutoCloseable {
     }
     compactions.setCanceled(true);
     rewrites.setCanceled(true);
+    cancelCompactFiles();
     gate.close();
     memtables.remove(this);
     synchronized (longSnapshots) {

@@ -153,6 +153,9 @@ public final class StoreOptions implements AutoCloseable {
         .setLevelCompactionDynamicLevelBytes(true)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setTableFormatConfig(table(family, resources));
+    options.setCompactionFilterFactory(ThreadCompactionFilter.factory());
+    // With a filter, RocksDB would by default rewrite every file after 30 days.
+    options.setPeriodicCompactionSeconds(0);
     if (family.access() == ColumnFamily.Access.POINT) {
       // Each write looks up its own request id, which is normally absent. The filter skips the
       // memtable search and cuts that cost to a third.

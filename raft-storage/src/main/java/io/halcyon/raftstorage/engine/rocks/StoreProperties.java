@@ -7,6 +7,7 @@ public final class StoreProperties {
   static final String WRITES_STOPPED = "rocksdb.is-write-stopped";
   static final String DELAYED_WRITE_RATE = "rocksdb.actual-delayed-write-rate";
   public static final String PENDING_COMPACTION_BYTES = "rocksdb.estimate-pending-compaction-bytes";
+  public static final String COMPACTION_PENDING = "rocksdb.compaction-pending";
   public static final String LIVE_BYTES = "rocksdb.estimate-live-data-size";
   public static final String SST_BYTES = "rocksdb.total-sst-files-size";
   public static final String KEYS = "rocksdb.estimate-num-keys";

@@ -10,7 +10,8 @@ import io.halcyon.raftstorage.engine.format.Layout;
 import io.halcyon.raftstorage.engine.format.MetaKeys;
 import io.halcyon.raftstorage.engine.format.MovedRecord;
 import io.halcyon.raftstorage.engine.format.VersionSlice;
-import io.halcyon.raftstorage.engine.move.PurgeRanges;
+import io.halcyon.raftstorage.engine.purge.DiscardedTokens;
+import io.halcyon.raftstorage.engine.purge.PurgeRanges;
 import io.halcyon.raftstorage.engine.read.HistoryLookup;
 import io.halcyon.raftstorage.engine.read.PrefixTimestamps;
 import io.halcyon.raftstorage.engine.rocks.BatchBuffer;
@@ -39,6 +40,7 @@ final class EntryApplier {
   private final OutcomeFilter outcomes;
   private final AttemptFilter attempts;
   private final OutOfOrderWrite outOfOrder;
+  private final DiscardedTokens discarded;
   private final PurgeRanges purges;
   private final VersionSlice old = new VersionSlice();
   private final VersionSlice next = new VersionSlice();
@@ -59,6 +61,7 @@ final class EntryApplier {
       OutcomeFilter outcomes,
       AttemptFilter attempts,
       PrefixTimestamps prefixes,
+      DiscardedTokens discarded,
       BatchBuffer batch,
       EntryReader anyEntry) {
     this.rows = rows;
@@ -69,7 +72,8 @@ final class EntryApplier {
     this.batch = batch;
     this.outOfOrder = new OutOfOrderWrite(new HistoryLookup(database), batch);
     this.entry = anyEntry;
-    this.purges = new PurgeRanges(database);
+    this.discarded = discarded;
+    this.purges = new PurgeRanges(database, discarded);
   }
 
   /// Adds the records of `entry` to the batch, and leaves the entry rewound.
@@ -244,7 +248,13 @@ final class EntryApplier {
   }
 
   private void meta() {
-    byte[] key = MetaKeys.named(entry.key());
+    byte[] name = entry.key();
+    if (DiscardedTokens.isNamed(name)) {
+      discarded.apply(entry, batch);
+      // The records of discarded tokens are removed without invalidating them.
+      rows.invalidateAll();
+    }
+    byte[] key = MetaKeys.named(name);
     if (entry.valueLength() == 0) {
       batch.delete(ColumnFamily.META, key, 0, key.length);
     } else {

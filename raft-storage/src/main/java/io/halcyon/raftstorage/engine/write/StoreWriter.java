@@ -19,6 +19,7 @@ import io.halcyon.raftstorage.engine.format.MetaKeys;
 import io.halcyon.raftstorage.engine.format.SplitPoint;
 import io.halcyon.raftstorage.engine.ingest.SstIngester;
 import io.halcyon.raftstorage.engine.move.TokenWriteTracker;
+import io.halcyon.raftstorage.engine.purge.DiscardedTokens;
 import io.halcyon.raftstorage.engine.read.WriteWatermarks;
 import io.halcyon.raftstorage.engine.rocks.BatchBuffer;
 import io.halcyon.raftstorage.engine.rocks.Database;
@@ -39,6 +40,7 @@ public final class StoreWriter {
   private final AttemptFilter attempts;
   private final WriteWatermarks watermarks;
   private final RecentWrites recent;
+  private final DiscardedTokens discarded;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -93,6 +95,11 @@ public final class StoreWriter {
     forgottenBeforeMillis = storedDedupHorizon(database);
     recordedIndex = state.index();
     recent = budget.open(state.maxTimestamp());
+    discarded = new DiscardedTokens(database, lock);
+  }
+
+  public DiscardedTokens discarded() {
+    return discarded;
   }
 
   public RecentWrites recent() {
@@ -275,7 +282,8 @@ public final class StoreWriter {
   private EntryApplier applier(EntryReader entry) {
     if (applier == null) {
       applier =
-          new EntryApplier(database, rows, outcomes, attempts, watermarks.prefixes(), batch, entry);
+          new EntryApplier(
+              database, rows, outcomes, attempts, watermarks.prefixes(), discarded, batch, entry);
     }
     return applier;
   }

@@ -1,21 +1,17 @@
 package io.halcyon.raftstorage.engine.move;
 
+import static io.halcyon.raftstorage.engine.RandomRecords.records;
 import static io.halcyon.raftstorage.engine.StoreFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.raftstorage.engine.RandomRecords;
 import io.halcyon.raftstorage.engine.StoreFixture;
-import io.halcyon.raftstorage.engine.format.Layout;
 import io.halcyon.raftstorage.entry.EntryReader;
-import io.halcyon.raftstorage.entry.EntryWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -27,8 +23,7 @@ class TokenRecordsPropertyTest {
       TokenSet.of(new long[] {0, Long.MIN_VALUE}, new long[] {Long.MAX_VALUE / 2, -(1L << 62)});
   private static final TokenSet ALL = TokenSet.of(new long[] {0}, new long[] {-1});
 
-  private long clock = HlcTimestamp.packMillis(1_000_000);
-  private long requests;
+  private final RandomRecords generator = new RandomRecords();
 
   @SeededTest(runs = 8)
   void copyingWhileTheSourceIsWrittenGivesTheSameRecords(
@@ -111,7 +106,7 @@ class TokenRecordsPropertyTest {
       byte[] value = new byte[1 << 20];
       for (int i = 0; i < KEYS; i++) {
         byte[] key = bytes("\1k" + i);
-        source.apply(entry -> entry.put(key, ++clock, 0, value, 0, value.length));
+        source.apply(entry -> entry.put(key, generator.nextTimestamp(), 0, value, 0, value.length));
       }
       TokenSet none = TokenSet.of(new long[] {0}, new long[] {0});
       assertThat(source.store.records(none, new byte[0], 512, false).next()).isNotNull();
@@ -126,7 +121,7 @@ class TokenRecordsPropertyTest {
       byte[] value = new byte[100_000];
       for (int i = 0; i < KEYS; i++) {
         byte[] key = bytes("\1k" + i);
-        source.apply(entry -> entry.put(key, ++clock, 0, value, 0, value.length));
+        source.apply(entry -> entry.put(key, generator.nextTimestamp(), 0, value, 0, value.length));
       }
       assertThat(source.store.records(tracker, 150_000).count()).isEqualTo(2);
       assertThat(tracker.size()).isEqualTo(KEYS - 2);
@@ -181,7 +176,7 @@ class TokenRecordsPropertyTest {
     for (int key = 0; key < KEYS; key++) {
       byte[] stored = bytes("\1k" + key);
       if (HALF.contains(StoredKey.token(stored))) {
-        long ts = clock - random.nextLong(HlcTimestamp.packMillis(100_000));
+        long ts = generator.nextTimestamp() - random.nextLong(HlcTimestamp.packMillis(100_000));
         assertThat(target.read("\1k" + key, ts)).isEqualTo(source.read("\1k" + key, ts));
         assertThat(target.store.lastWriteAfter(stored, ts))
             .isEqualTo(source.store.lastWriteAfter(stored, ts));
@@ -191,49 +186,7 @@ class TokenRecordsPropertyTest {
 
   private void writes(StoreFixture db, RandomGenerator random, int count) {
     for (int i = 0; i < count; i++) {
-      db.apply(entry -> write(entry, "\1k" + random.nextInt(KEYS), random));
+      db.apply(entry -> generator.write(entry, "\1k" + random.nextInt(KEYS), random));
     }
-  }
-
-  private void write(EntryWriter entry, String key, RandomGenerator random) {
-    clock += HlcTimestamp.packMillis(random.nextInt(2_000)) + 1;
-    byte[] stored = bytes(key);
-    byte[] value = bytes("v" + random.nextInt(1_000_000));
-    long created = HlcTimestamp.millisOf(clock);
-    switch (random.nextInt(7)) {
-      case 0 -> entry.delete(stored, clock);
-      case 1 -> entry.put(stored, clock, created + 50_000, value, 0, value.length);
-      case 2 -> entry.putIntent(stored, value);
-      case 3 -> entry.removeIntent(stored);
-      case 4 -> entry.remember(withToken(stored), created, value);
-      case 5 -> entry.putTxn(withToken(stored), value);
-      default -> entry.put(stored, clock, 0, value, 0, value.length);
-    }
-    requests++;
-    entry.outcome(new RequestId(1, requests, created), StoredKey.token(stored), value);
-  }
-
-  private static byte[] withToken(byte[] stored) {
-    byte[] key = new byte[Long.BYTES + stored.length];
-    Layout.LONG.set(key, 0, StoredKey.token(stored));
-    System.arraycopy(stored, 0, key, Long.BYTES, stored.length);
-    return key;
-  }
-
-  private static List<String> records(StoreFixture db, TokenSet tokens) {
-    List<String> records = new ArrayList<>();
-    byte[] cursor = {};
-    while (cursor != null) {
-      RecordPage page = db.store.records(tokens, cursor, 1 << 20, false);
-      EntryReader effects = new EntryReader(page.effects(), 0, page.effects().length);
-      while (effects.next()) {
-        int end = effects.valueOffset() + effects.valueLength();
-        records.add(
-            HexFormat.of()
-                .formatHex(Arrays.copyOfRange(effects.buffer(), effects.keyOffset(), end)));
-      }
-      cursor = page.next();
-    }
-    return records;
   }
 }
