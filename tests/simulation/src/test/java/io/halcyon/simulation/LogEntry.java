@@ -57,9 +57,15 @@ record LogEntry(long term, Payload payload) {
         TxnRing.Version ring, TxnState.Part part, long mark, Map<Integer, Value> locks)
         implements Effect {}
 
-    /// Marks some keys as purged, with or without deleting them, and applies another effect in the
-    /// same entry.
+    /// Takes some keys out of those that a split has left, and applies another effect in the same
+    /// entry.
     record Purged(Set<Key> keys, Effect along) implements Effect {}
+
+    /// Lets each replica drop the records of some keys whenever it likes.
+    record Discarded(Set<Key> keys) implements Effect {}
+
+    /// Deletes the records of `cleared`, and ends the discarding of `keys`.
+    record Readmitted(Set<Key> keys, Set<Key> cleared) implements Effect {}
 
     /// Closes a timestamp.
     record Closed(long timestamp) implements Effect {}

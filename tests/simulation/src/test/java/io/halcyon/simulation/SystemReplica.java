@@ -70,6 +70,8 @@ final class SystemReplica implements RaftMember.Listener {
           Effect.Closed _,
           Effect.Split _,
           Effect.Checkpoint _,
+          Effect.Discarded _,
+          Effect.Readmitted _,
           Effect.Purged _ -> {}
       case Effect.SetGrantors set -> {
         if (set.grantors().epoch() == grantors.epoch() + 1) {

@@ -121,7 +121,10 @@ final class TxnMover {
               () -> done(owned[0]));
         }
         case Step.ClearTarget clear ->
-            take(clear.session(), TxnState.Part.nothing(move.keys()), () -> done(true));
+            callLeader(
+                move.to(),
+                (replica, reply) -> replica.ownership().clear(clear.session(), move.keys(), reply),
+                () -> done(true));
         case Step.Follow _ -> {
           List<NodeId> voters = cluster.healthyVoters(move.from());
           source = voters.get(cluster.scheduler().random().nextInt(voters.size()));

@@ -155,6 +155,10 @@ public enum TxnMutation {
   PURGE_OF_UNOWNED,
   /// R4: keys that have moved back are still purged.
   PURGE_OF_RETURNED,
+  /// R5: a replica goes on dropping the records of discarded keys that have moved back.
+  PURGE_OF_READMITTED,
+  /// R5: of discarded keys that move back, only the records that the leader still has are deleted.
+  CLEAR_WHAT_THE_LEADER_HAS,
   /// A commit whose keys were separated is prepared without checking whether it was decided.
   REGROUP_WITHOUT_STATUS,
 

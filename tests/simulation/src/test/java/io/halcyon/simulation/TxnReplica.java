@@ -142,6 +142,10 @@ final class TxnReplica implements RaftMember.Listener {
     } else if (effect instanceof LogEntry.Effect.Purged purged) {
       ownership.purged(purged.keys());
       return apply(purged.along());
+    } else if (effect instanceof LogEntry.Effect.Discarded discarded) {
+      ownership.discarded(discarded.keys());
+    } else if (effect instanceof LogEntry.Effect.Readmitted readmitted) {
+      ownership.readmitted(readmitted);
     }
     return false;
   }

@@ -1,5 +1,6 @@
 package io.halcyon.simulation;
 
+import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.simulation.LogEntry.Effect;
 import io.halcyon.txn.lock.LockHandover;
@@ -13,7 +14,10 @@ import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Write;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -48,6 +52,10 @@ final class TxnTokenOwnership {
   private boolean proposed;
   private @Nullable Value departed;
   private final Set<Key> unpurged = new TreeSet<>();
+  private final Set<Key> discarded = new TreeSet<>();
+
+  /// The discarded keys whose records this replica still has.
+  private final NavigableSet<Key> undropped = new TreeSet<>();
 
   TxnTokenOwnership(
       TxnSimulationContext context, NodeProcess node, RaftMember raft, TxnReplica replica) {
@@ -84,17 +92,40 @@ final class TxnTokenOwnership {
     unpurged.removeAll(keys);
   }
 
-  /// Deletes one key at a time, so that moves overlap the purge.
+  void discarded(Set<Key> keys) {
+    discarded.addAll(keys);
+    undropped.addAll(keys);
+  }
+
+  void readmitted(Effect.Readmitted effect) {
+    state().take(TxnState.Part.nothing(effect.cleared()));
+    if (!state().part(effect.keys()).versions().values().stream().allMatch(Map::isEmpty)) {
+      throw new InvariantViolation("R5: old versions of " + effect.keys() + " return with them");
+    }
+    discarded.removeAll(effect.keys());
+    if (!context.hasMutation(TxnMutation.PURGE_OF_READMITTED)) {
+      undropped.removeAll(effect.keys());
+    }
+  }
+
+  /// The leader discards the keys. Each replica then drops one at a time, so that moves overlap the
+  /// purge, and replicas differ.
   private void purge() {
-    if (!unpurged.isEmpty() && replica.leads() && !busy() && !context.splitUnfinished()) {
-      Set<Key> next = Set.of(unpurged.iterator().next());
-      Set<Key> deleted = new TreeSet<>(next);
+    if (!undropped.isEmpty()) {
+      Set<Key> dropped = new TreeSet<>(Set.of(undropped.removeFirst()));
       if (context.hasMutation(TxnMutation.PURGE_OF_UNOWNED)) {
-        deleted.addAll(TxnSimulationContext.KEYS);
-        deleted.removeAll(state().owned());
+        dropped.addAll(TxnSimulationContext.KEYS);
+        dropped.removeAll(state().owned());
       }
-      replica.propose(
-          new Effect.Purged(next, new Effect.Taken(TxnState.Part.nothing(deleted))), _ -> {});
+      state().take(TxnState.Part.nothing(dropped));
+    }
+    if (!unpurged.isEmpty() && replica.leads() && !context.splitUnfinished()) {
+      submit(
+          () -> {
+            Set<Key> keys = new TreeSet<>(unpurged);
+            return new Effect.Purged(keys, new Effect.Discarded(keys));
+          },
+          _ -> {});
     }
   }
 
@@ -279,6 +310,23 @@ final class TxnTokenOwnership {
 
   boolean mayWrite(MoveSession session) {
     return fence.mayWrite(session) || context.hasMutation(TxnMutation.MOVE_WITHOUT_SESSIONS);
+  }
+
+  /// Deletes what the shard has of the keys that a session will copy in.
+  void clear(MoveSession session, Set<Key> keys, Consumer<Boolean> reply) {
+    if (Collections.disjoint(keys, discarded)) {
+      take(session, TxnState.Part.nothing(keys), reply);
+      return;
+    }
+    submit(
+        () -> {
+          Set<Key> cleared = new TreeSet<>(keys);
+          if (context.hasMutation(TxnMutation.CLEAR_WHAT_THE_LEADER_HAS)) {
+            cleared.removeIf(key -> discarded.contains(key) && !undropped.contains(key));
+          }
+          return mayWrite(session) ? new Effect.Readmitted(keys, cleared) : null;
+        },
+        reply);
   }
 
   /// Writes the records that were read at the source.
