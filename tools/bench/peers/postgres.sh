@@ -4,7 +4,8 @@
 # copies, as in Halcyon. Data, logs and process ids go under $BENCH_WORK/postgres;
 # start begins with empty data, stop ends only what start began. As root, the servers run as user postgres.
 # `start --reference` starts one server with nothing durable instead, to compare answers with.
-# The port is POSTGRES_PORT (23931). Needs Debian's postgresql-15, or PGBIN=directory of initdb, pg_ctl and pg_basebackup.
+# The port is POSTGRES_PORT (23931), and max_wal_size is POSTGRES_MAX_WAL_SIZE (8GB).
+# Needs Debian's postgresql-15, or PGBIN=directory of initdb, pg_ctl and pg_basebackup.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 bin=${PGBIN:-/usr/lib/postgresql/15/bin}
 dir=$BENCH_WORK/postgres
@@ -52,12 +53,12 @@ start() {
   initialize
   # Memory and log sizes above the defaults, so that neither reads nor checkpoints hold it back; durability is
   # the default everywhere.
-  as_postgres tee -a "$dir/p/postgresql.conf" >/dev/null <<'C'
+  as_postgres tee -a "$dir/p/postgresql.conf" >/dev/null <<C
 listen_addresses = '127.0.0.1'
 unix_socket_directories = ''
 shared_buffers = 1GB
 max_connections = 300
-max_wal_size = 8GB
+max_wal_size = ${POSTGRES_MAX_WAL_SIZE:-8GB}
 checkpoint_timeout = 15min
 wal_level = replica
 max_wal_senders = 10

@@ -204,6 +204,7 @@ final class ClusterJson {
     json.writeNumberField(
         "bytes", own.stream().mapToLong(ReplicaStatus::getStoreBytes).max().orElse(0));
     json.writeNumberField("share", shares.getOrDefault(shard.getId(), 0.0));
+    json.writeBooleanField("purging", own.stream().anyMatch(ReplicaStatus::getPurging));
     json.writeEndObject();
   }
 
