@@ -191,6 +191,21 @@ class StorePurgeTest {
   }
 
   @Test
+  void theMarkerOfAnAttemptOnTheWholeShardIsKeptAndHashed() {
+    try (StoreFixture db = new StoreFixture(directory)) {
+      byte[] marker = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 3, 7};
+      db.apply(entry -> entry.remember(marker, 1_000, bytes("aborted")));
+      discard(db, ALL);
+
+      finish(db, db.store.splits().purge());
+      clear(db, ALL, 1 << 20).forEach(db::apply);
+
+      assertThat(db.store.remembered(1_000, marker)).isEqualTo(bytes("aborted"));
+      assertThat(hash(db)).extracting(StoreHash.Part::family).contains("remembered");
+    }
+  }
+
+  @Test
   void aFailureInTheFilterFailsTheStepAndLosesNothing() {
     try (StoreFixture db = filled()) {
       List<String> kept = records(db, ALL.minus(HALF));
