@@ -661,6 +661,11 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     return measured(() -> database.filesAtLevel(level));
   }
 
+  /// Returns how many records of ingested files were copied since the store was opened.
+  public long copiedRecords() {
+    return writer.copiedRecords();
+  }
+
   private long measured(Supplier<Long> measure) {
     try {
       return guarded(measure);

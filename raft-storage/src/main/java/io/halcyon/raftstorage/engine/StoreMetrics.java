@@ -82,6 +82,7 @@ public final class StoreMetrics {
       Tags levelTags = tags.and("level", Integer.toString(level));
       meters.add(gauge("files", null, levelTags, store, current -> current.filesAtLevel(at)));
     }
+    meters.add(gauge("ingest.copied", null, tags, store, ShardStore::copiedRecords));
     meters.add(gauge("applied.index", null, tags, store, ShardStore::appliedIndex));
     meters.add(gauge("durable.index", null, tags, store, ShardStore::durableIndex));
     byShard.put(shard, meters);

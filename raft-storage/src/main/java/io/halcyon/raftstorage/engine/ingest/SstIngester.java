@@ -2,11 +2,12 @@ package io.halcyon.raftstorage.engine.ingest;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.raftstorage.engine.format.ColumnFamily;
 import io.halcyon.raftstorage.engine.rocks.BatchBuffer;
 import io.halcyon.raftstorage.engine.rocks.Database;
 import io.halcyon.raftstorage.engine.rocks.StoreProperties;
-import io.halcyon.raftstorage.entry.SstFile;
+import io.halcyon.raftstorage.entry.Ingestion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,27 +24,42 @@ import org.rocksdb.Status;
 /// batch. The content is the same either way, so each replica decides independently.
 ///
 /// A linked file is durable before the applied index is, which is the one exception to S1. That is
-/// safe because a file that overlaps a memtable is never linked, so no earlier entry that is
+/// safe because a file is never linked while it overlaps a memtable, so no earlier entry that is
 /// replayed writes its keys. Replaying the file's own entry writes the same records again. Until
 /// then reads skip them, since they are above every timestamp that earlier entries have closed.
 ///
 /// Used by the apply thread.
 public final class SstIngester {
-  /// Far below the count at which RocksDB delays writes.
-  static final int LEVEL_0_FILES_MAX = 12;
+  /// Leaves room for the flushes of other writes below the count at which RocksDB delays them.
+  static final int LEVEL_0_FILES_MAX = 28;
 
   private SstIngester() {}
 
+  /// Returns the number of copied records.
+  ///
   /// @param mayLink false if the records must pass through the batch
+  /// @param flush flushes the store, and leaves the batch empty
   /// @throws HalcyonException with `Corrupted` if the file is missing or damaged
-  public static void apply(Database database, SstFile file, boolean mayLink, BatchBuffer batch) {
-    Path path = StagedFiles.path(StagedFiles.directoryOf(database.directory()), file);
-    var _ = StagedFiles.read(database.shard(), path, file);
+  public static int apply(
+      Database database, Ingestion ingestion, boolean mayLink, Runnable flush, BatchBuffer batch) {
+    Path path = StagedFiles.path(StagedFiles.directoryOf(database.directory()), ingestion.file());
+    var _ = StagedFiles.read(database.shard(), path, ingestion.file());
     try {
-      boolean linked = mayLink && level0Files(database) < LEVEL_0_FILES_MAX && link(database, path);
-      if (!linked) {
-        copy(database, path, batch);
+      if (!mayLink || level0Files(database) >= LEVEL_0_FILES_MAX) {
+        return copy(database, path, batch);
       }
+      if (link(database, path)) {
+        return 0;
+      }
+      // Only its loader writes a table, so one flush clears the way for a whole run of files.
+      // Clients may keep writing between key-value pairs.
+      if (ingestion.first()[0] == StoredKey.SQL) {
+        flush.run();
+        if (link(database, path)) {
+          return 0;
+        }
+      }
+      return copy(database, path, batch);
     } catch (RocksDBException e) {
       throw database.fatal(e);
     } catch (IOException e) {
@@ -58,7 +74,7 @@ public final class SstIngester {
             .getProperty(database.handle(ColumnFamily.NEWEST), StoreProperties.filesAtLevel(0)));
   }
 
-  /// Returns false if the file overlaps a memtable: the shard's writes would wait for its flush.
+  /// Returns false if the file overlaps a memtable.
   private static boolean link(Database database, Path path) throws RocksDBException, IOException {
     // RocksDB deletes the path that it ingests, and the log still needs the file, so pass it a hard
     // link.
@@ -81,17 +97,19 @@ public final class SstIngester {
     }
   }
 
-  private static void copy(Database database, Path path, BatchBuffer batch)
-      throws RocksDBException {
+  private static int copy(Database database, Path path, BatchBuffer batch) throws RocksDBException {
     try (Options options = database.optionsOf(ColumnFamily.NEWEST);
         ReadOptions reads = new ReadOptions();
         SstFileReader reader = new SstFileReader(options)) {
       reader.open(path.toString());
       try (SstFileReaderIterator records = reader.newIterator(reads.setFillCache(false))) {
+        int count = 0;
         for (records.seekToFirst(); records.isValid(); records.next()) {
           batch.put(ColumnFamily.NEWEST, records.key(), records.value());
+          count++;
         }
         records.status();
+        return count;
       }
     }
   }

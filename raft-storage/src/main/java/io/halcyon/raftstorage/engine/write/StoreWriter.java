@@ -25,6 +25,7 @@ import io.halcyon.raftstorage.engine.rocks.BatchBuffer;
 import io.halcyon.raftstorage.engine.rocks.Database;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.Ingestion;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class StoreWriter {
   private final WriteWatermarks watermarks;
   private final RecentWrites recent;
   private final DiscardedTokens discarded;
+  private final LongAdder copiedRecords = new LongAdder();
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -158,7 +160,9 @@ public final class StoreWriter {
           rows.invalidateRange(ingestion.first(), ingestion.last());
           // A token move tracks writes through the batch, so the file must not be linked during a
           // move.
-          SstIngester.apply(database, ingestion.file(), tracker == null, batch);
+          copiedRecords.add(
+              SstIngester.apply(
+                  database, ingestion, tracker == null, this::flushBeforeBatch, batch));
         }
         applier(entry).build(entry, before.maxTimestamp(), watermarks.maxDeletion());
         if (dedupHorizon > forgottenBeforeMillis) {
@@ -196,6 +200,21 @@ public final class StoreWriter {
       batch = BatchBuffer.of(database);
       applier = null;
     }
+  }
+
+  private void flushBeforeBatch() {
+    lock.lock();
+    try {
+      flush();
+      batch.reset();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Returns how many records of ingested files were copied instead of linked.
+  public long copiedRecords() {
+    return copiedRecords.sum();
   }
 
   /// Records that the store is being hashed at the applied index.

@@ -217,25 +217,47 @@ class IngestionTest {
   }
 
   @Test
-  void aFileThatOverlapsTheMemtableForcesNoFlush() throws IOException {
+  void keyValuePairsThatOverlapTheMemtableForceNoFlush() throws IOException {
     db.put("kb", 1, "x");
     ingest(50, "ka", "kc");
     assertThat(db.scan("a", "z", false, 50, 10)).isEqualTo("ka=0 kb=x kc=1");
     assertThat(StoreFixture.tables(db.directory)).isEmpty();
+    assertThat(db.store.copiedRecords()).isEqualTo(2);
+  }
+
+  @Test
+  void rowsThatOverlapTheMemtableAreLinkedAfterAFlush() throws IOException {
+    String table = "\2\0\0\0\1\0\1";
+    db.put(table + "b", 1, "x");
+    long flushed = db.index;
+    Ingestion ingestion = staged.build(db.store, pairs(table + "a", table + "c"), 50);
+
+    db.apply(entry -> entry.ingest(ingestion));
+    ingest(51, table + "aa", table + "d");
+
+    assertThat(db.store.copiedRecords()).isZero();
+    assertThat(db.store.durableIndex()).isEqualTo(flushed);
+    assertThat(db.scan(table, table + "z", false, 51, 10).replace(table, ""))
+        .isEqualTo("a=0 aa=0 b=x c=1 d=1");
+    try (StoreFixture restarted = crashed("crash")) {
+      assertThat(restarted.index).isEqualTo(flushed);
+      restarted.apply(entry -> entry.ingest(ingestion));
+      assertThat(hash(restarted)).isEqualTo(hash(db));
+    }
   }
 
   @Test
   void overlappingFilesDoNotPileUpWhileCompactionsLag() throws IOException, RocksDBException {
-    List<SstFile> files = new ArrayList<>();
-    for (int i = 0; i < 25; i++) {
-      files.add(staged.build(db.store, pairs("ka" + i, "kz" + i), 50).file());
+    List<Ingestion> files = new ArrayList<>();
+    for (int i = 0; i < SstIngester.LEVEL_0_FILES_MAX + 10; i++) {
+      files.add(staged.build(db.store, pairs("ka" + i, "kz" + i), 50));
     }
     db.store.close();
     try (Database database =
         Database.open(StoreFixture.SHARD, db.directory, db.environment.rocks())) {
       database.rocks().pauseBackgroundWork();
       BatchBuffer batch = BatchBuffer.of(database);
-      files.forEach(file -> SstIngester.apply(database, file, true, batch));
+      files.forEach(file -> SstIngester.apply(database, file, true, () -> {}, batch));
       long level0 = database.filesAtLevel(0);
       int linked = StoreFixture.tables(db.directory).size();
       database.rocks().continueBackgroundWork();
