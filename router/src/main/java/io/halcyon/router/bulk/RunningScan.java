@@ -34,8 +34,12 @@ import io.halcyon.sql.storage.WaitTimer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -59,8 +63,12 @@ public final class RunningScan implements ShardScan {
   /// How often a shard may respond `NotOwner` before a newer ring names the new owner.
   private static final int REFUSALS_MAX = 50;
 
+  /// Orders resume keys. An empty one stands for the end of the range.
+  private static final Comparator<ByteString> END_ORDER =
+      Comparator.comparing(ByteString::isEmpty)
+          .thenComparing(ByteString.unsignedLexicographicalComparator());
+
   private final BlockingShardClient calls;
-  private final ByteString end;
   private final long readAt;
   private final boolean followerRead;
   private final ByteString fragment;
@@ -73,6 +81,10 @@ public final class RunningScan implements ShardScan {
   private final List<Part> parts = new ArrayList<>();
   // The parts whose next page is requested or has arrived, in the order of their requests.
   private final Deque<Part> requested = new ArrayDeque<>();
+  // The pages that have arrived for `nextLowest`; at most one of each part.
+  private final Queue<Page> held =
+      new PriorityQueue<>(Comparator.comparing(Page::resume, END_ORDER));
+  private ByteString end;
   private boolean repeatableOrder;
   private final @Nullable FanOut fanOut = OpenSession.fanOutOfThread();
   private Consumer<PageCounts> onPage = _ -> {};
@@ -81,7 +93,11 @@ public final class RunningScan implements ShardScan {
   private record ShardResponse(
       @Nullable Part part, @Nullable CallResult result, @Nullable Throwable failure) {}
 
-  private record Page(Part part, ShardFragmentResponse response) {}
+  private record Page(Part part, ShardFragmentResponse response) {
+    ByteString resume() {
+      return response.getResume();
+    }
+  }
 
   /// The remaining range to read on one shard.
   private static final class Part {
@@ -182,16 +198,7 @@ public final class RunningScan implements ShardScan {
   public byte @Nullable [] next() {
     while (!requested.isEmpty() || !unrequested.isEmpty()) {
       Page page = page();
-      onPage.accept(
-          new PageCounts(
-              page.response.getRowsRead(),
-              page.response.getRowsMatched(),
-              page.response.getColocatedRowsReadList()));
-      if (!page.response.getResume().isEmpty()) {
-        page.part.start = page.response.getResume();
-        unrequested.add(page.part);
-      }
-      prefetch();
+      advancePast(page);
       if (!page.response.getOutput().isEmpty()) {
         return page.response.getOutput().toByteArray();
       }
@@ -199,18 +206,56 @@ public final class RunningScan implements ShardScan {
     return null;
   }
 
+  private void advancePast(Page page) {
+    onPage.accept(
+        new PageCounts(
+            page.response.getRowsRead(),
+            page.response.getRowsMatched(),
+            page.response.getColocatedRowsReadList()));
+    if (!page.resume().isEmpty() && !page.resume().equals(end)) {
+      page.part.start = page.resume();
+      unrequested.add(page.part);
+    }
+    prefetch();
+  }
+
   @Override
-  public byte @Nullable [] chunkEnd() {
-    List<ByteString> stops = new ArrayList<>();
+  public byte @Nullable [] nextLowest() {
+    while (holdPageOfEachPart()) {
+      Page page = held.remove();
+      advancePast(page);
+      if (!page.response.getOutput().isEmpty()) {
+        return page.response.getOutput().toByteArray();
+      }
+    }
+    return null;
+  }
+
+  /// Returns false if all parts are finished.
+  private boolean holdPageOfEachPart() {
     while (!requested.isEmpty() || !unrequested.isEmpty()) {
-      stops.add(page().response.getResume());
+      held.add(page());
       prefetch();
     }
-    return stops.stream()
-        .filter(stop -> !stop.isEmpty())
-        .min(ByteString.unsignedLexicographicalComparator())
-        .map(ByteString::toByteArray)
-        .orElse(null);
+    return !held.isEmpty();
+  }
+
+  @Override
+  public byte @Nullable [] truncate() {
+    if (!holdPageOfEachPart() || held.element().resume().isEmpty()) {
+      return null;
+    }
+    end = held.element().resume();
+    for (Iterator<Page> pages = held.iterator(); pages.hasNext(); ) {
+      Page page = pages.next();
+      if (!page.resume().equals(end)) {
+        pages.remove();
+        if (!page.part.start.equals(end)) {
+          unrequested.add(page.part);
+        }
+      }
+    }
+    return end.toByteArray();
   }
 
   @Override
@@ -377,6 +422,7 @@ public final class RunningScan implements ShardScan {
   public void close() {
     requested.clear();
     unrequested.clear();
+    held.clear();
     for (Part part : parts) {
       if (part.inFlight != null) {
         part.inFlight.cancel(false);

@@ -57,6 +57,7 @@ final class ShardedLoad implements KeyLoad {
 
   private ShardMap map;
   private int refusals;
+  private boolean shortRuns;
 
   /// @param visible whether other clients may read and write the keys concurrently
   ShardedLoad(BulkAccess loads, LongSupplier notAfter, boolean visible) {
@@ -73,6 +74,11 @@ final class ShardedLoad implements KeyLoad {
     gatherRefused();
   }
 
+  @Override
+  public void expectShortRuns() {
+    shortRuns = true;
+  }
+
   private void gather(byte[] key, byte[] value) {
     int shard = map.locate(key);
     Batch batch = gathered.computeIfAbsent(shard, _ -> new Batch());
@@ -87,7 +93,7 @@ final class ShardedLoad implements KeyLoad {
     pairs.add(key, value);
     boolean full = visible && pairs.count() == VISIBLE_KEYS_MAX;
     if (!batch.ingest && pairs.size() >= LOGGED_BYTES) {
-      batch.ingest = reserve();
+      batch.ingest = !shortRuns && reserve();
       full |= !batch.ingest;
     }
     if (full) {

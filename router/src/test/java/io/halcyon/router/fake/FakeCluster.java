@@ -16,6 +16,7 @@ import io.halcyon.core.wire.PairReader;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardExportResponse;
+import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.proto.internal.v1.ShardLoadRequest;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
@@ -37,6 +38,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,10 @@ public final class FakeCluster {
 
   /// Called for each load request that reaches its leader; may throw.
   public volatile Consumer<ShardLoadRequest> beforeLoad = _ -> {};
+
+  /// Evaluates a page of a fragment at a shard.
+  public volatile BiFunction<Integer, ShardFragmentRequest, ShardFragmentResponse> fragments =
+      (_, _) -> ShardFragmentResponse.getDefaultInstance();
 
   /// Keys with intents of crashed routers. Reading a key removes it from this set.
   public final Set<ByteString> abandoned = ConcurrentHashMap.newKeySet();
@@ -320,7 +326,7 @@ public final class FakeCluster {
       case SHARD_FRAGMENT ->
           bytes(
               CallResult.newBuilder()
-                  .setShardFragment(ShardFragmentResponse.getDefaultInstance())
+                  .setShardFragment(fragments.apply(request.shard(), call.getShardFragment()))
                   .build());
       case SHARD_DROP -> bytes(CallResult.getDefaultInstance());
       case MULTI_GET, SCAN, SHARD_SIZE, KIND_NOT_SET ->

@@ -98,6 +98,11 @@ public final class StoredKey {
         .array();
   }
 
+  /// Returns the number of a SQL key's index.
+  public static int indexNumber(byte[] stored) {
+    return (short) KeyEncoder.SHORT.get(stored, 1 + Integer.BYTES) & 0xFFFF;
+  }
+
   /// Returns the token of the SQL keys that have a distribution part and the storage id of
   /// `prefix`.
   public static long partToken(byte[] prefix, byte[] part) {

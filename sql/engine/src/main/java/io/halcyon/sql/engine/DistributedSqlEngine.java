@@ -116,8 +116,7 @@ public final class DistributedSqlEngine implements SqlEngine {
             config.statementBytesMax(),
             clock,
             () -> maintenance().startIfDue());
-    this.backfills =
-        new Backfills(storage, catalogs, statistics, clock, config.statementBytesMax());
+    this.backfills = new Backfills(storage, catalogs, statistics, clock, memory);
     this.jobControl = new JobControl(storage);
     this.jobs =
         new Jobs(

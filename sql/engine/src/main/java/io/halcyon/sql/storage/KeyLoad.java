@@ -12,6 +12,10 @@ public interface KeyLoad extends AutoCloseable {
   /// afterwards.
   void put(byte[] key, byte[] value);
 
+  /// Declares that the keys come in short runs that overlap each other. Shards then merge them in
+  /// their memtables, because every run of files would cause a compaction.
+  default void expectShortRuns() {}
+
   /// Waits until all added keys are written. More keys may be added afterwards.
   void finish();
 

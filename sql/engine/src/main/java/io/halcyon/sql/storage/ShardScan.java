@@ -12,10 +12,15 @@ public interface ShardScan extends AutoCloseable {
   /// more.
   byte @Nullable [] next();
 
-  /// Has each shard evaluate one page, and returns the smallest key at which a shard stopped; null
-  /// if all reached the end. This splits a range into chunks of bounded size without transferring
-  /// its rows. Use it instead of {@link #next}, not in addition.
-  byte @Nullable [] chunkEnd();
+  /// Like {@link #next}, but returns the page that ends at the lowest key, so that no shard gets
+  /// ahead of the others. It holds a page of each shard. Use it instead of `next`, not in addition.
+  byte @Nullable [] nextLowest();
+
+  /// Shortens the range so that it ends with the next page of {@link #nextLowest}, and returns the
+  /// new end; null if that page ends the range anyway. The pages before and after this call
+  /// together have exactly the rows below that key. The other shards evaluate their last page
+  /// again.
+  byte @Nullable [] truncate();
 
   /// Has {@link #next} report the rows that shards have read for each page.
   void onPage(Consumer<PageCounts> listener);

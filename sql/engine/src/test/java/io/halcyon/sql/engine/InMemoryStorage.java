@@ -53,7 +53,7 @@ public final class InMemoryStorage implements Storage {
   public int level = Integer.MAX_VALUE;
 
   private static final int PAGE = 7;
-  private static final int STRIDE = 4_000;
+
   private static final PSortedMap<byte[], byte[]> NOTHING = TreePMap.empty(Arrays::compareUnsigned);
 
   private final InMemoryPlacement placement = new InMemoryPlacement();
@@ -94,11 +94,20 @@ public final class InMemoryStorage implements Storage {
   /// Gains a permit whenever such a transaction releases its exclusive locks.
   public final Semaphore givenBack = new Semaphore(0);
 
+  /// Called with each key that a bulk load is about to store; may throw.
+  public volatile Consumer<byte[]> loading = _ -> {};
+
+  /// Whether interrupted jobs resume from their checkpoints. Their loads are never undone.
+  public boolean resumesJobs;
+
   /// The timestamp of all reads.
   public long now = 1;
 
   /// Immutable, so that snapshots and savepoints cost nothing.
   private volatile PSortedMap<byte[], byte[]> committed = NOTHING;
+
+  /// The data at the timestamps that {@link #passTime} has ended.
+  private final Map<Long, PSortedMap<byte[], byte[]>> history = new ConcurrentHashMap<>();
 
   /// The keys in the order in which they were stored.
   private final List<byte[]> log = new ArrayList<>();
@@ -106,6 +115,12 @@ public final class InMemoryStorage implements Storage {
   /// Returns the currently committed data.
   public NavigableMap<byte[], byte[]> committed() {
     return committed;
+  }
+
+  /// Moves to a later timestamp. The present data stays readable at the present one.
+  public synchronized void passTime(long packed) {
+    history.put(now, committed);
+    now += packed;
   }
 
   /// Stores a key outside any transaction.
@@ -161,8 +176,11 @@ public final class InMemoryStorage implements Storage {
   }
 
   @Override
-  public StorageTransaction beginAt(long timestamp) {
-    return begin(TransactionMode.READ_ONLY_SNAPSHOT);
+  public synchronized StorageTransaction beginAt(long timestamp) {
+    InMemoryTransaction past = new InMemoryTransaction(true);
+    past.base = history.getOrDefault(timestamp, committed);
+    past.now = past.base;
+    return past;
   }
 
   @Override
@@ -210,10 +228,9 @@ public final class InMemoryStorage implements Storage {
     return level;
   }
 
-  /// This storage keeps no MVCC versions, so a load cannot be rolled back.
   @Override
   public boolean supportsLoadDeadlines() {
-    return false;
+    return resumesJobs;
   }
 
   @Override
@@ -221,6 +238,7 @@ public final class InMemoryStorage implements Storage {
     return new KeyLoad() {
       @Override
       public void put(byte[] key, byte[] value) {
+        loading.accept(key);
         store(key, value);
       }
 
@@ -467,8 +485,17 @@ public final class InMemoryStorage implements Storage {
         }
 
         @Override
-        public byte @Nullable [] chunkEnd() {
-          return left.keySet().stream().skip(STRIDE).findFirst().orElse(null);
+        public byte @Nullable [] nextLowest() {
+          return next();
+        }
+
+        @Override
+        public byte @Nullable [] truncate() {
+          byte[] end = left.keySet().stream().skip(10 * PAGE).findFirst().orElse(null);
+          if (end != null) {
+            left.tailMap(end).clear();
+          }
+          return end;
         }
 
         @Override

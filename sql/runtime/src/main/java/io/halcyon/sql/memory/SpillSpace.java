@@ -40,6 +40,12 @@ public final class SpillSpace {
     return pool.bytesMax() > 0;
   }
 
+  /// Returns whether work that can do without disk space may write this many bytes. Such work
+  /// leaves half of the space to statements that would fail without it.
+  public boolean hasSpare(long count) {
+    return pool.bytes() + count <= pool.bytesMax() / 2;
+  }
+
   /// Returns how many bytes are in use.
   public long bytes() {
     return pool.bytes();

@@ -65,6 +65,7 @@ public record CheckpointKeys(int shadowId) {
         next,
         old.rowsAt(),
         old.rows(),
-        old.rowsExpected());
+        old.rowsExpected(),
+        old.rowsOfRun());
   }
 }

@@ -28,8 +28,11 @@ public record JobRun(
   /// @param work a digest of the backfill plan
   /// @param next the first key that has not been read; null if none remains. See {@link
   ///   CheckpointKeys}
-  /// @param rows the number of rows processed
+  /// @param rows the number of rows before `next`
   /// @param rowsExpected the table's row count according to its statistics; 0 if there are none
+  /// @param rowsOfRun how many rows from `next` on the current run has read. If it is positive,
+  ///   only entries of those rows at `rowsAt` were written after `draftsAt`. Routers of release
+  ///   0.2.0 ignore it, and undo those writes
   public record Checkpoint(
       String work,
       List<Integer> drafts,
@@ -37,7 +40,8 @@ public record JobRun(
       byte @Nullable [] next,
       long rowsAt,
       long rows,
-      long rowsExpected) {}
+      long rowsExpected,
+      long rowsOfRun) {}
 
   public JobRun {
     positions = List.copyOf(positions);
@@ -45,7 +49,7 @@ public record JobRun(
 
   /// Returns the number of rows processed.
   public long rows() {
-    return checkpoint == null ? 0 : checkpoint.rows();
+    return checkpoint == null ? 0 : checkpoint.rows() + checkpoint.rowsOfRun();
   }
 
   public JobRun leasedUntil(long timestamp) {
@@ -53,7 +57,7 @@ public record JobRun(
   }
 
   public JobRun withCheckpoint(Checkpoint now, List<Integer> taken) {
-    return now.rows() > rows()
+    return now.rows() > (checkpoint == null ? 0 : checkpoint.rows())
         ? new JobRun(until, taken, now, 0, null)
         : new JobRun(until, taken, now, setbacks, trouble);
   }

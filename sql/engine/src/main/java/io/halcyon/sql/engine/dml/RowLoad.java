@@ -12,16 +12,20 @@ import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.backfill.IndexLoad;
 import io.halcyon.sql.table.write.TableLoad;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +69,10 @@ public final class RowLoad implements AutoCloseable {
   private List<BufferedBatch> buffered = new ArrayList<>();
   private int count;
   private long bytes;
-  private @Nullable TableLoad load;
+  // At most one is set, once the bulk load has begun.
+  private @Nullable TableLoad inserts;
+  private @Nullable IndexLoad indexes;
+  private boolean hasWrittenRun;
 
   private RowLoad(
       EngineTransaction transaction,
@@ -167,7 +174,7 @@ public final class RowLoad implements AutoCloseable {
   /// @param explain adds context to the error if these rows cannot be written, in this call or a
   ///   later one
   void add(Batch rows, UnaryOperator<SqlError> explain) {
-    if (load != null || !mayLoad) {
+    if (inserts != null || indexes != null || !mayLoad) {
       write(new BufferedBatch(rows, explain));
       return;
     }
@@ -206,12 +213,13 @@ public final class RowLoad implements AutoCloseable {
   }
 
   private void write(BufferedBatch pending) {
-    TableLoad loading = load;
     try {
-      if (loading == null) {
-        write(pending.rows());
+      if (inserts != null) {
+        write(pending.rows(), inserts);
+      } else if (indexes != null) {
+        write(pending.rows(), indexes);
       } else {
-        write(pending.rows(), loading);
+        write(pending.rows());
       }
     } catch (SqlError e) {
       throw pending.explain().apply(e);
@@ -229,20 +237,33 @@ public final class RowLoad implements AutoCloseable {
 
   private void write(Batch rows, TableLoad to) {
     TableDescriptor current = transaction.snapshot().table(table);
-    switch (purpose) {
-      case INSERT, REPLACE -> {
-        transaction.tables().router().requireAccepted(current, rows, context);
-        to.insert(rows);
-        checkForeignKeys(current, rows);
-        transaction.tables().counts().wrote(current, Counter.INSERTED, rows.size());
-        transaction.tableModifier().recordBulkLoad(current, rows.size());
-      }
-      case REWRITE -> {
-        to.rewrite(rows);
-        transaction.tableModifier().recordBulkLoad(current, rows.size());
-      }
-      case FILL_INDEX -> to.fill(index, rows);
+    transaction.tables().router().requireAccepted(current, rows, context);
+    to.insert(rows);
+    checkForeignKeys(current, rows);
+    transaction.tables().counts().wrote(current, Counter.INSERTED, rows.size());
+    transaction.tableModifier().recordBulkLoad(current, rows.size());
+  }
+
+  private void write(Batch rows, IndexLoad to) {
+    to.add(rows);
+    if (purpose == Purpose.REWRITE) {
+      transaction.tableModifier().recordBulkLoad(transaction.snapshot().table(table), rows.size());
     }
+    if (to.isFull()) {
+      writeRun(to);
+    }
+  }
+
+  private void writeRun(IndexLoad from) {
+    hasWrittenRun =
+        storage.readSnapshot(earlier -> {
+          earlier.markBulk();
+          from.writeRun(
+              transaction.storage(),
+              hasWrittenRun ? earlier : null,
+              transaction.timeout()::requireUncancelled);
+          return true;
+        });
   }
 
   private void checkForeignKeys(TableDescriptor current, Batch rows) {
@@ -268,32 +289,46 @@ public final class RowLoad implements AutoCloseable {
     transaction.shadowStorage().add(number);
     transaction.edit().put(after);
     transaction.catalogChanged();
-    load =
-        new TableLoad(
-            storage,
-            transaction.layout(table),
-            transaction.snapshot().schemaName(after.schema()),
-            context,
-            transaction.bytesMax(),
-            () -> Long.MAX_VALUE);
+    TableLayout layout = transaction.layout(table);
+    String schema = transaction.snapshot().schemaName(after.schema());
+    ProcessMemory memory = transaction.shadowStorage().processMemory();
+    if (purpose == Purpose.INSERT || purpose == Purpose.REPLACE) {
+      inserts =
+          new TableLoad(
+              storage, layout, schema, context, memory, transaction.timeout()::requireUncancelled);
+    } else {
+      List<Integer> numbers =
+          purpose == Purpose.REWRITE
+              ? Lists.map(after.indexes(), IndexDescriptor::number)
+              : List.of(index);
+      var loaded = new IndexLoad.Indexes(layout, schema, numbers, Set.of());
+      indexes = new IndexLoad(storage, storage.load(), memory, loaded, context);
+    }
     writeBuffered();
   }
 
   /// Writes the remaining rows, and waits until all are stored.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
   public void finish() {
-    TableLoad loading = load;
-    if (loading == null) {
-      writeBuffered();
+    if (inserts != null) {
+      inserts.finish();
+    } else if (indexes != null) {
+      writeRun(indexes);
     } else {
-      loading.finish();
-      transaction.advanceSnapshot();
+      writeBuffered();
+      return;
     }
+    transaction.advanceSnapshot();
   }
 
   @Override
   public void close() {
-    if (load != null) {
-      load.close();
+    if (inserts != null) {
+      inserts.close();
+    }
+    if (indexes != null) {
+      indexes.close();
     }
   }
 }

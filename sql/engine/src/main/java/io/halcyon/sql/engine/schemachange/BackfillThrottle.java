@@ -3,57 +3,56 @@ package io.halcyon.sql.engine.schemachange;
 import io.halcyon.sql.context.SessionServices;
 import java.time.Duration;
 
-/// Throttles an {@link OnlineBackfill}: chooses the size of each chunk and the pause after it.
-/// Owned by one thread.
-final class BackfillThrottle {
-  /// The initial and maximum number of rows per shard in a chunk.
-  private static final int CHUNK_ROWS_FIRST = 1 << 10;
+/// Paces an {@link OnlineBackfill}: limits the rows and the time of each run, and chooses the pause
+/// after it. Immutable.
+///
+/// @param rowsPerSecond 0 for no limit
+/// @param setbacks how often the job was taken over since it last finished a run
+record BackfillThrottle(int rowsPerSecond, int setbacks) {
 
-  private static final int CHUNK_ROWS_MAX = 1 << 17;
+  /// The longest time for reading a run's rows. That work is lost with the router, and the snapshot
+  /// keeps old versions meanwhile.
+  private static final Duration SORTED_RUN_TIME = Duration.ofMinutes(5);
 
-  /// The maximum growth factor from one chunk to the next.
-  private static final int GROWTH_MAX = 8;
+  /// The same if rows are only validated, where a long run gains nothing.
+  private static final Duration VALIDATED_RUN_TIME = Duration.ofSeconds(4);
 
-  /// The target duration of a chunk, which is also the work that a crash loses.
-  private static final Duration CHUNK_TIME = Duration.ofSeconds(4);
+  /// Under a rate limit, a run has the rows of a second divided by this. It proceeds at full speed
+  /// and slows other work meanwhile, so it must be short.
+  private static final int LIMITED_RUNS_PER_SECOND = 2;
 
-  /// Under a rate limit, a chunk has this many seconds' worth of rows. It runs at full speed and
-  /// slows other work meanwhile, so it must be short.
-  private static final double LIMITED_CHUNK_SECONDS = 0.5;
-
-  private final int rowsPerSecond;
-  private int chunkRows;
-
-  /// @param rowsPerSecond 0 for no limit
-  BackfillThrottle(int rowsPerSecond) {
-    this.rowsPerSecond = rowsPerSecond;
-    // The number of shards is unknown until the first chunk, so start small.
-    this.chunkRows =
-        rowsPerSecond == 0 ? CHUNK_ROWS_FIRST : Math.clamp(rowsPerSecond / 64, 1, CHUNK_ROWS_FIRST);
-  }
+  /// A run exceeds its rows by up to a page of each shard, so pages are small under a limit.
+  private static final int LIMITED_PAGES_PER_SECOND = 64;
 
   /// Returns a throttle for a session's `job_rows_per_second`.
-  static BackfillThrottle of(SessionServices session) {
+  static BackfillThrottle of(SessionServices session, int setbacks) {
     String limit = session.setting("job_rows_per_second");
-    return new BackfillThrottle(limit == null ? 0 : Integer.parseInt(limit));
+    return new BackfillThrottle(limit == null ? 0 : Integer.parseInt(limit), setbacks);
   }
 
-  /// Returns the number of rows per shard for the next chunk.
-  int chunkRows() {
-    return chunkRows;
+  boolean isLimited() {
+    return rowsPerSecond > 0;
   }
 
-  /// Records a finished chunk, and returns how long to pause before the next.
+  /// Returns the maximum number of rows in a shard's page.
+  int pageRows() {
+    return isLimited() ? Math.max(1, rowsPerSecond / LIMITED_PAGES_PER_SECOND) : Integer.MAX_VALUE;
+  }
+
+  /// Returns whether a run has read enough. Each setback halves the time, so that a job also
+  /// advances if its routers keep failing.
   ///
-  /// @param rows the chunk's rows on all shards
-  Duration recordChunk(long rows, Duration took) {
-    double larger = Math.min((double) CHUNK_TIME.toNanos() / (took.toNanos() + 1), GROWTH_MAX);
-    Duration pause = Duration.ZERO;
-    if (rowsPerSecond > 0) {
-      larger = Math.min(larger, rowsPerSecond * LIMITED_CHUNK_SECONDS / Math.max(1, rows));
-      pause = Duration.ofSeconds(rows).dividedBy(rowsPerSecond).minus(took);
-    }
-    chunkRows = Math.clamp((long) (chunkRows * larger), 1, CHUNK_ROWS_MAX);
+  /// @param sorted whether the run has entries
+  boolean endsRun(long rows, Duration took, boolean sorted) {
+    Duration most = sorted ? SORTED_RUN_TIME : VALIDATED_RUN_TIME;
+    return (isLimited() && rows >= rowsPerSecond / LIMITED_RUNS_PER_SECOND)
+        || took.toNanos() >= most.toNanos() >> setbacks;
+  }
+
+  /// Returns how long to pause after a run.
+  Duration pauseAfter(long rows, Duration took) {
+    Duration pause =
+        isLimited() ? Duration.ofSeconds(rows).dividedBy(rowsPerSecond).minus(took) : Duration.ZERO;
     return pause.isNegative() ? Duration.ZERO : pause;
   }
 }

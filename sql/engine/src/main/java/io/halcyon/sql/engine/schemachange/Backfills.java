@@ -10,6 +10,8 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.backfill.BackfillPlan;
 import io.halcyon.sql.table.backfill.BackfillRowProcessor;
@@ -25,20 +27,19 @@ public final class Backfills {
   private final CatalogCache catalogs;
   private final StatisticsCache statistics;
   private final PhysicalClock clock;
-  private final long bytesMax;
+  private final ProcessMemory memory;
 
-  /// @param bytesMax the memory limit of one backfill
   public Backfills(
       Storage storage,
       CatalogCache catalogs,
       StatisticsCache statistics,
       PhysicalClock clock,
-      long bytesMax) {
+      ProcessMemory memory) {
     this.storage = storage;
     this.catalogs = catalogs;
     this.statistics = statistics;
     this.clock = clock;
-    this.bytesMax = bytesMax;
+    this.memory = memory;
   }
 
   /// Returns a processor for a backfill plan.
@@ -54,15 +55,17 @@ public final class Backfills {
   /// Starts an online backfill, or resumes that of an earlier owner which can no longer write.
   ///
   /// @param from the checkpoint to resume from; null to start
+  /// @param setbacks see {@link JobRun#setbacks}
   /// @param notAfter supplies the current upper bound for write timestamps
   /// @param checkCancelled called periodically; may throw
   OnlineBackfill startOnline(
       BackfillPlan backfill,
       SessionContext session,
       JobRun.@Nullable Checkpoint from,
+      int setbacks,
       LongSupplier notAfter,
       Runnable checkCancelled) {
-    BackfillThrottle throttle = BackfillThrottle.of(session.services());
+    BackfillThrottle throttle = BackfillThrottle.of(session.services(), setbacks);
     // Train before allocating the shadow storage ids, because they expire unless the backfill makes
     // progress.
     VectorTraining training =
@@ -71,7 +74,7 @@ public final class Backfills {
                 backfill,
                 () -> processor(backfill, backfill.after(), session),
                 storage,
-                bytesMax,
+                memory.statementBytesMax(),
                 checkCancelled)
             : null;
     List<Integer> shadowIds =
@@ -83,8 +86,13 @@ public final class Backfills {
     if (training != null) {
       training.store(processor, storage, notAfter);
     }
+    KeyLoad load = storage.load(notAfter);
+    if (throttle.isLimited()) {
+      load.expectShortRuns();
+    }
     ShadowStorageBuilder shadow =
-        new ShadowStorageBuilder(storage, processor, shadowIds, bytesMax, notAfter, checkCancelled);
+        new ShadowStorageBuilder(
+            storage, processor, shadowIds, load, memory, notAfter, checkCancelled);
     return new OnlineBackfill(
         storage,
         clock,

@@ -46,6 +46,7 @@ public final class JobAttempt implements AutoCloseable {
   private static final int STARTS_MAX = 5;
 
   private static final int CONFLICTS_MAX = 30;
+  private static final int SAVE_ATTEMPTS_MAX = 5;
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   private final Storage storage;
@@ -159,8 +160,9 @@ public final class JobAttempt implements AutoCloseable {
       commit(null, null);
       return;
     }
+    // New storage ids are cheaper than undoing or repeating a first run.
     JobRun.Checkpoint usable =
-        from != null && from.work().equals(dryRun.digest())
+        from != null && from.rows() > 0 && from.work().equals(dryRun.digest())
             ? dryRun.keys().load(storage, from)
             : null;
     if (usable != null) {
@@ -171,6 +173,7 @@ public final class JobAttempt implements AutoCloseable {
             dryRun.backfill(),
             openSession(dryRun.backfill()::catalog),
             usable,
+            lease.run().setbacks(),
             lease::until,
             checkCancelled)) {
       finish(dryRun, backfill);
@@ -206,15 +209,27 @@ public final class JobAttempt implements AutoCloseable {
   }
 
   private void finish(DryRun dryRun, OnlineBackfill backfill) {
+    OnlineBackfill.Owner owner =
+        new OnlineBackfill.Owner() {
+          @Override
+          public void save() {
+            JobAttempt.this.save(dryRun, backfill);
+          }
+
+          @Override
+          public boolean isPaused() {
+            return JobAttempt.this.isPaused();
+          }
+        };
     for (int conflicts = 0; ; ) {
-      while (backfill.hasMoreChunks() || isPaused()) {
-        if (isPaused()) {
+      while (backfill.hasMoreRuns() || isPaused()) {
+        if (isPaused() && !backfill.hasInterruptedRun()) {
           LockWaitTimeout.sleep(PAUSE);
           backfill.catchUp();
+          owner.save();
         } else {
-          backfill.backfillNextChunk();
+          backfill.backfillNextRun(owner);
         }
-        save(dryRun, backfill);
       }
       try {
         commit(dryRun, backfill);
@@ -240,13 +255,25 @@ public final class JobAttempt implements AutoCloseable {
     return lease.job().state() == Job.State.PAUSED;
   }
 
+  /// Retries transient failures, because an interruption would lose the current run.
   private void save(DryRun dryRun, OnlineBackfill backfill) {
-    requireCurrent(dryRun, catalogs.current());
-    lease.renew(transaction ->
-        storeCheckpoint(
-            transaction,
-            dryRun,
-            backfill.checkpoint(dryRun.digest(), transaction.readTimestamp())));
+    for (int attempts = 1; ; attempts++) {
+      try {
+        requireCurrent(dryRun, catalogs.current());
+        lease.renew(transaction ->
+            storeCheckpoint(
+                transaction,
+                dryRun,
+                backfill.checkpoint(dryRun.digest(), transaction.readTimestamp())));
+        return;
+      } catch (HalcyonException e) {
+        if (attempts == SAVE_ATTEMPTS_MAX
+            || !Jobs.isTransient(SqlFailureTranslator.toSqlError(e))) {
+          throw e;
+        }
+        LockWaitTimeout.sleep(PAUSE);
+      }
+    }
   }
 
   private JobRun storeCheckpoint(

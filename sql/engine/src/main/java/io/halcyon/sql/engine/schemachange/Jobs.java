@@ -279,7 +279,7 @@ public final class Jobs implements AutoCloseable {
   }
 
   /// Returns whether an error is transient: caused by the cluster, not by the statement.
-  private static boolean isTransient(SqlError problem) {
+  static boolean isTransient(SqlError problem) {
     return problem.sqlState().startsWith("40")
         || problem.sqlState().equals(SqlState.CANNOT_CONNECT_NOW)
         || problem.sqlState().equals(SqlState.INSUFFICIENT_RESOURCES);

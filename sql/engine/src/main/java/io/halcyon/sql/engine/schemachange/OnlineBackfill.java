@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine.schemachange;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -9,22 +11,25 @@ import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.backfill.BackfillPlan;
 import io.halcyon.sql.table.backfill.BackfillRowProcessor;
 import io.halcyon.sql.table.backfill.ShadowStorageBuilder;
+import io.halcyon.sql.table.backfill.SourceScan;
+import io.halcyon.sql.value.Batch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Backfills a shadow table or index while other transactions continue to write to the table
 /// (docs/adr/0050).
 ///
-/// The table is read in chunks, in key order. Meanwhile the keys of changed rows are collected, and
-/// each catch-up round brings the finished part to a later snapshot. The invariant is that *the
-/// shadow data reflects the rows before `next` as of `at`*, so no snapshot gets old. Writers are
+/// The table is read in key order, in *runs*. The rows of a run come from one snapshot, and their
+/// entries are sorted and loaded together. Meanwhile the keys of changed rows are collected, and
+/// catch-up rounds after each run bring the finished part to a later snapshot. The invariant
+/// between runs is that *the shadow data reflects the rows before `next` as of `at`*. Writers are
 /// blocked only from the last round until the commit. The commit validates that nothing was written
 /// after that round, so a lost metadata lock costs a restart and never an index entry.
 ///
@@ -40,6 +45,30 @@ final class OnlineBackfill implements AutoCloseable {
 
   /// Shards have already resolved a timestamp this old, so a round up to it does not wait.
   private static final long LAG = HlcTimestamp.packMillis(1_000);
+
+  /// How often progress is reported within a run.
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
+
+  /// The job that a backfill belongs to.
+  interface Owner {
+
+    /// The owner of a backfill that cannot be resumed.
+    Owner NONE =
+        new Owner() {
+          @Override
+          public void save() {}
+
+          @Override
+          public boolean isPaused() {
+            return false;
+          }
+        };
+
+    /// Stores the backfill's {@link #checkpoint}.
+    void save();
+
+    boolean isPaused();
+  }
 
   private final Storage storage;
   private final PhysicalClock clock;
@@ -58,6 +87,15 @@ final class OnlineBackfill implements AutoCloseable {
   private long at;
   private long rows;
   private boolean consistent = true;
+
+  /// The rows from `next` on that the current run has read, here or at an earlier owner.
+  private long rowsOfRun;
+
+  /// The timestamp of the last checkpoint before any entry of the current run was written.
+  private long shadowAt;
+
+  private boolean runMayBeWritten;
+  private long reportDueNanos;
 
   /// See {@link Backfills#startOnline}.
   ///
@@ -83,6 +121,7 @@ final class OnlineBackfill implements AutoCloseable {
     this.shadow = shadow;
     this.throttle = throttle;
     this.checkCancelled = checkCancelled;
+    this.reportDueNanos = clock.monotonicNanos();
     if (from == null) {
       this.next = processor.rows().start();
       this.at = present.getAsLong();
@@ -90,13 +129,20 @@ final class OnlineBackfill implements AutoCloseable {
       this.next = from.next();
       this.at = from.rowsAt();
       this.rows = from.rows();
-      shadow.rollBack(from.draftsAt(), present);
+      if (from.rowsOfRun() > 0 && shadow.isRepeatable()) {
+        this.rowsOfRun = from.rowsOfRun();
+        this.shadowAt = from.draftsAt();
+        this.runMayBeWritten = true;
+        shadow.repeatRun(shadowAt);
+      } else {
+        shadow.rollBack(from.draftsAt(), present);
+      }
     }
     this.changedKeys =
         storage.watch(processor.watchedRanges().stream().map(KeyRange::start).toList(), at);
   }
 
-  boolean hasMoreChunks() {
+  boolean hasMoreRuns() {
     return next != null;
   }
 
@@ -110,30 +156,83 @@ final class OnlineBackfill implements AutoCloseable {
     return rows;
   }
 
-  /// Backfills the next chunk, and catches up to shortly before the chunk began. Then sleeps if the
-  /// session has set a rate limit.
-  void backfillNextChunk() {
-    long begun = present.getAsLong() - LAG;
+  /// Returns whether an earlier owner's run has to be repeated before anything else.
+  boolean hasInterruptedRun() {
+    return rowsOfRun > 0;
+  }
+
+  /// Backfills the next run, and catches up to shortly before its end. Then sleeps if the session
+  /// has set a rate limit.
+  void backfillNextRun(Owner owner) {
     long since = clock.monotonicNanos();
-    KeyRange left = new KeyRange(Objects.requireNonNull(next), processor.rows().end(), null);
     consistent = false;
-    byte[] end =
-        storage
-            .<Optional<byte[]>>readSnapshotAt(
-                at,
-                snapshot ->
-                    Optional.ofNullable(processor.chunkEnd(snapshot, left, throttle.chunkRows())))
-            .orElse(null);
-    KeyRange chunk = end == null ? left : new KeyRange(left.start(), end, null);
-    long taken = storage.readSnapshotAt(at, snapshot -> shadow.add(chunk, snapshot));
-    rows += taken;
-    next = end;
+    // The open snapshot protects the history from `at` on, which the catch-up needs too.
+    long taken = storage.readSnapshotAt(at, snapshot -> new Run(owner, snapshot).backfill());
     consistent = true;
-    long ended = clock.monotonicNanos();
-    Duration rest = throttle.recordChunk(taken, Duration.ofNanos(ended - since));
-    var _ = catchUpTo(begun);
-    if (hasMoreChunks()) {
-      sleep(rest.minusNanos(clock.monotonicNanos() - ended));
+    // Another owner repeats a run only if no catch-up has followed it.
+    owner.save();
+    var _ = catchUpTo(present.getAsLong() - LAG, () -> reportIfDue(owner));
+    if (hasMoreRuns()) {
+      sleep(throttle.pauseAfter(taken, Duration.ofNanos(clock.monotonicNanos() - since)));
+    }
+  }
+
+  /// Reads, sorts and writes the rows from `next` on, until there are enough.
+  private final class Run {
+    private final Owner owner;
+    private final StorageTransaction snapshot;
+    private final long since = clock.monotonicNanos();
+    private long read;
+
+    Run(Owner owner, StorageTransaction snapshot) {
+      this.owner = owner;
+      this.snapshot = snapshot;
+    }
+
+    /// Returns the number of rows.
+    long backfill() {
+      byte[] end =
+          new SourceScan(processor, throttle.pageRows())
+              .read(snapshot, Objects.requireNonNull(next), this::hasEnough, this::add);
+      // Another owner must know how far this run may have been written.
+      owner.save();
+      runMayBeWritten = true;
+      shadow.writeRun(snapshot, () -> reportIfDue(owner));
+      runMayBeWritten = false;
+      rowsOfRun = 0;
+      rows += read;
+      next = end;
+      return read;
+    }
+
+    private void add(Batch batch) {
+      shadow.add(batch, snapshot);
+      read += batch.size();
+      rowsOfRun = Math.max(rowsOfRun, read);
+      reportIfDue(owner);
+    }
+
+    private boolean hasEnough() {
+      if (read < rowsOfRun) {
+        if (shadow.isOverfull()) {
+          throw new HalcyonException(
+              new Failure.OutOfRange("this router has no room to repeat the interrupted run"));
+        }
+        return false;
+      }
+      Duration took = Duration.ofNanos(clock.monotonicNanos() - since);
+      return shadow.isFull()
+          || owner.isPaused()
+          || throttle.endsRun(read, took, shadow.hasEntries());
+    }
+  }
+
+  /// Saving also renews the shadow storage ids.
+  private void reportIfDue(Owner owner) {
+    checkCancelled.run();
+    if (clock.monotonicNanos() - reportDueNanos >= 0) {
+      owner.save();
+      reportDueNanos = clock.monotonicNanos() + PROGRESS_INTERVAL.toNanos();
     }
   }
 
@@ -156,16 +255,28 @@ final class OnlineBackfill implements AutoCloseable {
 
   /// Brings the shadow data to a timestamp or a later one. Returns the number of changed rows.
   private long catchUpTo(long timestamp) {
+    return catchUpTo(timestamp, () -> {});
+  }
+
+  private long catchUpTo(long timestamp, Runnable afterRound) {
     KeyRange all = processor.rows();
     KeyRange done = next == null ? all : new KeyRange(all.start(), next, null);
     long moved = 0;
     while (at < timestamp) {
       consistent = false;
-      KeyWatch.Round round = changedKeys.next(timestamp, checkCancelled);
-      shadow.catchUp(done, round.keys(), at, round.upTo());
+      // The open snapshot protects the history that the watch reads.
+      KeyWatch.Round round =
+          storage.readSnapshotAt(
+              at,
+              before -> {
+                KeyWatch.Round changes = changedKeys.next(timestamp, checkCancelled);
+                shadow.catchUp(done, changes.keys(), before, changes.upTo());
+                return changes;
+              });
       at = round.upTo();
       consistent = true;
       moved += round.keys().size();
+      afterRound.run();
     }
     return moved;
   }
@@ -174,7 +285,11 @@ final class OnlineBackfill implements AutoCloseable {
   ///
   /// @param now a timestamp above all writes so far and below all future ones
   JobRun.Checkpoint checkpoint(String digest, long now) {
-    return new JobRun.Checkpoint(digest, shadowIds, now, next, at, rows, estimatedRows.getAsLong());
+    if (!runMayBeWritten) {
+      shadowAt = now;
+    }
+    return new JobRun.Checkpoint(
+        digest, shadowIds, shadowAt, next, at, rows, estimatedRows.getAsLong(), rowsOfRun);
   }
 
   /// Keeps the shadow storage ids alive for as long as a transaction lasts.

@@ -182,10 +182,10 @@ public record SchemaChangeRunner(
   private void backfillOnline(BackfillPlan work, SessionContext session) {
     Runnable checkCancelled = transaction.timeout()::requireUncancelled;
     try (OnlineBackfill backfill =
-        backfills.startOnline(work, session, null, () -> Long.MAX_VALUE, checkCancelled)) {
+        backfills.startOnline(work, session, null, 0, () -> Long.MAX_VALUE, checkCancelled)) {
       backfill.attachTo(transaction);
-      while (backfill.hasMoreChunks()) {
-        backfill.backfillNextChunk();
+      while (backfill.hasMoreRuns()) {
+        backfill.backfillNextRun(OnlineBackfill.Owner.NONE);
       }
       lockTablesExclusive(work.tables(), backfill::catchUp);
       backfill.finish(transaction, work);

@@ -51,6 +51,11 @@ public final class ShadowStorageLeases implements AutoCloseable {
     var _ = memory.reserve(bytes);
   }
 
+  /// Returns the memory and disk space in which loads sort.
+  public ProcessMemory processMemory() {
+    return processMemory;
+  }
+
   public void add(int storageId) {
     boolean first = storageIds.isEmpty();
     storageIds.add(storageId);

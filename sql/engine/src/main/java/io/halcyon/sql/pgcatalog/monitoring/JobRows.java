@@ -52,14 +52,15 @@ final class JobRows {
     } else if (run != null) {
       var _ =
           rows.set("rows_done", run.rows())
-              .set("fraction_completed", fraction(run.checkpoint()))
+              .set("fraction_completed", fraction(run))
               .set("error", run.trouble());
     }
   }
 
   /// Returns the estimated progress, or NULL if the table has no statistics. It stays below 1,
   /// because statistics may be stale and completion is not certain yet.
-  private static @Nullable Double fraction(JobRun.@Nullable Checkpoint reached) {
+  private static @Nullable Double fraction(JobRun run) {
+    JobRun.Checkpoint reached = run.checkpoint();
     if (reached == null) {
       return 0.0;
     }
@@ -67,7 +68,7 @@ final class JobRows {
       return null;
     }
     long percent =
-        reached.next() == null ? 99 : Math.min(99, 100 * reached.rows() / reached.rowsExpected());
+        reached.next() == null ? 99 : Math.min(99, 100 * run.rows() / reached.rowsExpected());
     return (double) (percent / 100f);
   }
 }

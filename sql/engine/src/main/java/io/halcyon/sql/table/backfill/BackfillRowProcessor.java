@@ -12,6 +12,7 @@ import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class BackfillRowProcessor {
   private final BackfillPlan backfill;
   private final TableLayout source;
+  private final RelationDescriptor relation;
   private final TableLayout target;
   private final EvaluationContext context;
   private final RowConstraints constraints;
@@ -67,6 +69,7 @@ public final class BackfillRowProcessor {
     this.backfill = backfill;
     this.target = layouts.apply(table);
     this.source = rewrite == null ? target : backfill.before();
+    this.relation = source.table().relation(backfill.schema());
     this.context = context;
     this.constraints =
         new RowConstraints(
@@ -151,30 +154,34 @@ public final class BackfillRowProcessor {
     return ranges;
   }
 
-  /// Returns the end key of a chunk of the range in which no shard has many more than `rows` rows;
-  /// null if the whole range is such a chunk.
-  public byte @Nullable [] chunkEnd(StorageTransaction snapshot, KeyRange range, int rows) {
-    return ScanChunkBoundary.find(source.rows(), snapshot, range, rows);
+  /// Returns the fragment with which shards return the needed columns of the source rows.
+  Fragment projection(int pageRows) {
+    return new Fragment(
+        source.table(), IndexDescriptor.PRIMARY, List.of(), needed, null, null, pageRows);
   }
 
   /// Passes the source rows to a consumer, in no particular order. Columns that are not needed are
   /// NULL.
   public void read(StorageTransaction snapshot, List<KeyRange> ranges, Consumer<Batch> consumer) {
-    RelationDescriptor relation = source.table().relation(backfill.schema());
     TableAccess access = new TableAccess(relation, needed, List.of(), Long.MAX_VALUE, null);
     EntrySource entries = new EntrySource(snapshot, ranges, EntrySource.RangeReadOptions.ALL, null);
     try (RowSource rows =
         new RowSource(snapshot, source, source.rows(), entries, access, context)
             .withPushdown(PushdownSpec.NONE)) {
       for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-        List<Vector> columns =
-            new ArrayList<>(Batches.nulls(relation.outputs(), batch.size()).columns());
-        for (int i = 0; i < needed.size(); i++) {
-          columns.set(needed.get(i), batch.columns().get(i));
-        }
-        consumer.accept(new Batch(batch.size(), columns));
+        consumer.accept(widened(batch));
       }
     }
+  }
+
+  /// Adds the columns that are not needed to rows that have only the others.
+  Batch widened(Batch rows) {
+    List<Vector> columns =
+        new ArrayList<>(Batches.nulls(relation.outputs(), rows.size()).columns());
+    for (int i = 0; i < needed.size(); i++) {
+      columns.set(needed.get(i), rows.columns().get(i));
+    }
+    return new Batch(rows.size(), columns);
   }
 
   /// Returns the primary key of a source row.

@@ -62,8 +62,7 @@ public record IndexEntries(
 
   private void forEachExpected(
       StorageTransaction snapshot, Runnable heartbeat, Consumer<List<Entry>> consumer) {
-    TableWriter writer =
-        new TableWriter(new DirectWrites(snapshot, _ -> {}), layout, schema, context);
+    TableWriter writer = new TableWriter(new DirectWrites(snapshot), layout, schema, context);
     EntryLayout of = layout.indexNumbered(index).entries();
     RowSource.forEach(
         snapshot,

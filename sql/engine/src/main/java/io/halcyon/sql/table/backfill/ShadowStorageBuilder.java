@@ -10,12 +10,15 @@ import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryWrites;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.OutOfLineValues;
+import io.halcyon.sql.fragment.Fragment;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyWatch;
+import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.table.write.DirectWrites;
-import io.halcyon.sql.table.write.TableLoad;
 import io.halcyon.sql.table.write.TableWriter;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
@@ -25,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -52,7 +56,7 @@ public final class ShadowStorageBuilder implements AutoCloseable {
   private final List<Integer> storageIds;
   private final LongSupplier notAfter;
   private final Runnable heartbeat;
-  private final TableLoad load;
+  private final IndexLoad load;
   private final List<Integer> built;
   private final Set<Integer> distinct;
   private final boolean hasLedger;
@@ -62,17 +66,24 @@ public final class ShadowStorageBuilder implements AutoCloseable {
   /// ignore.
   private boolean hasUnresolvedDeletes;
 
+  /// Whether no run has been written yet.
+  private boolean isEmpty = true;
+
+  /// The timestamp before the interrupted run that this builder repeats; 0 if there is none.
+  private long beforeInterruptedRun;
+
   private record Entry(Bytes key, Bytes value) {}
 
   /// @param storageIds the storage ids, as many as the backfill needs
-  /// @param bytesMax the memory limit
+  /// @param load takes the sorted runs, and is closed with this builder
   /// @param notAfter supplies the current upper limit for write timestamps
   /// @param heartbeat called periodically; may throw
   public ShadowStorageBuilder(
       Storage storage,
       BackfillRowProcessor processor,
       List<Integer> storageIds,
-      long bytesMax,
+      KeyLoad load,
+      ProcessMemory memory,
       LongSupplier notAfter,
       Runnable heartbeat) {
     BackfillPlan backfill = processor.backfill();
@@ -81,16 +92,15 @@ public final class ShadowStorageBuilder implements AutoCloseable {
     this.storageIds = List.copyOf(storageIds);
     this.notAfter = notAfter;
     this.heartbeat = heartbeat;
-    this.load =
-        new TableLoad(
-            storage,
-            processor.target(),
-            backfill.schema(),
-            processor.context(),
-            bytesMax,
-            notAfter);
     this.built = backfill.indexesToBuild();
     this.distinct = backfill.knownDistinctIndexes();
+    this.load =
+        new IndexLoad(
+            storage,
+            load,
+            memory,
+            new IndexLoad.Indexes(processor.target(), backfill.schema(), built, distinct),
+            processor.context());
     boolean inverted =
         Lists.any(built, number -> processor.target().indexNumbered(number).index().inverted());
     this.keysPerTransaction = inverted ? INVERTED_KEYS_PER_TRANSACTION : KEYS_PER_TRANSACTION;
@@ -98,23 +108,49 @@ public final class ShadowStorageBuilder implements AutoCloseable {
     this.hasLedger = rewrite != null && !rewrite.repeatable();
   }
 
-  /// Loads the rows of a range and returns their number. None of the rows may have been loaded
-  /// before.
+  /// Returns whether the backfill writes entries, rather than only validating rows.
+  public boolean hasEntries() {
+    return !built.isEmpty();
+  }
+
+  /// Validates source rows that no earlier run had, and adds their entries to the run.
   ///
   /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
-  public long add(KeyRange range, StorageTransaction snapshot) {
+  public void add(Batch rows, StorageTransaction snapshot) {
+    Batch converted = processor.convertAndCheck(rows, snapshot);
+    load.add(converted);
+    writeLedger(rows, converted, load::put);
+  }
+
+  /// Returns whether the run should end.
+  public boolean isFull() {
+    return load.isFull();
+  }
+
+  /// Returns whether the run must end.
+  public boolean isOverfull() {
+    return load.isOverfull();
+  }
+
+  /// Writes the run, and waits until it is stored.
+  ///
+  /// @param snapshot the snapshot of the run's rows, which the earlier runs must have caught up to
+  /// @param progress called periodically; may throw
+  /// @throws io.halcyon.sql.error.SqlError if two rows have the same key in a unique index
+  public void writeRun(StorageTransaction snapshot, Runnable progress) {
     awaitDeletesResolved();
-    long[] count = {0};
-    processor.read(
-        snapshot,
-        List.of(range),
-        rows -> {
-          heartbeat.run();
-          write(rows, processor.convertAndCheck(rows, snapshot), load.writer(), load.writes());
-          count[0] += rows.size();
-        });
-    load.finish();
-    return count[0];
+    StorageTransaction earlier =
+        beforeInterruptedRun != 0
+            ? storage.beginAt(beforeInterruptedRun)
+            : storage.begin(TransactionMode.READ_ONLY_SNAPSHOT);
+    try {
+      earlier.markBulk();
+      load.writeRun(snapshot, isEmpty ? null : earlier, progress);
+    } finally {
+      earlier.rollback();
+    }
+    isEmpty = false;
+    beforeInterruptedRun = 0;
   }
 
   /// Waits until earlier deletions are resolved. Only in a unique index can a new row reuse a
@@ -124,22 +160,30 @@ public final class ShadowStorageBuilder implements AutoCloseable {
       EntryLayout index = processor.target().indexNumbered(number).entries();
       boolean knownDistinct = index.index().primary() && distinct.contains(number);
       if (index.index().unique() && !knownDistinct) {
-        var _ =
-            storage.readSnapshot(
-                transaction -> ScanChunkBoundary.find(index, transaction, index.all(), 1) == null);
+        awaitIntentsResolved(index, index.all());
         if (index.index().primary()) {
-          KeyRange pieces = OutOfLineValues.all(index.table());
-          var _ =
-              storage.readSnapshot(
-                  transaction -> ScanChunkBoundary.find(index, transaction, pieces, 1) == null);
+          awaitIntentsResolved(index, OutOfLineValues.all(index.table()));
         }
       }
     }
     hasUnresolvedDeletes = false;
   }
 
-  private void write(Batch rows, Batch converted, TableWriter writer, EntryWrites writes) {
-    writer.fill(built, distinct, converted);
+  /// A shard evaluates the first page of a fragment only when its whole range has no intents.
+  private void awaitIntentsResolved(EntryLayout index, KeyRange range) {
+    byte[] counting =
+        new Fragment(index.table(), index.index().number(), List.of(), List.of(), null, null, 1)
+            .toBytes();
+    var _ =
+        storage.readSnapshot(snapshot -> {
+          try (ShardScan scan =
+              snapshot.scanAtShards(range.start(), range.toBefore(), null, counting)) {
+            return scan.truncate() == null;
+          }
+        });
+  }
+
+  private void writeLedger(Batch rows, Batch converted, BiConsumer<byte[], byte[]> writes) {
     if (hasLedger) {
       entries(rows, converted)
           .forEach((row, entries) -> {
@@ -148,7 +192,7 @@ public final class ShadowStorageBuilder implements AutoCloseable {
               keys.unsigned(entry.key().array().length);
               keys.bytes(entry.key().array());
             }
-            writes.put(ledgerKey(row.array()), keys.toBytes());
+            writes.accept(ledgerKey(row.array()), keys.toBytes());
           });
     }
   }
@@ -192,45 +236,44 @@ public final class ShadowStorageBuilder implements AutoCloseable {
     }
   }
 
-  /// Advances the entries from the rows at timestamp `from` to the rows at timestamp `to`.
+  /// Advances the entries from the rows of one snapshot to the rows at a later timestamp.
   ///
   /// @param loadedRange the range of rows that has been loaded
   /// @param changed the keys of all watched rows that changed in between; may contain other keys
   /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
-  public void catchUp(KeyRange loadedRange, List<byte[]> changed, long from, long to) {
+  public void catchUp(
+      KeyRange loadedRange, List<byte[]> changed, StorageTransaction before, long to) {
     if (changed.isEmpty()) {
       return;
     }
-    StorageTransaction before = storage.beginAt(from);
+    StorageTransaction after = storage.beginAt(to);
     try {
-      StorageTransaction after = storage.beginAt(to);
-      try {
-        inChunks(changed, part -> processor.requireNoOrphans(part, before, after));
-        // All deletions come first, because a unique value may have moved from one row to another.
-        List<byte[]> toInsert = new ArrayList<>();
-        inChunks(
-            changed.stream().filter(loadedRange::contains).toList(),
-            part ->
-                toInsert.addAll(
-                    hasLedger ? removeByLedger(part) : removeStale(part, before, after)));
-        inChunks(toInsert, part -> runWithRetries(transaction -> add(part, after, transaction)));
-      } finally {
-        after.rollback();
-      }
+      inChunks(changed, part -> processor.requireNoOrphans(part, before, after));
+      // All deletions come first, because a unique value may have moved from one row to another.
+      List<byte[]> toInsert = new ArrayList<>();
+      inChunks(
+          changed.stream().filter(loadedRange::contains).toList(),
+          part ->
+              toInsert.addAll(hasLedger ? removeByLedger(part) : removeStale(part, before, after)));
+      inChunks(toInsert, part -> runWithRetries(transaction -> add(part, after, transaction)));
     } finally {
-      before.rollback();
+      after.rollback();
     }
   }
 
   private void add(List<byte[]> keys, StorageTransaction snapshot, StorageTransaction to) {
-    EntryWrites writes = new DirectWrites(to, load.writes()::recordKeys);
+    EntryWrites writes = new DirectWrites(to);
     TableWriter writer =
         new TableWriter(
             writes, processor.target(), processor.backfill().schema(), processor.context());
     processor.read(
         snapshot,
         KeyRange.points(keys),
-        rows -> write(rows, processor.convertAndCheck(rows, snapshot), writer, writes));
+        rows -> {
+          Batch converted = processor.convertAndCheck(rows, snapshot);
+          writer.fill(built, distinct, converted);
+          writeLedger(rows, converted, writes::put);
+        });
   }
 
   /// Deletes the entries of the rows whose entries have changed, and returns the rows that need new
@@ -291,17 +334,23 @@ public final class ShadowStorageBuilder implements AutoCloseable {
     }
   }
 
-  /// Restores the shadow storage to its state at a timestamp. The earlier writer must no longer be
-  /// able to write. No undo log is needed, because the shards' MVCC history shows what was written.
-  ///
-  /// @param now supplies a timestamp above all acknowledged writes
-  /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` if that history is no
-  ///   longer available
-  public void rollBack(long to, LongSupplier now) {
-    load.writes().discardHashes();
-    if (storageIds.isEmpty()) {
-      return;
-    }
+  /// Returns whether a row always gives the same entries, so that a run can be repeated.
+  public boolean isRepeatable() {
+    return !hasLedger;
+  }
+
+  /// Continues the work of an earlier builder that can no longer write, and that wrote only a part
+  /// of one run after a timestamp. The next run must have all rows of that one, from the same
+  /// snapshot. It then overwrites those entries, which is much faster than deleting them.
+  public void repeatRun(long before) {
+    takeOver();
+    hasUnresolvedDeletes = true;
+    beforeInterruptedRun = before;
+  }
+
+  /// Returns the key prefixes of the shadow storage, once the earlier builder's loads have ended.
+  private List<byte[]> takeOver() {
+    isEmpty = false;
     List<byte[]> prefixes = storageIds.stream().map(StorageIdAllocator::prefix).toList();
     for (byte[] prefix : prefixes) {
       // A read waits for in-flight bulk loads, which a watch would not report.
@@ -310,6 +359,20 @@ public final class ShadowStorageBuilder implements AutoCloseable {
           storage.readSnapshot(look ->
               look.scan(
                   new StorageTransaction.ScanRequest(all.start(), all.toBefore(), null, 1, false)));
+    }
+    return prefixes;
+  }
+
+  /// Restores the shadow storage to its state at a timestamp. The earlier writer must no longer be
+  /// able to write. No undo log is needed, because the shards' MVCC history shows what was written.
+  ///
+  /// @param now supplies a timestamp above all acknowledged writes
+  /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` if that history is no
+  ///   longer available
+  public void rollBack(long to, LongSupplier now) {
+    List<byte[]> prefixes = takeOver();
+    if (prefixes.isEmpty()) {
+      return;
     }
     try (KeyWatch written = storage.watch(prefixes, to)) {
       long at = to;
@@ -361,6 +424,7 @@ public final class ShadowStorageBuilder implements AutoCloseable {
     for (int tries = 1; ; tries++) {
       StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
       try {
+        transaction.markBulk();
         work.accept(transaction);
         transaction.commit(notAfter.getAsLong());
         return;

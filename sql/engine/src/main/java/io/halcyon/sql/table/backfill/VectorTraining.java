@@ -4,7 +4,6 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.VectorIndexOptions;
-import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.KeyLoad;
@@ -20,11 +19,10 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Vector;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -105,17 +103,17 @@ public final class VectorTraining {
 
   private static void forEachBatch(
       BackfillRowProcessor processor, Storage storage, Consumer<Batch> consumer) {
-    byte[] end = processor.rows().toBefore();
-    for (byte[] next = processor.rows().start(); !Arrays.equals(next, end); ) {
-      KeyRange left = new KeyRange(next, end, null);
+    SourceScan scan = new SourceScan(processor, Integer.MAX_VALUE);
+    for (byte[] next = processor.rows().start(); next != null; ) {
+      byte[] from = next;
+      int[] count = {0};
+      Consumer<Batch> counted = consumer.andThen(rows -> count[0] += rows.size());
       next =
-          storage.readSnapshot(snapshot -> {
-            byte[] stop =
-                Objects.requireNonNullElse(
-                    processor.chunkEnd(snapshot, left, ROWS_PER_SNAPSHOT), end);
-            processor.read(snapshot, List.of(new KeyRange(left.start(), stop, null)), consumer);
-            return stop;
-          });
+          storage
+              .readSnapshot(snapshot ->
+                  Optional.ofNullable(
+                      scan.read(snapshot, from, () -> count[0] >= ROWS_PER_SNAPSHOT, counted)))
+              .orElse(null);
     }
   }
 

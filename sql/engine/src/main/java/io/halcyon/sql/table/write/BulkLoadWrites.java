@@ -1,56 +1,41 @@
 package io.halcyon.sql.table.write;
 
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Tokens;
 import io.halcyon.sql.encoding.EntryWrites;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.Storage;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Writes index entries by bulk load, outside the transaction. The storage id was empty at the
 /// start, so it contains only what this load wrote.
 ///
 /// Hashes of the written unique keys are kept in memory, so a uniqueness check normally needs no
-/// read. Storage is read only if a hash repeats. When the hash set is full it is discarded, and
-/// every later check reads storage.
-public final class BulkLoadWrites implements EntryWrites {
+/// read. Storage is read if a hash repeats. When the hash set is full it is discarded, and later
+/// checks read storage unless their keys are above all discarded keys of their index.
+final class BulkLoadWrites implements EntryWrites {
   private final Storage storage;
   private final KeyLoad load;
   private final int hashesMax;
   private HashSet64 hashes = new HashSet64();
 
-  /// Whether storage may contain keys whose hashes are not in the set.
-  private boolean hashesIncomplete;
+  // By index number: the greatest key so far, and the greatest key whose hash was discarded.
+  private final Map<Integer, byte[]> greatest = new HashMap<>();
+  private Map<Integer, byte[]> greatestDiscarded = Map.of();
+
+  /// Whether all keys with discarded hashes are in storage.
+  private boolean discardedAreStored = true;
 
   /// @param hashesMax the maximum number of unique key hashes in memory
   BulkLoadWrites(Storage storage, KeyLoad load, int hashesMax) {
     this.storage = storage;
     this.load = load;
     this.hashesMax = hashesMax;
-  }
-
-  /// Discards the hashes. Afterwards any key may exist, including keys from another writer.
-  public void discardHashes() {
-    load.finish();
-    hashes = new HashSet64();
-    hashesIncomplete = true;
-  }
-
-  /// Records unique keys that are written outside this load.
-  public void recordKeys(List<byte[]> keys) {
-    discardHashesIfFull();
-    keys.forEach(this::addHash);
-  }
-
-  private void discardHashesIfFull() {
-    if (hashes.size() >= hashesMax) {
-      discardHashes();
-    }
-  }
-
-  private boolean addHash(byte[] key) {
-    return hashes.add(Tokens.of(key, 0, key.length));
   }
 
   @Override
@@ -65,17 +50,32 @@ public final class BulkLoadWrites implements EntryWrites {
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    discardHashesIfFull();
+    if (hashes.size() >= hashesMax) {
+      hashes = new HashSet64();
+      greatestDiscarded = Map.copyOf(greatest);
+      discardedAreStored = false;
+    }
     boolean repeated = false;
+    boolean maybeDiscarded = false;
     for (byte[] key : keys) {
-      repeated |= !addHash(key);
+      repeated |= !hashes.add(Tokens.of(key, 0, key.length));
+      Integer index = StoredKey.indexNumber(key);
+      byte[] bound = greatestDiscarded.get(index);
+      maybeDiscarded |= bound != null && Arrays.compareUnsigned(key, bound) <= 0;
+      greatest.merge(index, key, (a, b) -> Arrays.compareUnsigned(a, b) < 0 ? b : a);
     }
-    if (repeated) {
+    if (repeated || (maybeDiscarded && !discardedAreStored)) {
       load.finish();
+      discardedAreStored = true;
     }
-    return repeated || hashesIncomplete
+    return repeated || maybeDiscarded
         ? storage.readSnapshot(transaction -> transaction.get(keys))
         : Collections.nCopies(keys.size(), null);
+  }
+
+  @Override
+  public boolean maySkipReads() {
+    return true;
   }
 
   @Override

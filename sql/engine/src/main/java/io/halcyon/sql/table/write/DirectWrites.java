@@ -3,14 +3,10 @@ package io.halcyon.sql.table.write;
 import io.halcyon.sql.encoding.EntryWrites;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes index entries directly to a transaction, without buffering.
-///
-/// @param onUniqueKeys receives the keys of unique indexes that are about to be written
-public record DirectWrites(StorageTransaction transaction, Consumer<List<byte[]>> onUniqueKeys)
-    implements EntryWrites {
+public record DirectWrites(StorageTransaction transaction) implements EntryWrites {
   @Override
   public void put(byte[] key, byte[] value) {
     transaction.put(key, value);
@@ -23,7 +19,6 @@ public record DirectWrites(StorageTransaction transaction, Consumer<List<byte[]>
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    onUniqueKeys.accept(keys);
     return transaction.get(keys);
   }
 

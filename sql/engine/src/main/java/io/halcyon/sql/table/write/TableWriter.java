@@ -169,11 +169,22 @@ public final class TableWriter {
     fill(layout.table().indexes().stream().map(IndexDescriptor::number).toList(), Set.of(), rows);
   }
 
+  /// Returns the error for an index that cannot be built, because another row has the key of the
+  /// batch's first row.
+  public SqlError notUnique(int index, Batch rows) {
+    Entries entries = entries(index);
+    return notUnique(entries.layout().index().name(), duplicate(entries, rows, 0));
+  }
+
+  /// Returns the error for a unique index that cannot be built, without the key.
+  public static SqlError notUnique(String index) {
+    return new SqlError(
+        SqlState.UNIQUE_VIOLATION, "could not create unique index \"%s\"".formatted(index));
+  }
+
   private static SqlError notUnique(String index, SqlError duplicate) {
     String detail = duplicate.detail();
-    SqlError error =
-        new SqlError(
-            SqlState.UNIQUE_VIOLATION, "could not create unique index \"%s\"".formatted(index));
+    SqlError error = notUnique(index);
     if (duplicate.subject() != null) {
       error = error.about(duplicate.subject());
     }
@@ -487,7 +498,7 @@ public final class TableWriter {
 
   /// Returns whether this is the hidden key of a table without a primary key. Such keys are random
   /// UUIDs, and are assumed to be free.
-  private boolean isRandomKey(EntryLayout entries) {
+  public boolean isRandomKey(EntryLayout entries) {
     return entries.index().primary()
         && layout.table().columns().get(entries.parts().getFirst().ordinal()).hidden();
   }

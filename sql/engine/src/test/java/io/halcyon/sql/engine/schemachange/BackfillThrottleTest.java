@@ -12,32 +12,34 @@ class BackfillThrottleTest {
   private static final Duration ROW = Duration.ofNanos(10_000);
 
   @ParameterizedTest
-  @CsvSource({"1, 3", "100, 1", "5000, 3", "5000, 64", "50000, 8"})
+  @CsvSource({"1, 3", "100, 1", "5000, 3", "5000, 16", "50000, 8"})
   void aLimitIsKeptAndUsedUp(int limit, int shards) {
-    BackfillThrottle throttle = new BackfillThrottle(limit);
-    long all = 0;
-    Duration time = Duration.ZERO;
-    for (int part = 0; part < 50; part++) {
-      long rows = (long) throttle.chunkRows() * shards;
-      Duration took = ROW.multipliedBy(rows);
-      assertThat(rows).as("rows at once").isLessThanOrEqualTo(Math.max(limit, shards));
-      time = time.plus(took).plus(throttle.recordChunk(rows, took));
-      all += rows;
+    BackfillThrottle throttle = new BackfillThrottle(limit, 0);
+    long rows = throttle.pageRows();
+    while (!throttle.endsRun(rows, ROW.multipliedBy(rows), true)) {
+      rows += throttle.pageRows();
     }
+    rows += (long) throttle.pageRows() * shards;
+    Duration took = ROW.multipliedBy(rows);
 
-    assertThat(1e9 * all / time.toNanos()).isBetween(0.99 * limit, 1.01 * limit);
+    Duration time = took.plus(throttle.pauseAfter(rows, took));
+
+    assertThat(rows).as("rows at once").isLessThanOrEqualTo(Math.max(limit, shards + 1));
+    assertThat(1e9 * rows / time.toNanos()).isBetween(0.99 * limit, 1.01 * limit);
   }
 
   @Test
-  void withoutALimitPartsGrowToSomeSecondsAndNobodyRests() {
-    BackfillThrottle throttle = new BackfillThrottle(0);
-    Duration took = Duration.ZERO;
-    for (int part = 0; part < 5; part++) {
-      long rows = 8L * throttle.chunkRows();
-      took = ROW.multipliedBy(rows);
-      assertThat(throttle.recordChunk(rows, took)).isZero();
-    }
+  void withoutALimitARunLastsMinutesAndNoPauseFollows() {
+    BackfillThrottle throttle = new BackfillThrottle(0, 0);
 
-    assertThat(took).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(4));
+    assertThat(throttle.endsRun(Long.MAX_VALUE, Duration.ofMinutes(4), true)).isFalse();
+    assertThat(throttle.endsRun(1, Duration.ofMinutes(5), true)).isTrue();
+    assertThat(throttle.endsRun(1, Duration.ofSeconds(4), false)).as("without entries").isTrue();
+    assertThat(throttle.pauseAfter(1_000_000, Duration.ZERO)).isZero();
+  }
+
+  @Test
+  void runsShrinkWhileAJobKeepsLosingItsRouter() {
+    assertThat(new BackfillThrottle(0, 7).endsRun(1, Duration.ofSeconds(3), true)).isTrue();
   }
 }

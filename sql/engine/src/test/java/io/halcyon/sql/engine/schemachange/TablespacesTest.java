@@ -126,7 +126,7 @@ class TablespacesTest {
     for (int at : List.of(1, 2)) {
       var reached =
           new JobRun.Checkpoint(
-              "", List.of(), at, ("secret" + at).getBytes(StandardCharsets.UTF_8), at, at, 0);
+              "", List.of(), at, ("secret" + at).getBytes(StandardCharsets.UTF_8), at, at, 0, 0);
       sql.storage.update(now -> stored.add(Objects.requireNonNull(keys.store(now, reached))));
     }
     var resumed = CheckpointKeys.of(sql.storage, EU).load(sql.storage, stored.getFirst());

@@ -42,8 +42,8 @@ import org.junit.jupiter.api.Test;
 class SchemaJobsIT {
   private static final int ROWS = 30_000;
 
-  /// An expression that blocks a job in its second chunk while another session holds advisory lock
-  /// 1.
+  /// An expression that blocks a job after its first pages while another session holds advisory
+  /// lock 1.
   private static final String HALTING =
       "case when id = 20000 then length(pg_advisory_lock_shared(least(nextval('seen'), 1))::text) else 0 end";
 
@@ -192,6 +192,8 @@ class SchemaJobsIT {
   @Test
   void writersGoOnWhileATableIsWrittenAnew() throws Exception {
     run(other, "create unique index t_v on t (v)");
+    // The limit makes the runs short.
+    run(changer, "set job_rows_per_second = 10000");
     Future<?> change = halted("alter table t alter v type bigint using v * 2 + " + HALTING);
     assertThat(lastJob("status")).isEqualTo("running");
     assertThat(Long.parseLong(lastJob("rows_done"))).isBetween(1L, 19_999L);
@@ -212,6 +214,8 @@ class SchemaJobsIT {
 
   @Test
   void anotherRouterCarriesAJobOnFromItsCheckpoint() throws Exception {
+    // The limit makes the runs short.
+    run(changer, "set job_rows_per_second = 10000");
     // Each time a row is processed, it gets a new key and a higher serial number.
     Future<?> change =
         halted(
@@ -255,7 +259,7 @@ class SchemaJobsIT {
     run(changer, "set job_rows_per_second = 2");
     Future<?> change = later("create index t_v on t (v)");
     await("exists (select from halcyon_jobs where status = 'running' and rows_done > 0)");
-    // Without the rate limit, the first chunk alone has more rows.
+    // Without the rate limit, the first page alone has more rows.
     assertThat(Long.parseLong(lastJob("rows_done"))).isLessThan(1_000);
     run(other, "cancel job " + lastJob("job_id"));
     assertFails("57014", change);
