@@ -76,7 +76,9 @@ final class Examples {
               ID,
               List.of(new Request.Check(Span.point(A), Request.Check.KEY_ONLY, 77)),
               AT,
-              List.of()));
+              List.of()),
+          new Request.Prepare(TXN, List.of(new Write(A, VALUE, AT)), AT, true),
+          new Request.ResolveAll(TXN, new TxnOutcome.Committed(AT)));
 
   static final List<Response> RESPONSES =
       List.of(
@@ -97,7 +99,8 @@ final class Examples {
           new Response.TooOld(),
           new Response.TooLarge(),
           new Response.Locked(AT, ROWS, List.of(), List.of(), 77),
-          new Response.LockLost(A));
+          new Response.LockLost(A),
+          new Response.Resolving());
 
   private Examples() {}
 }

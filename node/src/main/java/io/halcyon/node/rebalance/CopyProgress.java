@@ -35,10 +35,14 @@ final class CopyProgress {
   /// clients.
   private static final int RELEASES_MAX = 3;
 
+  /// How often a copy that is otherwise complete asks whether the source still has intent batches.
+  private static final long BATCH_POLL_NANOS = 50_000_000;
+
   private final String source;
   private final int followedSince;
   private ByteString cursor = ByteString.EMPTY;
   private boolean walked;
+  private boolean awaitsBatches;
   private long slice = 1;
   private long bytes;
   private int touched;
@@ -77,11 +81,14 @@ final class CopyProgress {
     releases++;
   }
 
-  /// Returns how long the throttle pauses the copy, in nanoseconds.
+  /// Returns how long the throttle or the source's intent batches pause the copy, in nanoseconds.
   ///
   /// @param limit bytes per second; 0 for none
   long idleNanos(long nowNanos, long limit) {
-    return touched > TOUCHED_MANY ? 0 : owedNanos(nowNanos, limit);
+    if (touched > TOUCHED_MANY) {
+      return 0;
+    }
+    return Math.max(owedNanos(nowNanos, limit), walked && awaitsBatches ? BATCH_POLL_NANOS : 0);
   }
 
   private long owedNanos(long nowNanos, long limit) {
@@ -110,6 +117,7 @@ final class CopyProgress {
     emptySessions = 0;
     bytes += part.getBytes();
     touched = part.getTouched();
+    awaitsBatches = part.getHoldsBatches();
     if (!request.getTouched()) {
       walked = !part.getMore();
       cursor = part.getCursor();
@@ -117,7 +125,7 @@ final class CopyProgress {
       walkBytes = part.getBytes();
       return false;
     }
-    if (!walked || owedNanos(begunNanos, limit) > 0) {
+    if (!walked || awaitsBatches || owedNanos(begunNanos, limit) > 0) {
       return false;
     }
     rounds++;

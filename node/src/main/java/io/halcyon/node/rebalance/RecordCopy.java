@@ -74,6 +74,7 @@ final class RecordCopy {
             .setMore(page.getMore())
             .setCursor(from)
             .setTouched(page.getTouched())
+            .setHoldsBatches(page.getHoldsBatches())
             .setHistoryFrom(page.getHistoryFrom())
             .setForgottenBeforeMillis(page.getForgottenBeforeMillis())
             .build();

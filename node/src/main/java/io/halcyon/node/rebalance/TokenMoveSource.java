@@ -138,6 +138,7 @@ final class TokenMoveSource {
     MoveTokensResponse.Builder response =
         MoveTokensResponse.newBuilder()
             .setTouched(tracker.size())
+            .setHoldsBatches(!store.batches().isEmpty())
             .setMore(next != null)
             // Read after the page: each replica collects garbage on its own schedule, even after it
             // has released the tokens.

@@ -39,6 +39,16 @@ class CopyProgressTest {
   }
 
   @Test
+  void theHandOverWaitsUntilTheSourceHasNoIntentBatches() {
+    copied(1_000, false, 0);
+    var holding = MoveTokensResponse.newBuilder().setHoldsBatches(true).build();
+
+    assertThat(progress.onSliceCopied(next(), holding, now, limit)).isFalse();
+    assertThat(progress.idleNanos(now, limit)).isPositive();
+    assertThat(copied(0, false, 0)).isTrue();
+  }
+
+  @Test
   void onlyTheWalkIsThrottled() {
     limit = 1_000;
     copied(5_000, true, 0);

@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.transaction;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
@@ -26,7 +27,8 @@ final class StateFixture implements AutoCloseable {
       new StorageConfig(8 << 20, 8 << 20, 256 << 10, 64 << 10, 1 << 20, 0, 2, 64, true);
 
   private final Path directory;
-  private final ChangeWriter writer = new ChangeWriter(StoredKey::token, () -> TokenSet.EMPTY);
+  private TokenSet owned = TokenSet.EMPTY;
+  private final ChangeWriter writer = new ChangeWriter(StoredKey::token, () -> owned);
   private StorageEnvironment environment = StorageEnvironment.open(CONFIG);
   private ShardStore store;
   private StoredShardState state;
@@ -52,12 +54,25 @@ final class StateFixture implements AutoCloseable {
     apply(List.of(changes));
   }
 
-  void apply(List<Change> changes) {
+  /// Applies one entry, and returns it as the log's listener sees it.
+  @CanIgnoreReturnValue
+  EntryReader apply(List<Change> changes) {
     index++;
+    byte[] bytes = encode(changes);
+    EntryReader entry = new EntryReader(bytes, 0, bytes.length);
+    store.apply(1, index, entry);
+    return entry;
+  }
+
+  byte[] encode(List<Change> changes) {
     EntryWriter entry = new EntryWriter().begin(1);
     writer.write(changes, entry);
-    byte[] bytes = entry.finish(0, 0);
-    store.apply(1, index, new EntryReader(bytes, 0, bytes.length));
+    return entry.finish(0, 0);
+  }
+
+  /// Sets the tokens for which inherited batches are resolved.
+  void own(TokenSet tokens) {
+    owned = tokens;
   }
 
   /// Applies effects that no {@link ChangeWriter} has made.

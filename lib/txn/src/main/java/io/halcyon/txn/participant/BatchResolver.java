@@ -71,9 +71,11 @@ final class BatchResolver {
     this.spanListener = spanListener;
   }
 
-  WaitReason resolveAll(Call call, Request.ResolveAll all) {
+  WaitReason resolveAll(ParticipantStep step, Call call, Request.ResolveAll all) {
     var _ = index.decided(all.txn().id(), all.outcome());
     start(all.txn(), all.outcome()).waiters.add(call);
+    // Its intents protect the keys. The resolution may wait for an attempt that needs these locks.
+    unlockListener.onUnlocked(step, context.locks().release(all.txn().id()));
     return ParticipantStep.SETTLED;
   }
 

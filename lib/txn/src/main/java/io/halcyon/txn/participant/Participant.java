@@ -308,7 +308,7 @@ public final class Participant {
       }
       case Request.ResolveAll all -> {
         txnRecords.stopTracking(all.txn());
-        yield batchResolver.resolveAll(call, all);
+        yield batchResolver.resolveAll(step, call, all);
       }
       case Request.Release release -> release(step, call, release);
       case Request.Unlock unlock -> unlock(step, call, unlock);

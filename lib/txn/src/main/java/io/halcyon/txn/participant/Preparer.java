@@ -79,12 +79,13 @@ final class Preparer {
         missing.add(write);
       } else {
         preparedAt = Math.max(preparedAt, own.preparedAt());
+        if (own.batch() != null) {
+          context.locks().replaceWithIntent(txn.id().owner(), write.key());
+        }
       }
     }
     if (missing.isEmpty()) {
-      if (asBatch) {
-        dropLocks(txn, Lists.map(prepare.writes(), Write::key));
-      }
+
       return step.reply(call, new Response.Prepared(preparedAt), 0);
     }
     Response conflict = writer.conflict(missing);

@@ -1,6 +1,7 @@
 package io.halcyon.txn.fake;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.txn.participant.PageLimits;
 import io.halcyon.txn.participant.ShardState;
 import io.halcyon.txn.record.BatchHeader;
 import io.halcyon.txn.record.Change;
@@ -32,6 +33,7 @@ public final class FakeState implements ShardState {
   private final List<BatchHeader> batches = new ArrayList<>();
   private final Map<TxnId, TxnOutcome> ended = new HashMap<>();
   private long forgottenBefore;
+  private PageLimits limits = PageLimits.DEFAULT;
 
   public void apply(Change change) {
     switch (change) {
@@ -167,6 +169,15 @@ public final class FakeState implements ShardState {
   @Override
   public long deduplicationHorizonMillis() {
     return forgottenBefore;
+  }
+
+  public void limit(PageLimits limits) {
+    this.limits = limits;
+  }
+
+  @Override
+  public PageLimits limits() {
+    return limits;
   }
 
   public int intentCount() {

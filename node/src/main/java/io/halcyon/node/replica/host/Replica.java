@@ -60,6 +60,7 @@ import io.halcyon.node.replica.write.WritePreconditions;
 import io.halcyon.node.replica.write.WriteQueue;
 import io.halcyon.node.replica.write.WriteResponder;
 import io.halcyon.proto.v1.ReplicaLoad;
+import io.halcyon.proto.v1.TokenMove;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.EntryWriter;
@@ -347,6 +348,14 @@ public final class Replica implements ReplicaMetrics.Source {
     @Override
     public long protectedRequestsFrom() {
       return Replica.this.protectedRequestsFrom();
+    }
+
+    @Override
+    public boolean isMoveSource() {
+      TokenMove move = listener.cluster().getTokenMove();
+      return listener.cluster().hasTokenMove()
+          && move.getPhase() != TokenMove.Phase.CLEANING
+          && move.getFrom() == role.shard().value();
     }
   }
 

@@ -44,8 +44,8 @@ public final class ResolvedTimestamps {
     return of(ALL_KEYS);
   }
 
-  /// Returns the resolved timestamp of some spans, which a bulk transaction on other keys does not
-  /// hold back. It may be lower than an earlier result, which stays valid.
+  /// Returns the resolved timestamp of some spans, which intent batches on other keys do not hold
+  /// back. It may be lower than an earlier result, which stays valid.
   public long of(List<Span> spans) {
     LeaderState leader = role.leader();
     if (leader == null) {

@@ -5,6 +5,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.replica.command.Command;
@@ -16,6 +17,7 @@ import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.purge.DiscardedTokens;
 import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.raftstorage.transaction.StoredBatches;
 import io.halcyon.txn.movement.MoveSession;
 import io.halcyon.txn.movement.OwnershipFence;
 import java.nio.ByteBuffer;
@@ -127,15 +129,26 @@ public final class TokenOwnership {
     return owned.get();
   }
 
-  /// Starts {@link #admit} without blocking, and returns whether its entry was committed.
+  /// Starts {@link #admit} without waiting for the log, and returns whether its entry was
+  /// committed.
   ///
   /// @param owned is set to whether the shard already owns any of the tokens
   CompletableFuture<Boolean> submitAdmission(
       MoveSession session, TokenSet tokens, AtomicBoolean owned) {
+    Ownership checked = data.ownership();
+    boolean inherited =
+        !checked.ownsAny(tokens)
+            && new StoredBatches(data.store())
+                .holdAny(key -> tokens.contains(StoredKey.token(key)));
     return ownershipChanges.submit(entry -> {
       owned.set(data.ownership().ownsAny(tokens));
       if (owned.get()) {
         return null;
+      }
+      if (inherited || data.ownership() != checked) {
+        // A split has left stale copies of these tokens' intents, which must not count again.
+        return new Failure.Unavailable(
+            "shard " + data.shard() + " is still resolving intent batches from before its split");
       }
       // The mover clears these tokens itself, and the purge must not remove its copies.
       purge.exclude(tokens, entry);
@@ -209,6 +222,11 @@ public final class TokenOwnership {
     var locks = new AtomicReference<>(ByteString.EMPTY);
     await(
         ownershipChanges.submit(entry -> {
+          if (!data.store().batches().isEmpty()
+              && !data.ownership().tokens().minus(next.tokens()).isEmpty()) {
+            // Batches do not move, and their resolution would skip the released keys.
+            return new Failure.Unavailable("shard " + data.shard() + " still has intent batches");
+          }
           locks.set(handovers.exportLocks(next));
           return writeOwnership(ring, entry);
         }));

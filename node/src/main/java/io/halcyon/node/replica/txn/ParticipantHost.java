@@ -62,6 +62,9 @@ public final class ParticipantHost {
 
     /// Returns the creation time from which request outcomes must be retained.
     long protectedRequestsFrom();
+
+    /// Returns whether a token move is waiting, or soon will be, for this shard to release tokens.
+    boolean isMoveSource();
   }
 
   private static final int CACHE_SLOTS = 1 << 16;
@@ -290,6 +293,7 @@ public final class ParticipantHost {
     long timeoutNanos = participantConfig.heartbeatTimeoutMillis() * 1_000_000;
     graceMillis = (clock.physical().stretch(timeoutNanos) - timeoutNanos) / 1_000_000;
     participant.protectRequestsFrom(environment.protectedRequestsFrom());
+    participant.avoidBatches(environment.isMoveSource());
     step(new Input.Tick());
   }
 

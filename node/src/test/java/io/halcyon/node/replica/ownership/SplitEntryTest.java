@@ -4,15 +4,19 @@ import static io.halcyon.node.testing.Requests.put;
 import static io.halcyon.node.testing.Transactions.lock;
 import static io.halcyon.node.testing.Transactions.txn;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.TestShard;
+import io.halcyon.node.testing.Transactions;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryWriter;
@@ -20,12 +24,17 @@ import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.movement.MoveSession;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.TxnOutcome;
+import io.halcyon.txn.record.TxnRef;
+import io.halcyon.txn.record.Write;
 import io.halcyon.txnwire.TxnCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,6 +122,62 @@ class SplitEntryTest {
     shard.node(3).close();
     shard.node(3).open();
     assertThat(shard.replica(3).tokenOwnership().purge().tokens()).isEqualTo(rest);
+  }
+
+  /// Prepares a batch with keys of both halves.
+  private Request.ResolveAll prepareBatch() {
+    TxnRef txn = txn("a");
+    List<Write> writes =
+        IntStream.range(100, 200).mapToObj(i -> Transactions.set("k" + i, "v")).toList();
+    long at =
+        shard
+            .transact(1, new Request.Prepare(txn, writes, 0, true))
+            .as(Response.Prepared.class)
+            .at();
+    return new Request.ResolveAll(txn, new TxnOutcome.Committed(at));
+  }
+
+  private void resolve(Request.ResolveAll request) {
+    var answer = shard.transact(1, request);
+    assertThat(answer.response()).isInstanceOf(Response.Done.class);
+  }
+
+  @Test
+  void tokensDoNotReturnUntilTheBatchesFromBeforeTheSplitAreResolved() {
+    Request.ResolveAll resolution = prepareBatch();
+    split(1);
+    TokenOwnership tokenOwnership = shard.replica(1).tokenOwnership();
+    assertThat(
+            shard.call(() ->
+                tokenOwnership
+                    .submitAdmission(new MoveSession(1, 1), GIVEN, new AtomicBoolean())
+                    .join()))
+        .isFalse();
+
+    resolve(resolution);
+
+    assertThat(shard.call(() -> tokenOwnership.admit(new MoveSession(1, 2), GIVEN))).isFalse();
+    for (int i = 100; i < 200; i++) {
+      byte[] key = Transactions.key("k" + i).bytes();
+      assertThat(shard.node(3).store().newest(key) == null)
+          .isEqualTo(GIVEN.contains(StoredKey.token(key)));
+    }
+  }
+
+  @Test
+  void aShardWithBatchesReleasesNoTokensToAMove() {
+    Request.ResolveAll resolution = prepareBatch();
+    TokenOwnership tokenOwnership = shard.replica(1).tokenOwnership();
+    var _ =
+        shard.call(() ->
+            assertThatThrownBy(() -> tokenOwnership.adoptRing(HALVED))
+                .isInstanceOf(HalcyonException.class));
+    assertThat(shard.replica(1).ownedEpoch()).isEqualTo(1);
+
+    resolve(resolution);
+    var _ = shard.call(() -> tokenOwnership.adoptRing(HALVED));
+
+    assertThat(shard.replica(1).ownedEpoch()).isEqualTo(2);
   }
 
   @Test

@@ -38,7 +38,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A transaction with more intents than a node could index: see `TestNode.HELD_BYTES_MAX`.
+/// A transaction with intent batches. A node could not index its keys: see
+/// `TestNode.HELD_BYTES_MAX`.
 @Tag("large")
 class BulkTransactionTest {
   private static final int ROWS = 10_000;
@@ -71,7 +72,11 @@ class BulkTransactionTest {
           IntStream.range(from, from + 1000)
               .mapToObj(i -> new Write(key(row(i)), value, Write.BLIND))
               .toList();
-      at = shard.transact(1, new Request.Prepare(bulk, writes, 0)).as(Response.Prepared.class).at();
+      at =
+          shard
+              .transact(1, new Request.Prepare(bulk, writes, 0, true))
+              .as(Response.Prepared.class)
+              .at();
     }
   }
 
@@ -99,7 +104,7 @@ class BulkTransactionTest {
   }
 
   @Test
-  void oneResolveEndsAllIntentsInPages() {
+  void oneResolveEndsAllIntentsWithAnEntryForEachBatch() {
     assertThat(shard.replica(1).intentStats().count()).isEqualTo(ROWS);
     long before = shard.node(1).store().appliedIndex();
 
@@ -107,43 +112,53 @@ class BulkTransactionTest {
 
     assertThat(ReplicaInternals.data(shard.replica(1)).shardState().allIntents()).isEmpty();
     assertThat(shard.replica(1).intentStats().count()).isZero();
-    assertThat(shard.node(1).store().appliedIndex() - before).isBetween((long) PAGES, PAGES + 2L);
+    assertThat(shard.node(1).store().appliedIndex() - before)
+        .isBetween(ROWS / 1000L, ROWS / 1000 + 2L);
     assertThat(shard.read(1, Requests.get(row(ROWS - 1))).value()).isEqualTo("v");
   }
 
-  @Test
-  void readersAndWritersNeitherPushItNorWaitForItsResolution() {
-    shard.holdDisk();
-    resolveOneKey(1);
+  /// Starts the resolution. It advances only while the test lets the log commit.
+  private void beginResolution() {
+    shard.ask(1, new Request.ResolveAll(bulk, new TxnOutcome.Committed(at)));
+    shard.evaluate();
+  }
 
-    TxnAnswer read = shard.transact(1, Transactions.read(txn("a"), 0, row(ROWS - 1)));
-    TxnAnswer lock = shard.transact(1, Transactions.lock(txn("a"), row(ROWS - 2)));
-    finishReadsFor(read);
-    finishReadsFor(lock);
+  @Test
+  void readersAndWritersNeitherPushItNorWaitForAllOfItsResolution() {
+    beginResolution();
+    TxnAnswer read = shard.ask(1, Transactions.read(txn("a"), at, row(ROWS - 1)));
+    TxnAnswer lock = shard.ask(1, Transactions.lock(txn("a"), row(ROWS - 2)));
+    List<Boolean> lastBatchStored = new ArrayList<>();
+    shard
+        .node(1)
+        .onApplied(_ ->
+            lastBatchStored.add(
+                !shard.node(1).store().batches().containing(key(row(ROWS - 2))).isEmpty()));
+    shard.settle();
+    shard.elapse(20);
 
     assertThat(read.as(Response.Rows.class).rows().getFirst().version().timestamp()).isEqualTo(at);
     assertThat(lock.as(Response.Locked.class).rows().getFirst().version().timestamp())
         .isEqualTo(at);
-    assertThat(shard.replica(1).intentStats().count()).isPositive();
+    assertThat(lastBatchStored.indexOf(false)).isBetween(0, 3);
   }
 
   @Test
   void aPushedDownScanSeesEachRowOnceWhileTheIntentsAreResolved() {
-    shard.holdDisk();
-    resolveOneKey(1);
+    beginResolution();
     IntentIndex index =
         Objects.requireNonNull(ReplicaInternals.modes(shard.replica(1)).current().intentIndex());
+    assertThat(index.isResolving(TABLE)).isTrue();
     KeyCollector seen = new KeyCollector(new ArrayList<>());
 
     for (byte[] start = TABLE.start().bytes(); start != null; ) {
-      assertThat(index.isResolving(TABLE)).isTrue();
+
       IntentMergingScan walk =
           new IntentMergingScan(
               ReplicaInternals.data(shard.replica(1)),
               index,
               new Span(new Key(start), TABLE.end()),
               at);
-      shard.finishDiskRead();
       shard.settle();
       start = walk.walk(seen).resumeKey();
     }
@@ -212,18 +227,15 @@ class BulkTransactionTest {
   }
 
   @Test
-  void aNewLeaderServesWhileItIndexesTheIntents() {
+  void aNewLeaderKnowsTheBatchesWithoutReadingThem() {
     shard.holdDisk();
     shard.lead(2);
-
     assertThat(shard.write(2, Requests.put("zzz", "1")).succeeded()).isTrue();
-    assertThat(shard.replica(2).intentStats().count()).isLessThan(ROWS);
+    assertThat(shard.replica(2).intentStats().count()).isEqualTo(ROWS);
     TxnAnswer read = shard.transact(2, Transactions.read(txn("a"), 0, row(ROWS - 1)));
     finishReadsFor(read);
     assertThat(read.response()).isInstanceOf(Response.Blocked.class);
 
-    finishReads();
-    assertThat(shard.replica(2).intentStats().count()).isEqualTo(ROWS);
     resolveOneKey(2);
     finishReads();
     assertThat(ReplicaInternals.data(shard.replica(2)).shardState().allIntents()).isEmpty();
