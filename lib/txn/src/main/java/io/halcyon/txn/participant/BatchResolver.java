@@ -54,6 +54,7 @@ final class BatchResolver {
   private final ParticipantContext context;
   private final IntentIndex index;
   private final Resolver resolver;
+  private final Prefetched.Registry prefetches;
   private final UnlockListener unlockListener;
   private final BiConsumer<ParticipantStep, Span> spanListener;
   private final Map<TxnId, Resolution> resolutions = new LinkedHashMap<>();
@@ -62,11 +63,13 @@ final class BatchResolver {
   BatchResolver(
       ParticipantContext context,
       Resolver resolver,
+      Prefetched.Registry prefetches,
       UnlockListener unlockListener,
       BiConsumer<ParticipantStep, Span> spanListener) {
     this.context = context;
     this.index = context.intents();
     this.resolver = resolver;
+    this.prefetches = prefetches;
     this.unlockListener = unlockListener;
     this.spanListener = spanListener;
   }
@@ -156,7 +159,10 @@ final class BatchResolver {
     if (resolution.busy || resolution.stalled || (entry != null && entry.preparing > 0)) {
       return;
     }
-    resolution.marked = resolution.marked || needsNoMarker(resolution.txn);
+    resolution.marked =
+        resolution.marked
+            || context.isTooOld(resolution.txn)
+            || resolver.isKnownEnded(resolution.txn.id());
     if (!resolution.marked) {
       propose(step, resolution, entry == null ? null : next(resolution, entry));
     } else if (entry == null) {
@@ -169,14 +175,6 @@ final class BatchResolver {
       for (BatchHeader batch; (batch = next(resolution, entry)) != null; ) {
         propose(step, resolution, batch);
       }
-    }
-  }
-
-  private boolean needsNoMarker(TxnRef txn) {
-    try {
-      return context.isTooOld(txn) || context.state().ended(txn.id()) != null;
-    } catch (WouldBlockException _) {
-      return false; // storing it again is cheaper than a read from the disk
     }
   }
 
@@ -228,6 +226,7 @@ final class BatchResolver {
               if (marks) {
                 resolution.busy = false;
                 resolution.marked = applied;
+                prefetches.invalidateDecision(resolution.txn.id().request());
               }
               if (batch != null) {
                 onBatchCompleted(then, resolution, batch, applied);

@@ -109,9 +109,11 @@ final class EvaluationState implements ShardState {
     return stored.batches();
   }
 
+  /// Of the calls that prefetch their decision, only a batched prepare looks this up.
   @Override
   public @Nullable TxnOutcome ended(TxnId txn) {
-    return stored.ended(txn);
+    Prefetched.Decision known = prefetched == null ? null : prefetched.decision();
+    return known != null && known.txn().id().equals(txn) ? known.ended() : stored.ended(txn);
   }
 
   @Override

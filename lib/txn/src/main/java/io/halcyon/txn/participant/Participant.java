@@ -120,7 +120,8 @@ public final class Participant {
     this.resolver = new Resolver(context, this::wakeLockWaiters);
     this.validator = new Validator(context);
     this.batchResolver =
-        new BatchResolver(context, resolver, this::wakeLockWaiters, this::onBatchResolved);
+        new BatchResolver(
+            context, resolver, prefetches, this::wakeLockWaiters, this::onBatchResolved);
     this.loader = new IntentLoader(context);
     this.reader = new Reader(context, resolver, validator, locator);
     this.writer = new Writer(context, txnRecords, reader, validator, this::wakeLockWaiters);

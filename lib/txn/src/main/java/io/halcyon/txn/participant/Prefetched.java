@@ -25,7 +25,13 @@ final class Prefetched {
   private static final long VALUE_BYTES_MAX = 16 << 20;
 
   /// The transaction record of an attempt, and the outcome of its request.
-  record Decision(TxnRef txn, @Nullable TxnOutcome record, @Nullable RequestOutcome outcome) {}
+  ///
+  /// @param ended the attempt's marker, which is read only for a batched prepare
+  record Decision(
+      TxnRef txn,
+      @Nullable TxnOutcome record,
+      @Nullable RequestOutcome outcome,
+      @Nullable TxnOutcome ended) {}
 
   private record Fetched(Map<Key, KeyRecords> keys, @Nullable Decision decision) {}
 
@@ -55,7 +61,11 @@ final class Prefetched {
       for (Key key : proposal.keys()) {
         byKey.getOrDefault(key, Set.of()).forEach(stale -> stale.invalidate(key));
       }
-      for (Prefetched stale : byRequest.getOrDefault(proposal.decision(), Set.of())) {
+      invalidateDecision(proposal.decision());
+    }
+
+    void invalidateDecision(@Nullable RequestId request) {
+      for (Prefetched stale : byRequest.getOrDefault(request, Set.of())) {
         stale.decision = null;
         stale.decisionChanged = true;
       }
@@ -167,10 +177,15 @@ final class Prefetched {
       bytes += records.valueBytes();
       found.put(wanted.key(), records);
     }
+    boolean batched = request instanceof Request.Prepare prepare && prepare.batched();
     return new Fetched(
         found,
         txn == null
             ? null
-            : new Decision(txn, state.record(txn), state.outcome(txn.id().request())));
+            : new Decision(
+                txn,
+                state.record(txn),
+                state.outcome(txn.id().request()),
+                batched ? state.ended(txn.id()) : null));
   }
 }

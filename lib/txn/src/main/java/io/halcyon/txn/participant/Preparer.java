@@ -10,7 +10,6 @@ import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Write;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +19,6 @@ final class Preparer {
   /// An unbatched prepare of this many keys drops their locks, which would take five times the heap
   /// of the intents.
   private static final int MANY_KEYS = 100;
-
-  /// The keys of one table have this many bytes in common.
-  private static final int TABLE_PREFIX_BYTES = 1 + Integer.BYTES;
 
   /// A prepare of up to this many tables gets a batch for each. One batch would span the tables in
   /// between, and hold back their watches.
@@ -194,13 +190,12 @@ final class Preparer {
     keys.forEach(key -> context.locks().replaceWithIntent(txn.id().owner(), key));
   }
 
-  private static List<List<Write>> byTable(List<Write> writes) {
+  private List<List<Write>> byTable(List<Write> writes) {
     List<List<Write>> tables = new ArrayList<>();
     int from = 0;
     for (int to = 1; to <= writes.size(); to++) {
       if (to == writes.size()
-          || Arrays.mismatch(writes.get(from).key().bytes(), writes.get(to).key().bytes())
-              < TABLE_PREFIX_BYTES) {
+          || !context.state().stored().inOneTable(writes.get(from).key(), writes.get(to).key())) {
         if (tables.size() == TABLES_MAX) {
           return List.of(writes);
         }

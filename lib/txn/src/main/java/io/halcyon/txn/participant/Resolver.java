@@ -193,6 +193,16 @@ final class Resolver {
     return needless ? context.locks().release(resolve.txn().id()) : Set.of();
   }
 
+  /// Returns whether the marker of an attempt is stored, as far as that is known without the disk.
+  /// Storing another marker is cheaper than such a read.
+  boolean isKnownEnded(TxnId txn) {
+    try {
+      return context.state().stored().ended(txn) != null;
+    } catch (WouldBlockException _) {
+      return false;
+    }
+  }
+
   private void changes(
       List<Change> changes, Request.Resolve resolve, Key key, @Nullable Intent intent) {
     TxnId txn = resolve.txn().id();
@@ -205,9 +215,7 @@ final class Resolver {
     }
     boolean worthKnowing = !context.isTooOld(resolve.txn());
     if (worthKnowing
-        && (found
-            || (context.state().resolved(txn, key) == null
-                && context.state().ended(txn) == null))) {
+        && (found || (context.state().resolved(txn, key) == null && !isKnownEnded(txn)))) {
       // Also for keys without an intent, so that a prepare still in flight does not write one.
       changes.add(new Change.RememberResolved(txn, key, resolve.outcome()));
     }

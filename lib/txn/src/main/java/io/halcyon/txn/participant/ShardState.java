@@ -11,6 +11,7 @@ import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Version;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -84,6 +85,12 @@ public interface ShardState {
   /// Returns the deduplication horizon, set by {@link io.halcyon.txn.record.Change.ForgetBefore};
   /// initially 0.
   long deduplicationHorizonMillis();
+
+  /// Returns whether two different keys belong to one table, whose keys begin with the keyspace
+  /// byte and a storage id.
+  default boolean inOneTable(Key one, Key other) {
+    return Arrays.mismatch(one.bytes(), other.bytes()) >= 1 + Integer.BYTES;
+  }
 
   default PageLimits limits() {
     return PageLimits.DEFAULT;
