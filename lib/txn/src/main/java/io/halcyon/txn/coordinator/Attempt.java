@@ -43,6 +43,7 @@ final class Attempt {
   private @Nullable Key patched;
   // For spilled writes: keys below this one may have intents whose resolution has not started.
   private @Nullable Key preparedBelow;
+  private @Nullable BatchedShards batchedShards;
   private RequestId request;
   private boolean sharesSnapshots;
   private @Nullable Key anchor;
@@ -295,6 +296,16 @@ final class Attempt {
     preparing = true;
   }
 
+  /// Makes all prepares of the attempt intent batches. None may have been sent yet.
+  void useBatches(Routing routing) {
+    batchedShards = new BatchedShards(routing);
+  }
+
+  /// Returns where the attempt may have intent batches; null if it does not use them.
+  @Nullable BatchedShards batchedShards() {
+    return batchedShards;
+  }
+
   /// Records that these keys have no intents, and that no prepare for them is in flight.
   void markWithoutIntent(List<Write> refused) {
     refused.forEach(write -> withoutIntent.add(write.key()));
@@ -317,9 +328,11 @@ final class Attempt {
     return end == null ? null : writes.batches(end);
   }
 
-  /// Returns the keys that may have intents. Valid only if no writes were spilled.
+  /// Returns the keys that may have intents. For spilled writes see [#takePrepared].
   List<Key> possibleIntentKeys() {
-    return Lists.filter(writes.keys(), key -> !withoutIntent.contains(key));
+    return preparing && !writes.hasSpilled()
+        ? Lists.filter(writes.keys(), key -> !withoutIntent.contains(key))
+        : List.of();
   }
 
   /// Records that a commit request is being sent. From now on the transaction may commit.
@@ -387,6 +400,7 @@ final class Attempt {
     writes = new WriteBuffer();
     withoutIntent.clear();
     preparedBelow = null;
+    batchedShards = null;
     assumedAbsent.clear();
     lockedForInsert.clear();
     patched = null;

@@ -14,6 +14,7 @@ import io.halcyon.txn.record.Write;
 import io.halcyon.txn.spill.BufferedWrite;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// | one phase | `MustMove` (reads on other shards, or timestamp too high) | prepare |
 /// | one phase or decide, after a ring change separated the writes | `NotDecided` | prepare |
 /// | prepare (all shards but the anchor's) | `Prepared` from all, at p | refresh up to the greatest p |
-/// | prepare of spilled writes (all shards) | `Prepared` for half a batch | the next batch |
+/// | prepare of spilled writes (all shards) | `Prepared` for half of those sent | read and send more |
 /// | refresh | `Done` from all | decide |
 /// | refresh, beyond an assumption's timestamp | | validate the assumption too |
 /// | decide | past the commit deadline | abandon |
@@ -299,9 +300,24 @@ final class CommitTask {
     context.attempt().markWithoutIntent(writesWithCommit);
     List<List<Write>> prepared = new ArrayList<>(chunks);
     prepared.remove(writesWithCommit);
+    if (!again && context.routing().storesBatches() && isLarge(prepared)) {
+      context.attempt().useBatches(context.routing());
+    }
     pendingChunks = prepared.size();
     prepared.forEach(chunk -> prepareOne(step, txn, chunk));
     proceed(step, txn);
+  }
+
+  /// Returns whether the writes have spilled, or some shard is to prepare many of them.
+  private boolean isLarge(List<List<Write>> chunks) {
+    Map<ShardId, Integer> keys = new HashMap<>();
+    for (List<Write> chunk : chunks) {
+      ShardId shard = context.routing().shardOf(chunk.getFirst().key());
+      if (keys.merge(shard, chunk.size(), Integer::sum) >= context.config().batchKeysMin()) {
+        return true;
+      }
+    }
+    return context.attempt().writes().hasSpilled();
   }
 
   /// Sends more spilled writes if few are pending, or refreshes if all writes are prepared.
@@ -322,13 +338,20 @@ final class CommitTask {
   }
 
   private void prepareOne(CoordinatorStep step, TxnRef txn, List<Write> chunk) {
+    BatchedShards batched = context.attempt().batchedShards();
     context
         .requests()
         .send(
             step,
             PendingRequests.Scope.COMMAND,
-            () -> context.routing().shardOf(chunk.getFirst().key()),
-            new Request.Prepare(txn, chunk, context.attempt().readAt()),
+            () -> {
+              ShardId shard = context.routing().shardOf(chunk.getFirst().key());
+              if (batched != null) {
+                batched.add(shard);
+              }
+              return shard;
+            },
+            new Request.Prepare(txn, chunk, context.attempt().readAt(), batched != null),
             new PendingRequests.ResponseHandler() {
               @Override
               public void answered(CoordinatorStep next, Response response) {

@@ -13,7 +13,6 @@ import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Version;
 import io.halcyon.txn.spill.SpillConfig;
 import io.halcyon.txn.spill.SpillStore;
-import io.halcyon.txn.spill.SpilledWrites;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -288,7 +287,7 @@ public final class Coordinator {
   public Set<ShardId> shardsWritten() {
     WriteBuffer writes = context.attempt().writes();
     return writes.hasSpilled()
-        ? Set.copyOf(context.routing().shardsOf(SpilledWrites.ALL_KEYS))
+        ? Set.copyOf(context.routing().shards())
         : writes.keys().stream()
             .map(context.routing()::shardOf)
             .collect(Collectors.toUnmodifiableSet());

@@ -73,6 +73,12 @@ public record CoordinatorConfig(
     }
   }
 
+  /// Returns how many writes on one shard make an attempt use intent batches: a tenth of a full
+  /// message.
+  int batchKeysMin() {
+    return pieceKeysMax / 10;
+  }
+
   /// Returns the same with a lifetime of at most `millis`.
   public CoordinatorConfig withLifetimeAtMost(long millis) {
     return new CoordinatorConfig(

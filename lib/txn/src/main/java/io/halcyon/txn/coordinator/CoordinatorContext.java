@@ -2,14 +2,12 @@ package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.participant.Request;
-import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Write;
 import io.halcyon.txn.spill.BufferedWrite;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -162,24 +160,25 @@ final class CoordinatorContext {
     if (txn == null || !attempt.preparing()) {
       return;
     }
-    if (attempt.writes().hasSpilled()) {
-      resolveOwn(step, txn, new TxnOutcome.Aborted(cause), ended, _ -> {});
-
-      return;
+    if (!attempt.writes().hasSpilled()) {
+      Set<ShardId> locked = new LinkedHashSet<>();
+      attempt.writes().keys().forEach(key -> locked.add(routing.shardOf(key)));
+      BatchedShards batched = attempt.batchedShards();
+      if (batched == null) {
+        attempt.possibleIntentKeys().forEach(key -> locked.remove(routing.shardOf(key)));
+      } else {
+        batched.current().forEach(locked::remove);
+      }
+      for (ShardId shard : locked) {
+        requests.send(
+            step,
+            PendingRequests.Scope.BACKGROUND,
+            () -> shard,
+            new Request.Release(txn),
+            (_, _) -> {});
+      }
     }
-    List<Key> intentKeys = attempt.possibleIntentKeys();
-    Set<ShardId> locked = new LinkedHashSet<>();
-    attempt.writes().keys().forEach(key -> locked.add(routing.shardOf(key)));
-    intentKeys.forEach(key -> locked.remove(routing.shardOf(key)));
-    for (ShardId shard : locked) {
-      requests.send(
-          step,
-          PendingRequests.Scope.BACKGROUND,
-          () -> shard,
-          new Request.Release(txn),
-          (_, _) -> {});
-    }
-    resolve(step, txn, intentKeys, new TxnOutcome.Aborted(cause), ended, _ -> {});
+    resolveOwn(step, txn, new TxnOutcome.Aborted(cause), ended, _ -> {});
   }
 
   /// Resolves the intents of a committed attempt, then removes its transaction record.
@@ -208,19 +207,15 @@ final class CoordinatorContext {
   /// Resolves the intents that the attempt may have, in the background.
   private void resolveOwn(
       CoordinatorStep step, TxnRef txn, TxnOutcome outcome, boolean ended, CleanupCallback done) {
-    if (!attempt.writes().hasSpilled()) {
-      resolve(
-          step,
-          txn,
-          attempt.preparing() ? attempt.possibleIntentKeys() : List.of(),
-          outcome,
-          ended,
-          done);
+    BatchedShards batched = attempt.batchedShards();
+    if (batched != null) {
+      new ShardResolution(this, batched, new Request.ResolveAll(txn, outcome), done).start(step);
       return;
     }
-    WriteBatches prepared = attempt.takePrepared();
-    if (prepared == null) {
-      done.onComplete(step);
+    KeyResolution resolution = new KeyResolution(this, txn, outcome, ended, done);
+    WriteBatches spilled = attempt.takePrepared();
+    if (spilled == null) {
+      resolution.start(step, attempt.possibleIntentKeys());
       return;
     }
     if (outcome instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)) {
@@ -233,68 +228,7 @@ final class CoordinatorContext {
           new Request.Abort(txn, cause),
           (_, _) -> {});
     }
-    new BatchedResolution(this, prepared, txn, outcome, ended, done).proceed(step);
-  }
-
-  /// Resolves intents in the background. A key may be listed twice, for example if a read met its
-  /// intent in two spans.
-  void resolve(
-      CoordinatorStep step,
-      TxnRef txn,
-      List<Key> keys,
-      TxnOutcome outcome,
-      boolean ended,
-      CleanupCallback done) {
-    List<List<Key>> chunks = new ArrayList<>();
-    for (List<Key> all :
-        RequestChunker.byShard(routing, List.copyOf(new LinkedHashSet<>(keys)), key -> key)) {
-      chunks.addAll(
-          RequestChunker.split(all, RequestChunker::size, chunkBytesMax(), chunkKeysMax()));
-    }
-    Set<List<Key>> open = new HashSet<>(chunks);
-    for (List<Key> chunk : chunks) {
-      resolve(step, new Request.Resolve(txn, chunk, outcome, ended), open, done);
-    }
-    if (chunks.isEmpty()) {
-      done.onComplete(step);
-    }
-  }
-
-  private void resolve(
-      CoordinatorStep step, Request.Resolve request, Set<List<Key>> open, CleanupCallback done) {
-    List<Key> chunk = request.keys();
-    requests.send(
-        step,
-        PendingRequests.Scope.BACKGROUND,
-        () -> routing.shardOf(chunk.getFirst()),
-        request,
-        new PendingRequests.ResponseHandler() {
-          @Override
-          public void answered(CoordinatorStep next, Response response) {
-            open.remove(chunk);
-            if (open.isEmpty()) {
-              done.onComplete(next);
-            }
-          }
-
-          @Override
-          public boolean retryAfterFailure(CoordinatorStep next) {
-            Collection<List<Key>> parts = RequestChunker.byShard(routing, chunk, key -> key);
-            if (parts.size() == 1) {
-              return true;
-            }
-            // The keys are now on several shards.
-            open.remove(chunk);
-            open.addAll(parts);
-            parts.forEach(part ->
-                resolve(
-                    next,
-                    new Request.Resolve(request.txn(), part, request.outcome(), request.over()),
-                    open,
-                    done));
-            return false;
-          }
-        });
+    resolution.start(step, spilled);
   }
 
   /// Adds the shards to which locks have moved with their tokens.
@@ -376,11 +310,11 @@ final class CoordinatorContext {
     chunkDivisor = SMALL_CHUNK_DIVISOR;
   }
 
-  private long chunkBytesMax() {
+  long chunkBytesMax() {
     return Math.ceilDiv(config.pieceBytesMax(), chunkDivisor);
   }
 
-  private int chunkKeysMax() {
+  int chunkKeysMax() {
     return Math.ceilDiv(config.pieceKeysMax(), chunkDivisor);
   }
 

@@ -133,7 +133,7 @@ final class Pusher {
     boolean restarts =
         outcome instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)
             && cause == TxnOutcome.Cause.COORDINATOR;
-    context.resolve(step, ended, keys, outcome, !restarts, _ -> {});
+    new KeyResolution(context, ended, outcome, !restarts, _ -> {}).start(step, keys);
   }
 
   /// Removes another transaction's lock or intent from a key if that transaction has ended, without

@@ -3,6 +3,7 @@ package io.halcyon.txn.coordinator;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txn.spill.SpilledWrites;
 import java.util.List;
 
 /// The router's current mapping of keys to shards, and the features that the shards support. The
@@ -12,6 +13,16 @@ public interface Routing {
 
   /// Returns every shard that may hold keys of the span; for a point, the shard of its key.
   List<ShardId> shardsOf(Span span);
+
+  /// Returns all shards of the ring that {@link #shardOf} uses.
+  default List<ShardId> shards() {
+    return shardsOf(SpilledWrites.ALL_KEYS);
+  }
+
+  /// Returns whether shards store intent batches and support `Request.ResolveAll`.
+  default boolean storesBatches() {
+    return false;
+  }
 
   /// Returns whether provisional reads and index joins are used. The shards must support them, and
   /// key expiry times must not matter, because a response does not report them.

@@ -153,6 +153,16 @@ public final class RingRouting implements Routing {
   }
 
   @Override
+  public List<ShardId> shards() {
+    return stepMap.ringShards().stream().map(ShardId::new).toList();
+  }
+
+  @Override
+  public boolean storesBatches() {
+    return ClusterVersions.of(stepMap.state()) >= ClusterVersions.INTENT_BATCHES;
+  }
+
+  @Override
   public long ringEpoch() {
     return stepMap.epoch();
   }

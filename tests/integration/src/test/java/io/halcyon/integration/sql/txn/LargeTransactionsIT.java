@@ -240,7 +240,7 @@ class LargeTransactionsIT {
   }
 
   @Test
-  void aCommitAndAFeedOutlastMovingTokensAndANodeCrash() throws Exception {
+  void aCommitAndAFeedOutlastASplitMovingTokensAndANodeCrash() throws Exception {
     HalcyonClient client = cluster.client().withTimeout(Duration.ofMinutes(2));
     try (Connection holder = connect();
         var feed =
@@ -249,19 +249,20 @@ class LargeTransactionsIT {
         assertThat(rows(sql, TOTALS)).containsExactly(UNCHANGED);
       }
       Future<?> update = halfPrepared(holder);
+      var _ = cluster.splitShard(1);
       int to = cluster.admin().cluster().getState().getRing().getShards(0) % 3 + 1;
       cluster
           .admin()
           .changeRing(
               ChangeRingRequest.newBuilder().setMoveVnode(MoveVnode.newBuilder().setTo(to)).build(),
               Duration.ofMinutes(2));
-      await(
-          "tokens have moved",
-          () -> cluster.admin().cluster().getState().getRing().getShards(0) == to);
       cluster.node(1).kill();
       cluster.node(1).start();
       run(holder, "ROLLBACK");
       update.get();
+      await(
+          "tokens have moved after the batches were resolved",
+          () -> cluster.admin().cluster().getState().getRing().getShards(0) == to);
 
       assertThat(rows(sql, TOTALS)).containsExactly("4000|-8002000");
       List<FeedEvent> events = new ArrayList<>();
