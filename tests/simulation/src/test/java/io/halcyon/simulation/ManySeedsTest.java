@@ -41,6 +41,7 @@ class ManySeedsTest {
               (seed, mutations, tracing) -> TxnSimulation.run(seed, mutations, true, tracing)),
           txn("abandoning", TxnSimulation::runAbandoning),
           txn("spilling", TxnSimulation::runSpilling),
+          txn("batching", TxnSimulation::runBatching),
           txn("inserting", TxnSimulation::runInserting),
           txn("holding", TxnSimulation::runHolding),
           txn("sequence", TxnSimulation::runSequence),

@@ -54,7 +54,12 @@ final class MutatedReadCache implements ReadCache {
   @Override
   public long latest(Key key, Owner writer, long atLeast) {
     boolean decides = evaluating.get() instanceof Request.Commit;
-    return decides && context.hasMutation(TxnMutation.DECISION_IGNORES_PUSHES)
+    boolean behindFirst =
+        evaluating.get() instanceof Request.Prepare prepare
+            && prepare.batched()
+            && !prepare.writes().getFirst().key().equals(key);
+    return (decides && context.hasMutation(TxnMutation.DECISION_IGNORES_PUSHES))
+            || (behindFirst && context.hasMutation(TxnMutation.BATCH_BELOW_READ))
         ? atLeast
         : cache.latest(key, writer, atLeast);
   }

@@ -62,7 +62,9 @@ final class TxnClient {
   private void next() {
     if (!stopped) {
       RandomGenerator random = cluster.scheduler().random();
-      if (context.replaying() && random.nextInt(4) > 0) {
+      if (context.writingMany() && random.nextBoolean()) {
+        run(TxnProgram.large(nextRequest(), random));
+      } else if (context.replaying() && random.nextInt(4) > 0) {
         run(TxnReplay.program(nextRequest(), context.locking(), random));
       } else if (context.lockingKeys() && random.nextInt(5) > 0) {
         run(TxnKeyLocks.program(nextRequest(), random));

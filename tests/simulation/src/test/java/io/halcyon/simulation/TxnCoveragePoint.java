@@ -47,7 +47,20 @@ public enum TxnCoveragePoint {
   /// Keys have moved to the other shard.
   MOVED,
   /// A move of keys was aborted.
-  MOVE_UNDONE;
+  MOVE_UNDONE,
+  /// A prepare was stored as an intent batch.
+  BATCH_PREPARED,
+  /// A shard was still resolving batches when its response was due.
+  STILL_RESOLVING,
+  /// One half of a split resolved its part of a batch.
+  BATCH_RESOLVED_BY_HALF,
+  /// A move waited for a batch.
+  MOVE_AWAITED_BATCH;
+
+  /// Returns whether only runs with intent batches can reach this point.
+  public boolean ofBatches() {
+    return compareTo(BATCH_PREPARED) >= 0;
+  }
 
   /// Returns whether only runs with moving keys can reach this point.
   public boolean ofMovement() {
@@ -73,11 +86,11 @@ public enum TxnCoveragePoint {
       case Response.Changed _ -> REFRESH_FAILED;
       case Response.WriteConflict _ -> FIRST_COMMITTER_WON;
       case Response.TooOld _ -> TOO_OLD;
+      case Response.Resolving _ -> STILL_RESOLVING;
       case Response.Rows _,
           Response.Locked _,
           Response.Prepared _,
           Response.NotDecided _,
-          Response.Resolving _,
           Response.TooLarge _ ->
           null;
     };

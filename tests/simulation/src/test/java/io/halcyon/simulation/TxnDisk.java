@@ -18,13 +18,13 @@ import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Version;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A shard's state as one participant reads it. In runs with slow disks, reads in the turn miss the
-/// cache at random or always, pages are tiny, and most transactions count as bulk transactions.
+/// cache at random or always, pages are tiny, and the leader indexes few intents of each
+/// transaction.
 final class TxnDisk implements ShardState {
   private static final double[] MISS_RATES = {0, 0.05, 0.3, 1};
 
@@ -93,7 +93,7 @@ final class TxnDisk implements ShardState {
 
   private TxnState copy() {
     TxnState copy = new TxnState(context, state.owned());
-    copy.take(state.part(Set.copyOf(TxnSimulationContext.KEYS)));
+    copy.take(state.whole());
     return copy;
   }
 
@@ -122,6 +122,12 @@ final class TxnDisk implements ShardState {
   @Override
   public <T> T blocking(Supplier<T> reads) {
     throw new InvariantViolation("a turn waits for the disk, although its call was prefetched");
+  }
+
+  /// The last key is in a table of its own.
+  @Override
+  public boolean inOneTable(Key one, Key other) {
+    return !List.of(one, other).contains(TxnSimulationContext.KEYS.getLast());
   }
 
   @Override
@@ -187,12 +193,12 @@ final class TxnDisk implements ShardState {
 
   @Override
   public List<BatchHeader> batches() {
-    return state.batches();
+    return context.hasMutation(TxnMutation.NEW_LEADER_MISSES_BATCHES) ? List.of() : state.batches();
   }
 
   @Override
   public @Nullable TxnOutcome ended(TxnId txn) {
-    return state.ended(txn);
+    return cached(state).ended(txn);
   }
 
   @Override

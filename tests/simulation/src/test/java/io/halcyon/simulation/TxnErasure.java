@@ -8,6 +8,7 @@ import io.halcyon.txn.record.TxnRef;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Repeatedly runs the parts of an erasure that affect transactions: the fence, and then the
 /// removal of commit records (docs/internals/erasure.md). The grace period is short enough to
@@ -93,14 +94,16 @@ final class TxnErasure {
             applied -> {
               if (applied
                   && (context.hasMutation(TxnMutation.ERASE_DESPITE_INTENTS)
-                      || leader
-                          .state()
-                          .intents(TxnSimulationContext.ALL, false)
-                          .map(Intent::txn)
-                          .noneMatch(run::covers))) {
+                      || intents(leader.state()).map(Intent::txn).noneMatch(run::covers))) {
                 run.fenced.add(shard);
               }
             });
+  }
+
+  private Stream<Intent> intents(TxnState state) {
+    return context.hasMutation(TxnMutation.ERASE_DESPITE_BATCHES)
+        ? state.unbatchedIntents(TxnSimulationContext.ALL)
+        : state.intents(TxnSimulationContext.ALL, false);
   }
 
   private void sweep(Run run, ShardId shard, TxnReplica leader) {

@@ -53,6 +53,7 @@ final class TxnFollowerReads {
       if (!context.hasMutation(TxnMutation.CLOSED_WITHOUT_PROMISE)) {
         participant.closeTimestamp(timestamp);
       }
+      new TxnResolvedReads(context, replica.state(), participant.intents()).read(timestamp);
       replica.propose(new LogEntry.Effect.Closed(timestamp), _ -> {});
     }
   }
@@ -73,10 +74,7 @@ final class TxnFollowerReads {
   }
 
   private void read() {
-    TxnState state =
-        context.hasMutation(TxnMutation.FOLLOWER_IGNORES_INTENTS)
-            ? withoutIntents(replica.state())
-            : replica.state();
+    TxnState state = visibleState();
     long known = context.hasMutation(TxnMutation.FOLLOWER_READS_UNCLOSED) ? Long.MAX_VALUE : closed;
     List<Span> spans = new ArrayList<>(List.of(TxnSimulationContext.ALL));
     TxnSimulationContext.KEYS.stream()
@@ -96,10 +94,17 @@ final class TxnFollowerReads {
     }
   }
 
-  private TxnState withoutIntents(TxnState state) {
+  private TxnState visibleState() {
+    TxnState state = replica.state();
+    boolean blind = context.hasMutation(TxnMutation.FOLLOWER_IGNORES_INTENTS);
+    if (!blind && !context.hasMutation(TxnMutation.FOLLOWER_IGNORES_BATCHES)) {
+      return state;
+    }
     TxnState copy = new TxnState(context, state.owned());
-    copy.take(state.part(state.owned()));
-    state.owned().forEach(key -> copy.apply(new Change.RemoveIntent(key)));
+    copy.take(state.withoutBatches());
+    if (blind) {
+      state.owned().forEach(key -> copy.apply(new Change.RemoveIntent(key)));
+    }
     return copy;
   }
 }

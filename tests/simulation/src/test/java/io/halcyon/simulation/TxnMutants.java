@@ -34,7 +34,8 @@ final class TxnMutants {
   Request rewritten(Request request) {
     return switch (request) {
       case Request.Prepare prepare ->
-          new Request.Prepare(prepare.txn(), writes(prepare.writes()), prepare.atLeast());
+          new Request.Prepare(
+              prepare.txn(), writes(prepare.writes()), prepare.atLeast(), prepare.batched());
       case Request.CommitOnePhase commit -> {
         boolean blind = context.hasMutation(TxnMutation.SKIP_ONE_PHASE_CHECKS) || trustsLocks();
         yield new Request.CommitOnePhase(
@@ -161,13 +162,18 @@ final class TxnMutants {
   }
 
   /// Returns the response that a mutation fabricates, or null if the request is to be sent.
-  @Nullable Response answeredWithoutAsking(Request request) {
+  @Nullable Response answeredWithoutAsking(ShardId shard, Request request) {
     return switch (request) {
       case Request.Refresh _ when context.hasMutation(TxnMutation.SKIP_REFRESH) || trustsLocks() ->
           new Response.Done();
       case Request.Push push
           when push.above() > 0 && context.hasMutation(TxnMutation.READ_PASSES_INTENT) ->
           new Response.Pending(push.above(), 0, List.of());
+      case Request.ResolveAll all
+          when context.hasMutation(TxnMutation.FORGET_AFTER_ONE_SHARD)
+              && all.outcome() instanceof TxnOutcome.Committed
+              && !shard.equals(SimulatedCluster.FIRST) ->
+          new Response.Done();
       case Request.Status _ when context.hasMutation(TxnMutation.REGROUP_WITHOUT_STATUS) ->
           new Response.NotDecided();
       case Request.Abort abort when context.hasMutation(TxnMutation.ABANDON_WITHOUT_RECORD) ->
@@ -218,7 +224,10 @@ final class TxnMutants {
   }
 
   Response rewritten(Response response) {
-
+    if (response instanceof Response.Resolving
+        && context.hasMutation(TxnMutation.FORGET_WHILE_RESOLVING)) {
+      return new Response.Done();
+    }
     return response instanceof Response.Prepared
             && context.hasMutation(TxnMutation.IGNORE_PREPARED_TIMESTAMP)
         ? new Response.Prepared(0)

@@ -182,6 +182,44 @@ public enum TxnMutation {
   SEARCH_PASSES_INTENT,
   /// Writes from before the end of a snapshot are validated from the later snapshot.
   WRITES_FOLLOW_THE_SNAPSHOT,
+  /// T1: a batch's timestamp exceeds only the reads of its first key.
+  BATCH_BELOW_READ,
+  /// A batch blocks the writers of all keys between its first and its last.
+  BATCH_LOCKS_ITS_SPAN,
+  /// A batch blocks only the writers of its first key.
+  BATCH_LOCKS_ITS_FIRST_KEY,
+  /// A late prepare writes a batch although its attempt is marked as ended.
+  BATCH_AFTER_MARKER,
+  /// All writes on a shard form one batch, and so one log entry.
+  BATCH_UNBOUNDED,
+  /// A new leader does not index the batches of earlier terms.
+  NEW_LEADER_MISSES_BATCHES,
+  /// A commit record is removed when one shard has resolved its batches.
+  FORGET_AFTER_ONE_SHARD,
+  /// A commit record is removed while a shard is still resolving.
+  FORGET_WHILE_RESOLVING,
+  /// A follower read ignores batches.
+  FOLLOWER_IGNORES_BATCHES,
+  /// An export does not wait for batches.
+  EXPORT_IGNORES_BATCHES,
+  /// The resolved timestamp passes batches, so a feed misses their writes.
+  RESOLVED_TIMESTAMP_IGNORES_BATCHES,
+  /// An erasure removes commit records without waiting for older batches.
+  ERASE_DESPITE_BATCHES,
+  /// R2: the child of a split does not inherit batches.
+  SPLIT_WITHOUT_BATCHES,
+  /// R1: each half of a split resolves all keys of a batch.
+  HALF_RESOLVES_ALL_KEYS,
+  /// R4: a purge removes a batch that has a key of the other half.
+  PURGE_OF_BATCHES,
+  /// A coordinator resolves only on the shards that it prepared on, although the ring has changed.
+  RESOLVE_ALL_IGNORES_RING,
+  /// A shard reports a resolution as complete to a coordinator with a stale ring.
+  RESOLVE_ALL_NOT_FENCED,
+  /// The source of a move releases its keys while it has batches, which stay behind.
+  MOVE_DESPITE_BATCHES,
+  /// The markers of ended attempts are not moved.
+  MOVE_WITHOUT_MARKERS,
   /// Liveness: a call that has waited for a lock gets it, but is not answered until it is resent.
   LOCK_WAITER_NOT_WOKEN,
 
@@ -209,6 +247,11 @@ public enum TxnMutation {
   /// Returns whether the mutation concerns the commit of spilled writes.
   public boolean ofSpilling() {
     return this == DECIDE_AFTER_FIRST_BATCH || this == FORGET_AFTER_FIRST_BATCH;
+  }
+
+  /// Returns whether the mutation concerns intent batches.
+  public boolean ofBatches() {
+    return compareTo(BATCH_BELOW_READ) >= 0 && compareTo(MOVE_WITHOUT_MARKERS) <= 0;
   }
 
   /// Returns whether the mutation concerns blind inserts or patches.

@@ -95,6 +95,9 @@ class TxnMutationTest {
 
   private static TxnSimulation.Result run(long seed, TxnMutation mutation) {
     Set<TxnMutation> mutations = EnumSet.of(mutation);
+    if (mutation.ofBatches()) {
+      return TxnSimulation.runBatching(seed, mutations, false);
+    }
     if (mutation.ofKeyLocks()) {
       return TxnSimulation.runLockingKeys(seed, mutations, false);
     }

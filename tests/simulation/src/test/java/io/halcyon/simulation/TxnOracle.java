@@ -42,6 +42,8 @@ final class TxnOracle {
   }
 
   private final SimulatedCluster cluster;
+  private final TxnSimulationContext context;
+  private final TxnClaims claims = new TxnClaims();
   private final TxnReferenceModel model = new TxnReferenceModel();
   private final TxnHistory history = new TxnHistory(model);
   private final TxnLocks locks = new TxnLocks(model);
@@ -52,16 +54,23 @@ final class TxnOracle {
   // For the request of each replay, the client's request.
   private final Map<RequestId, RequestId> replayed = new HashMap<>();
   private final Set<OnKey> resolved = new HashSet<>();
+  // The keys that a shard owned when it stored an attempt's marker.
+  private final Set<OnKey> marked = new HashSet<>();
   private final Set<TxnId> aborted = new HashSet<>();
   private final Map<TxnId, Long> pushed = new HashMap<>();
   private final Set<RequestId> acknowledged = new HashSet<>();
   private final Set<TxnId> sequenceRequests = new HashSet<>();
   private final TxnResponseChecker responseChecker;
 
-  TxnOracle(SimulatedCluster cluster) {
+  TxnOracle(SimulatedCluster cluster, TxnSimulationContext context) {
     this.cluster = cluster;
+    this.context = context;
     this.responseChecker =
         new TxnResponseChecker(model, decided, aborted, pushed, this::unresolved);
+  }
+
+  TxnClaims claims() {
+    return claims;
   }
 
   TxnLocks locks() {
@@ -73,7 +82,9 @@ final class TxnOracle {
   }
 
   /// Called when a replica applies an entry. Checks the entry when the first replica applies it.
-  void applied(ShardId shard, long index, LogEntry entry, boolean effective) {
+  ///
+  /// @param state the replica's state before the entry
+  void applied(ShardId shard, long index, LogEntry entry, boolean effective, TxnState state) {
     cluster.oracle().applied(shard, index, entry, effective);
     ShardLog log = logs.computeIfAbsent(shard, _ -> new ShardLog());
     if (index < log.applied) {
@@ -94,11 +105,29 @@ final class TxnOracle {
       if (cluster.tracing()) {
         cluster.trace(new NodeId(1), shard + " applies " + entry.term() + " " + changes.changes());
       }
-      applied(changes.changes(), lowWater);
+      applied(changes.changes(), lowWater, state);
+    }
+    if (entry.payload().effect() instanceof LogEntry.Effect.Ruled ruled) {
+      takesOver(ruled, state);
     }
   }
 
-  private void applied(List<Change> changes, long lowWater) {
+  /// Checks that a shard that gains a key refuses the late prepares that its former owners refused.
+  private void takesOver(LogEntry.Effect.Ruled ruled, TxnState state) {
+    for (OnKey on : marked) {
+      if (ruled.owned().contains(on.key) && !state.owned().contains(on.key)) {
+        check(
+            state.stopsPreparesOf(on.txn)
+                || on.txn.request().createdMillis() < ruled.forgetBefore(),
+            "a key has moved without the marker that stops late prepares",
+            on);
+      }
+    }
+  }
+
+  private void applied(List<Change> changes, long lowWater, TxnState state) {
+    int batched = changes.stream().mapToInt(TxnOracle::batchedKeys).sum();
+    check(batched <= context.entryKeysMax(), "an entry with too many keys", changes);
     boolean record = changes.stream().anyMatch(Change.PutRecord.class::isInstance);
     // Versions in the same entry as the request's outcome need no intent.
     RequestOutcome ended = null;
@@ -127,8 +156,6 @@ final class TxnOracle {
           }
         }
         case Change.PutIntent put -> lays(put.intent(), lowWater);
-        case Change.PutBatch _, Change.ResolveBatch _, Change.RememberEnded _ ->
-            throw new AssertionError("no coordinator sends batched prepares");
         case Change.RemoveIntent remove -> intents.remove(remove.key());
         case Change.PutRecord put -> records(put, lowWater);
         case Change.RemoveRecord remove ->
@@ -137,7 +164,42 @@ final class TxnOracle {
                 "record dropped before its intents are resolved",
                 remove);
         case Change.RememberRequest _, Change.ForgetBefore _, Change.Load _ -> {}
-        case Change.RememberResolved remember -> remembers(remember);
+        case Change.RememberResolved remember -> {
+          resolved.add(new OnKey(remember.txn(), remember.key()));
+          endsAs(remember.txn(), remember.outcome(), remember);
+        }
+        case Change.PutBatch put -> {
+          context.count(TxnCoveragePoint.BATCH_PREPARED);
+          put.batch().intents().forEach(intent -> lays(intent, lowWater));
+        }
+        case Change.ResolveBatch resolve -> resolves(resolve, state);
+        case Change.RememberEnded remember -> {
+          state.owned().forEach(key -> marked.add(new OnKey(remember.txn(), key)));
+          endsAs(remember.txn(), remember.outcome(), remember);
+        }
+      }
+    }
+  }
+
+  private static int batchedKeys(Change change) {
+    return switch (change) {
+      case Change.PutBatch put -> put.batch().writes().size();
+      case Change.ResolveBatch resolve -> resolve.batch().count();
+      default -> 0;
+    };
+  }
+
+  /// Each intent of a batch is resolved once, or a feed would emit its write twice.
+  private void resolves(Change.ResolveBatch resolve, TxnState state) {
+    endsAs(resolve.batch().txn().id(), resolve.outcome(), resolve);
+    List<Intent> own = state.resolvedBy(resolve);
+    if (!own.isEmpty() && own.size() < resolve.batch().count()) {
+      context.count(TxnCoveragePoint.BATCH_RESOLVED_BY_HALF);
+    }
+    for (Intent intent : own) {
+      check(intents.remove(intent.key(), intent), "an intent is resolved twice", intent);
+      if (resolve.outcome() instanceof TxnOutcome.Committed(long at)) {
+        resolves(new Change.PutVersion(intent.key(), at, intent.value()));
       }
     }
   }
@@ -209,26 +271,26 @@ final class TxnOracle {
         decided.get(txn) instanceof TxnOutcome.Committed(long at) ? model.writtenAt(key, at) : null;
     check(version == null, "intent of a write that has committed", intent);
     check(!resolved.contains(new OnKey(txn, key)), "intent of a resolved transaction", intent);
+    check(!marked.contains(new OnKey(txn, key)), "intent of an ended transaction", intent);
     long read = model.readAt(key, txn.owner());
     check(intent.preparedAt() > read, "prepared under a read served at " + read, intent);
     Intent before = intents.put(key, intent);
     check(before == null || before.txn().id().equals(txn), "two intents on a key", intent);
   }
 
-  private void remembers(Change.RememberResolved remember) {
-    resolved.add(new OnKey(remember.txn(), remember.key()));
-    TxnOutcome known = decided.get(remember.txn());
-    if (remember.outcome() instanceof TxnOutcome.Committed) {
-      check(remember.outcome().equals(known), "resolved before the decision", remember);
+  /// Checks the outcome with which a change resolves an attempt.
+  private void endsAs(TxnId txn, TxnOutcome outcome, Change change) {
+    TxnOutcome known = decided.get(txn);
+    if (outcome instanceof TxnOutcome.Committed) {
+      check(outcome.equals(known), "resolved before the decision", change);
     } else if (known instanceof TxnOutcome.Committed) {
-      // The record is gone, so all intents were resolved. The transaction had only locked this key.
+      // The record is gone, so all intents were resolved. The transaction had only locked the key.
       boolean forgotten =
-          remember.outcome() instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)
+          outcome instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)
               && cause == TxnOutcome.Cause.FORGOTTEN;
-      check(
-          forgotten && !unresolved(remember.txn()), "resolved as aborted, but committed", remember);
+      check(forgotten && !unresolved(txn), "resolved as aborted, but committed", change);
     } else {
-      aborted.add(remember.txn());
+      aborted.add(txn);
     }
   }
 
@@ -242,6 +304,7 @@ final class TxnOracle {
     cluster.oracle().shown(by, shown);
     responseChecker.check(owned, request, response);
     locks.answered(by.id(), request, response);
+    claims.answered(response);
   }
 
   /// Checks that a validation starts at or before the timestamp at which a shard last confirmed the
@@ -274,7 +337,7 @@ final class TxnOracle {
     responseChecker.check(owned, read, rows);
   }
 
-  /// Checks the rows of a query without a coordinator.
+  /// Checks the rows of a query without a coordinator, a feed or an export.
   void queried(List<Row> rows, long readAt) {
     rows.forEach(row -> responseChecker.row(row, readAt, null));
   }

@@ -125,6 +125,28 @@ record TxnProgram(
     return new TxnProgram(request, keys.getFirst(), isolation, steps);
   }
 
+  /// Returns a program that writes or deletes most keys, possibly after a scan or a lock.
+  static TxnProgram large(RequestId request, RandomGenerator random) {
+    List<Step> steps = new ArrayList<>();
+    switch (random.nextInt(4)) {
+      case 0 -> steps.add(scan(random));
+      case 1 ->
+          steps.add(
+              new Step.Say(
+                  new TxnCommand.Lock(List.of(any(random)), LockMode.EXCLUSIVE, WaitPolicy.WAIT)));
+      default -> {}
+    }
+    for (Key key : TxnSimulationContext.KEYS) {
+      int dice = random.nextInt(8);
+      if (dice == 0) {
+        steps.add(new Step.Say(new TxnCommand.Put(key, null)));
+      } else if (dice < 6 || steps.isEmpty()) {
+        steps.add(new Step.Write(key));
+      }
+    }
+    return new TxnProgram(request, any(random), any(List.of(Isolation.values()), random), steps);
+  }
+
   /// Returns a program that inserts, patches or deletes its keys, possibly after a read.
   static TxnProgram inserting(RequestId request, RandomGenerator random) {
     TxnProgram like = random(request, random);

@@ -99,7 +99,7 @@ final class TxnReplica implements RaftMember.Listener {
   @Override
   public void applied(long index, LogEntry entry, boolean effective) {
     appliedTerm = entry.term();
-    context.oracle().applied(raft.shard(), index, entry, effective);
+    context.oracle().applied(raft.shard(), index, entry, effective, state);
     if (!effective) {
       return;
     }
@@ -295,6 +295,7 @@ final class TxnReplica implements RaftMember.Listener {
       return;
     }
     leader.lastCall++;
+    context.oracle().claims().requested(request);
     boolean known = context.oracle().hasAcknowledged(request);
     leader.calls.put(
         leader.lastCall,
@@ -333,8 +334,11 @@ final class TxnReplica implements RaftMember.Listener {
         request instanceof Request.Lock lock
             && lock.readsIfLocked() == Request.Lock.ReadsIfLocked.ABSENT
             && context.hasMutation(TxnMutation.SEARCH_PASSES_INTENT));
+    state.askForWriter(request != null && !TxnClaims.keysOf(request).isEmpty());
+    participant.avoidBatches(ownership.avoidsBatches());
     List<Effect> effects = participant.step(input, new StepTime(hlc, millis));
     state.hideIntents(false);
+    state.askForWriter(false);
     if (request instanceof Request.NextValues next
         && context.oracle().isNew(next)
         && Lists.any(effects, effect -> effect instanceof Effect.Reply(_, Response.Rows _, _, _))) {

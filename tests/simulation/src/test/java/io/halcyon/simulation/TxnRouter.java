@@ -180,7 +180,9 @@ final class TxnRouter {
       driver.routing().statement();
       driver.commandIssued();
       if (context.spilling() && cluster.scheduler().chance(0.6)) {
-        var _ = coordinator.spill(new TxnSpill(), TxnSpill.CONFIG);
+        var _ =
+            coordinator.spill(
+                new TxnSpill(), context.writingMany() ? TxnSpill.SEVERAL_WRITES : TxnSpill.CONFIG);
       }
       input(coordinator, driver, new Input.CommandReceived(command));
     }
@@ -260,7 +262,7 @@ final class TxnRouter {
     if (context.holding() && request instanceof Request.Refresh refresh) {
       context.oracle().validates(driver, refresh);
     }
-    Response made = mutants.answeredWithoutAsking(request);
+    Response made = mutants.answeredWithoutAsking(send.shard(), request);
     if (made != null) {
       later(() -> input(coordinator, driver, new Input.ResponseReceived(send.call(), made)));
       return;
@@ -281,7 +283,10 @@ final class TxnRouter {
           () -> input(coordinator, driver, new Input.RequestFailed(send.call())));
       return;
     }
-    boolean ends = request instanceof Request.Commit || request instanceof Request.Resolve;
+    boolean ends =
+        request instanceof Request.Commit
+            || request instanceof Request.Resolve
+            || request instanceof Request.ResolveAll;
     long delay = ends ? context.commitDelay() : 0;
     if (delay == 0) {
       call(coordinator, driver, send, request, mutants);

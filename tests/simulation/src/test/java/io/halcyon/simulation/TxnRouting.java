@@ -14,6 +14,7 @@ final class TxnRouting implements Routing {
   private final TxnSimulationContext context;
   private final Supplier<TxnRing.Version> view;
   private final boolean writesWithDecision;
+  private final boolean storesBatches;
   private TxnRing.Version ofStatement;
   private TxnRing.Version ofStep;
 
@@ -24,6 +25,7 @@ final class TxnRouting implements Routing {
     this.context = context;
     this.view = view;
     this.writesWithDecision = writesWithDecision;
+    this.storesBatches = context.storesBatches();
     this.ofStatement = view.get();
     this.ofStep = ofStatement;
   }
@@ -86,13 +88,23 @@ final class TxnRouting implements Routing {
   }
 
   @Override
+  public List<ShardId> shards() {
+    return ofStep.shards();
+  }
+
+  @Override
+  public boolean storesBatches() {
+    return storesBatches;
+  }
+
+  @Override
   public boolean fencesByEpoch() {
     return context.split() != null;
   }
 
   @Override
   public long ringEpoch() {
-    return ofStep.epoch();
+    return context.hasMutation(TxnMutation.RESOLVE_ALL_IGNORES_RING) ? 0 : ofStep.epoch();
   }
 
   @Override

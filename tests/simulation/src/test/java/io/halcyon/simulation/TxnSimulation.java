@@ -106,6 +106,10 @@ public final class TxnSimulation {
     if (moving) {
       context.move();
     }
+    // The mutants of other clauses run without batches, so that their known seeds stay valid.
+    if (mutations.isEmpty() && Long.bitCount(seed) % 2 == 1) {
+      context.batch();
+    }
     configure.accept(context);
     Optional<String> violation = Optional.empty();
     try {
@@ -151,6 +155,40 @@ public final class TxnSimulation {
           }
         };
     return run(seed, mutations, seed % 3 == 0, configure, tracing);
+  }
+
+  /// Runs one seed in which transactions of many writes prepare intent batches. Two of three seeds
+  /// move keys, and half of those split first. Some seeds add erasures, closed timestamps, spilled
+  /// writes, slow disks, lock modes, or sessions that give up.
+  public static Result runBatching(long seed, Set<TxnMutation> mutations, boolean tracing) {
+    int layout = Math.floorMod(seed, 3);
+    Consumer<TxnSimulationContext> configure =
+        context -> {
+          context.batch();
+          context.writeMany();
+          if (layout == 0) {
+            context.handOver();
+            context.beginUnsplit();
+          } else if (layout == 2 && Math.floorMod(seed, 4) < 2) {
+            context.erase();
+          }
+          if (seed % 2 == 0) {
+            context.readAtFollowers();
+          }
+          if (Math.floorMod(seed, 5) < 2) {
+            context.spill();
+          }
+          if (Math.floorMod(seed, 7) < 2) {
+            context.slowDownDisks();
+          }
+          if (Math.floorMod(seed, 11) < 3) {
+            context.lock();
+          }
+          if (seed % 13 == 0) {
+            context.abandonAtRandom();
+          }
+        };
+    return run(seed, mutations, layout < 2, configure, tracing);
   }
 
   /// Runs one seed in which keys are inserted, patched and deleted. Every third seed adds moving

@@ -21,6 +21,7 @@ final class TxnSimulationContext {
   static final Span ALL = new Span(Key.of("k"), Key.of("l"));
 
   static final long TICK_MILLIS = 10;
+  private static final int CHUNK_KEYS_MAX = 3;
   private static final long CALM_MILLIS = 1_000;
 
   private final SimulatedCluster cluster;
@@ -33,6 +34,8 @@ final class TxnSimulationContext {
   private boolean abandoning;
   private boolean erasing;
   private boolean spilling;
+  private boolean batching;
+  private boolean writingMany;
   private boolean oneRoundReads;
   private boolean followerReads;
   private boolean inserting;
@@ -59,7 +62,7 @@ final class TxnSimulationContext {
   TxnSimulationContext(SimulatedCluster cluster, Set<TxnMutation> mutations) {
     this.cluster = cluster;
     this.mutations.addAll(mutations);
-    this.oracle = new TxnOracle(cluster);
+    this.oracle = new TxnOracle(cluster, this);
     Scheduler scheduler = cluster.scheduler();
     this.forgets = scheduler.chance(0.3);
     this.delayChance = scheduler.chance(0.4) ? 0 : scheduler.random().nextDouble() * 0.5;
@@ -116,11 +119,23 @@ final class TxnSimulationContext {
         lifetime,
         lifetime,
         8,
-        abandoning ? 1 : 3,
+        chunkKeysMax(),
         1_000,
         12,
         1,
         abandoning ? 1 : 100);
+  }
+
+  private int chunkKeysMax() {
+    if (hasMutation(TxnMutation.BATCH_UNBOUNDED)) {
+      return KEYS.size();
+    }
+    return abandoning ? 1 : CHUNK_KEYS_MAX;
+  }
+
+  /// Returns how many keys of batches one log entry may write or resolve.
+  int entryKeysMax() {
+    return hasLatency ? CoordinatorConfig.DEFAULT.pieceKeysMax() : CHUNK_KEYS_MAX;
   }
 
   private long lifetime() {
@@ -157,6 +172,26 @@ final class TxnSimulationContext {
 
   boolean spilling() {
     return spilling;
+  }
+
+  /// Makes most attempts prepare intent batches. With the small chunks of the simulation, one write
+  /// is enough for a batch.
+  void batch() {
+    batching = true;
+  }
+
+  /// Returns whether a router knows the cluster version that stores batches.
+  boolean storesBatches() {
+    return batching && cluster.scheduler().chance(0.85);
+  }
+
+  /// Makes half of the transactions write most of the keys.
+  void writeMany() {
+    writingMany = true;
+  }
+
+  boolean writingMany() {
+    return writingMany;
   }
 
   /// Makes reads provisional, and many of them index joins: see {@link TxnIndexReads}.

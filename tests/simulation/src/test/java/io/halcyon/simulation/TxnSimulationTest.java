@@ -65,11 +65,12 @@ class TxnSimulationTest {
     if (SimulationSeeds.areComplete()) {
       assertThat(coverage)
           .as("every turn was taken")
-          .containsOnlyKeys(
+          .containsKeys(
               Arrays.stream(TxnCoveragePoint.values())
                   .filter(coveragePoint ->
                       !coveragePoint.ofMovement()
                           && !coveragePoint.ofReplay()
+                          && !coveragePoint.ofBatches()
                           && coveragePoint != TxnCoveragePoint.LOCK_LOST)
                   .toArray(TxnCoveragePoint[]::new));
     }
@@ -109,6 +110,25 @@ class TxnSimulationTest {
       assertThat(TxnSimulation.runSpilling(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runSpilling(seed, Set.of(), true)))
           .isEmpty();
+    }
+  }
+
+  @Test
+  void intentBatchesCommitAtomicallyAcrossSplitsMovesAndFailovers() {
+    Set<TxnCoveragePoint> reached = EnumSet.noneOf(TxnCoveragePoint.class);
+    for (long seed : SimulationSeeds.of(new long[] {}, IMPATIENT, GENERATED / 5)) {
+      TxnSimulation.Result result = TxnSimulation.runBatching(seed, Set.of(), false);
+      assertThat(result.violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runBatching(seed, Set.of(), true)))
+          .isEmpty();
+      reached.addAll(result.coverage().keySet());
+    }
+    if (SimulationSeeds.areComplete()) {
+      assertThat(reached)
+          .containsAll(
+              Arrays.stream(TxnCoveragePoint.values())
+                  .filter(TxnCoveragePoint::ofBatches)
+                  .toList());
     }
   }
 

@@ -17,6 +17,9 @@ final class TxnSpill implements SpillStore {
   /// Each write gets its own block and its own batch.
   static final SpillConfig CONFIG = new SpillConfig(1, 2, 1, 1);
 
+  /// A commit reads four writes back at a time.
+  static final SpillConfig SEVERAL_WRITES = new SpillConfig(1, 2, 4, 1_000);
+
   @Override
   public SpillStore.File create() {
     Map<Long, byte[]> blocks = new HashMap<>();

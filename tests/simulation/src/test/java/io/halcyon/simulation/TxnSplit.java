@@ -4,7 +4,6 @@ import io.halcyon.core.id.NodeId;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Splits the first shard. It models the driver, whose requests can be lost, delayed or duplicated,
@@ -56,7 +55,9 @@ final class TxnSplit {
   private void commit(NodeProcess node) {
     TxnReplica parent = Objects.requireNonNull(node.txnReplica(SimulatedCluster.FIRST));
     if (parent.ownership().epoch() < ring.epoch()) {
-      parent.handover().split(ring);
+      if (!awaitsBatch(parent)) {
+        parent.handover().split(ring);
+      }
     } else if (parent.leads()) {
       cluster
           .network()
@@ -68,6 +69,16 @@ final class TxnSplit {
                 }
               });
     }
+  }
+
+  /// In runs with large transactions, the split waits for a batch that has keys of both halves.
+  private boolean awaitsBatch(TxnReplica parent) {
+    return context.writingMany()
+        && cluster.faultsActive()
+        && parent.state().storedBatches().all().stream()
+            .noneMatch(batch ->
+                batch.writes().stream().map(write -> ring.shardOf(write.key())).distinct().count()
+                    > 1);
   }
 
   private void confirm(NodeProcess node) {
@@ -113,7 +124,9 @@ final class TxnSplit {
     var state =
         new LogEntry.Effect.Checkpoint(
             ring,
-            parent.state().part(new TreeSet<>(TxnSimulationContext.KEYS)),
+            context.hasMutation(TxnMutation.SPLIT_WITHOUT_BATCHES)
+                ? parent.state().withoutBatches()
+                : parent.state().whole(),
             parent.state().mark(),
             parent.handover().pages());
     var entry =

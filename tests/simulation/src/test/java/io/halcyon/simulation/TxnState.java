@@ -5,6 +5,7 @@ import io.halcyon.txn.participant.ShardState;
 import io.halcyon.txn.record.BatchHeader;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Intent;
+import io.halcyon.txn.record.IntentBatch;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.RequestOutcome;
 import io.halcyon.txn.record.Row;
@@ -15,6 +16,7 @@ import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +43,11 @@ final class TxnState implements ShardState {
   private final Map<TxnId, Key> anchors = new HashMap<>();
   private final Map<RequestId, Key> requests = new HashMap<>();
   private final Map<OnKey, TxnOutcome> resolved = new HashMap<>();
+  private final TxnBatches batches = new TxnBatches();
+  private final Map<TxnId, TxnOutcome> ended = new HashMap<>();
   private long forgottenBefore;
   private boolean hidesIntents;
+  private boolean asksForWriter;
   // The keys that the shard serves, which may be fewer than it stores.
   private Set<Key> owned;
 
@@ -60,6 +66,29 @@ final class TxnState implements ShardState {
     hidesIntents = hides;
   }
 
+  /// Sets whether a request that locks or writes is being evaluated, for mutations.
+  void askForWriter(boolean asks) {
+    asksForWriter = asks;
+  }
+
+  TxnBatches storedBatches() {
+    return batches;
+  }
+
+  /// Returns the intents that a resolution of a batch applies to.
+  List<Intent> resolvedBy(Change.ResolveBatch resolve) {
+    boolean all = !resolve.inherited() || context.hasMutation(TxnMutation.HALF_RESOLVES_ALL_KEYS);
+    return batches
+        .intents(resolve.batch())
+        .filter(intent -> all || owned.contains(intent.key()))
+        .toList();
+  }
+
+  /// Returns whether the marker of an attempt is stored, or no longer needed.
+  boolean stopsPreparesOf(TxnId txn) {
+    return ended.containsKey(txn) || txn.request().createdMillis() < forgottenBefore;
+  }
+
   void owns(Set<Key> keys) {
     owned = keys;
   }
@@ -75,9 +104,16 @@ final class TxnState implements ShardState {
               .computeIfAbsent(put.key(), _ -> new TreeMap<>())
               .put(put.at(), Optional.ofNullable(put.value()));
       case Change.PutIntent put -> intents.put(put.intent().key(), put.intent());
-      case Change.PutBatch _, Change.ResolveBatch _, Change.RememberEnded _ ->
-          throw new AssertionError("no coordinator sends batched prepares");
       case Change.RemoveIntent remove -> intents.remove(remove.key());
+      case Change.PutBatch put -> batches.put(put.batch());
+      case Change.ResolveBatch resolve -> {
+        if (resolve.outcome() instanceof TxnOutcome.Committed(long at)) {
+          resolvedBy(resolve)
+              .forEach(intent -> apply(new Change.PutVersion(intent.key(), at, intent.value())));
+        }
+        batches.remove(resolve.batch());
+      }
+      case Change.RememberEnded remember -> ended.put(remember.txn(), remember.outcome());
       case Change.PutRecord put -> {
         records.put(put.txn().id(), put.outcome());
         anchors.put(put.txn().id(), put.txn().anchor());
@@ -101,7 +137,7 @@ final class TxnState implements ShardState {
         .map(anchor -> new TxnRef(anchor.getKey(), anchor.getValue()));
   }
 
-  /// All records that belong to a set of keys.
+  /// All records that belong to a set of keys. The markers of ended attempts belong to every key.
   record Part(
       Set<Key> keys,
       Map<Key, Map<Long, Optional<Value>>> versions,
@@ -109,24 +145,43 @@ final class TxnState implements ShardState {
       Map<TxnRef, TxnOutcome> records,
       Map<RequestId, RequestOutcome> outcomes,
       Map<RequestId, Key> requests,
-      Map<OnKey, TxnOutcome> resolved) {
+      Map<OnKey, TxnOutcome> resolved,
+      Map<TxnId, TxnOutcome> ended,
+      List<IntentBatch> batches) {
     static Part nothing(Set<Key> keys) {
-      return new Part(keys, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
+      return new Part(
+          keys, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), List.of());
     }
   }
 
+  /// Returns what a move of these keys copies, which includes no batch.
   Part part(Set<Key> keys) {
+    return part(
+        keys, context.hasMutation(TxnMutation.MOVE_WITHOUT_MARKERS) ? Map.of() : ended, List.of());
+  }
+
+  /// Returns all records.
+  Part whole() {
+    return part(new TreeSet<>(TxnSimulationContext.KEYS), ended, batches.all());
+  }
+
+  /// Returns all records but the batches, for mutations.
+  Part withoutBatches() {
+    return part(new TreeSet<>(TxnSimulationContext.KEYS), ended, List.of());
+  }
+
+  private Part part(Set<Key> keys, Map<TxnId, TxnOutcome> markers, List<IntentBatch> included) {
     Map<Key, Map<Long, Optional<Value>>> copied = new TreeMap<>();
     versions.forEach((key, all) -> {
       if (keys.contains(key)) {
         copied.put(key, new TreeMap<>(all));
       }
     });
-    Map<TxnRef, TxnOutcome> ended = new HashMap<>();
+    Map<TxnRef, TxnOutcome> decided = new HashMap<>();
     records.forEach((txn, outcome) -> {
       Key anchor = anchors.get(txn);
       if (anchor != null && keys.contains(anchor)) {
-        ended.put(new TxnRef(txn, anchor), outcome);
+        decided.put(new TxnRef(txn, anchor), outcome);
       }
     });
     Map<RequestId, Key> remembered = new HashMap<>(requests);
@@ -142,13 +197,15 @@ final class TxnState implements ShardState {
         keys,
         copied,
         context.hasMutation(TxnMutation.MOVE_WITHOUT_INTENTS) ? Map.of() : laid,
-        context.hasMutation(TxnMutation.MOVE_WITHOUT_RECORDS) ? Map.of() : ended,
+        context.hasMutation(TxnMutation.MOVE_WITHOUT_RECORDS) ? Map.of() : decided,
         forgets ? Map.of() : answers,
         remembered,
-        over);
+        over,
+        Map.copyOf(markers),
+        included);
   }
 
-  /// Replaces all records of the part's keys.
+  /// Replaces all records of the part's keys. Batches and markers are only added.
   void take(Part part) {
     versions.keySet().removeAll(part.keys);
     intents.keySet().removeAll(part.keys);
@@ -164,12 +221,15 @@ final class TxnState implements ShardState {
     outcomes.putAll(part.outcomes);
     requests.putAll(part.requests);
     resolved.putAll(part.resolved);
+    ended.putAll(part.ended);
+    part.batches.forEach(batches::put);
   }
 
   private void forget(long millis) {
     forgottenBefore = Math.max(forgottenBefore, millis);
     outcomes.keySet().removeIf(request -> request.createdMillis() < millis);
     resolved.keySet().removeIf(on -> on.txn.request().createdMillis() < millis);
+    ended.keySet().removeIf(txn -> txn.request().createdMillis() < millis);
     records
         .entrySet()
         .removeIf(record ->
@@ -238,14 +298,41 @@ final class TxnState implements ShardState {
 
   @Override
   public @Nullable Intent intent(Key key) {
-    return hidesIntents && !at(key, Long.MAX_VALUE).exists() ? null : intents.get(key);
+    if (hidesIntents && !at(key, Long.MAX_VALUE).exists()) {
+      return null;
+    }
+    Intent separate = intents.get(key);
+    if (separate != null || !owned.contains(key)) {
+      return separate;
+    }
+    if (asksForWriter && context.hasMutation(TxnMutation.BATCH_LOCKS_ITS_SPAN)) {
+      return batches.intentBySpan(key);
+    }
+    Intent member = batches.intent(key);
+    boolean missed =
+        asksForWriter
+            && context.hasMutation(TxnMutation.BATCH_LOCKS_ITS_FIRST_KEY)
+            && member != null
+            && !key.equals(member.batch());
+    return missed ? null : member;
   }
 
   @Override
   public Stream<Intent> intents(Span span, boolean reverse) {
-    return (reverse ? intents.descendingMap() : intents)
-        .values().stream()
-            .filter(intent -> span.contains(intent.key()) && owned.contains(intent.key()));
+    Comparator<Intent> order = Comparator.comparing(Intent::key);
+    return Stream.concat(intents.values().stream(), batches.intents())
+        .filter(intent -> span.contains(intent.key()) && owned.contains(intent.key()))
+        .sorted(reverse ? order.reversed() : order);
+  }
+
+  @Override
+  public List<BatchHeader> batches() {
+    return batches.all().stream().map(IntentBatch::header).toList();
+  }
+
+  @Override
+  public @Nullable TxnOutcome ended(TxnId txn) {
+    return context.hasMutation(TxnMutation.BATCH_AFTER_MARKER) ? null : ended.get(txn);
   }
 
   @Override
@@ -266,22 +353,12 @@ final class TxnState implements ShardState {
   }
 
   @Override
-  public List<BatchHeader> batches() {
-    return List.of();
-  }
-
-  @Override
-  public @Nullable TxnOutcome ended(TxnId txn) {
-    return null;
-  }
-
-  @Override
   public long deduplicationHorizonMillis() {
     return context.hasMutation(TxnMutation.EVALUATE_OLD_REQUESTS) ? 0 : forgottenBefore;
   }
 
   @Override
   public String toString() {
-    return intents.values() + " " + records;
+    return intents.values() + " " + batches + " " + records;
   }
 }

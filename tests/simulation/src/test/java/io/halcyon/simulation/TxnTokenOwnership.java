@@ -8,9 +8,13 @@ import io.halcyon.txn.movement.MoveSession;
 import io.halcyon.txn.movement.OwnershipFence;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Request.Check;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.BatchHeader;
 import io.halcyon.txn.record.Change;
+import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Write;
 import java.util.Collection;
@@ -20,6 +24,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +48,9 @@ final class TxnTokenOwnership {
     }
   }
 
+  private static final int BATCH_POLLS = 30;
+  private static final int SWEEP_EVERY_POLLS = 10;
+
   private final TxnSimulationContext context;
   private final NodeProcess node;
   private final RaftMember raft;
@@ -50,6 +58,7 @@ final class TxnTokenOwnership {
   private OwnershipFence fence = new OwnershipFence(1, MoveSession.NONE, false);
   private @Nullable PendingChange pending;
   private boolean proposed;
+  private TxnRing.@Nullable Move delayedMove;
   private @Nullable Value departed;
   private final Set<Key> unpurged = new TreeSet<>();
   private final Set<Key> discarded = new TreeSet<>();
@@ -90,6 +99,9 @@ final class TxnTokenOwnership {
 
   void purged(Set<Key> keys) {
     unpurged.removeAll(keys);
+    if (context.hasMutation(TxnMutation.PURGE_OF_BATCHES)) {
+      state().storedBatches().removeHolding(keys);
+    }
   }
 
   void discarded(Set<Key> keys) {
@@ -153,19 +165,23 @@ final class TxnTokenOwnership {
   boolean applied(Effect.Ruled ruled) {
     fence = ruled.fence();
     boolean changed = !state().owned().equals(ruled.owned());
+    if (ruled.forgetBefore() > 0) {
+      state().apply(new Change.ForgetBefore(ruled.forgetBefore()));
+    }
     state().owns(ruled.owned());
     if (ruled.locks() != null) {
       replica.handover().applied(new LockHandover.Save(0, ruled.locks()));
-    }
-    if (ruled.forgetBefore() > 0) {
-      state().apply(new Change.ForgetBefore(ruled.forgetBefore()));
     }
     return changed;
   }
 
   /// Returns whether a request may be evaluated here.
   boolean serves(Request request, long epoch) {
-    if (context.split() != null && request.fencedByEpoch() && epoch != fence.epoch()) {
+    boolean fenced =
+        request instanceof Request.ResolveAll
+            ? !context.hasMutation(TxnMutation.RESOLVE_ALL_NOT_FENCED)
+            : context.split() != null && request.fencedByEpoch();
+    if (fenced && epoch != fence.epoch()) {
       return false;
     }
     return switch (request) {
@@ -188,7 +204,7 @@ final class TxnTokenOwnership {
       case Request.NextValues next -> owns(List.of(next.txn().anchor()));
       case Request.Forget forget -> owns(List.of(forget.txn().anchor()));
       case Request.Status status -> owns(List.of(status.txn().anchor()));
-      case Request.Release _, Request.Unlock _, Request.Touch _, Request.ResolveAll _ -> true;
+      case Request.ResolveAll _, Request.Release _, Request.Unlock _, Request.Touch _ -> true;
     };
   }
 
@@ -209,6 +225,44 @@ final class TxnTokenOwnership {
     }
     pending = new PendingChange(change, reply);
     proceed();
+  }
+
+  /// Submits a step of a move once no batch is in its way. Meanwhile the leader avoids new batches,
+  /// and sweeps those that it has.
+  private void submitUnlessBatched(
+      BooleanSupplier blocked, int polls, OwnershipChange change, Consumer<Boolean> reply) {
+    if (!blocked.getAsBoolean()) {
+      // A batch may still be in flight.
+      submit(() -> blocked.getAsBoolean() ? null : change.decide(), reply);
+    } else if (polls == 0 || !replica.leads()) {
+      reply.accept(false);
+    } else {
+      context.count(TxnCoveragePoint.MOVE_AWAITED_BATCH);
+      delayedMove = context.ring().move();
+      if (polls % SWEEP_EVERY_POLLS == 0) {
+        state().batches().stream().map(BatchHeader::txn).distinct().forEach(this::sweep);
+      }
+      node.soon(() -> submitUnlessBatched(blocked, polls - 1, change, reply));
+    }
+  }
+
+  /// Returns whether the move in progress has had to wait for this shard's batches.
+  boolean avoidsBatches() {
+    TxnRing.Move move = context.ring().move();
+    return move != null && delayedMove != null && move.keys().equals(delayedMove.keys());
+  }
+
+  /// Resolves a transaction's batches if it has ended, as the intent sweeper does.
+  private void sweep(TxnRef txn) {
+    TxnRouter sender = context.routers().get(raft.shard().value() % context.routers().size());
+    sender.call(
+        context.shardOf(txn.anchor()),
+        new Request.Push(txn, 0, 0),
+        response -> {
+          if (response instanceof Response.Ended ended) {
+            sender.call(raft.shard(), new Request.ResolveAll(txn, ended.outcome()), _ -> {});
+          }
+        });
   }
 
   /// Decides and proposes the pending ownership change, if no other proposal is in flight.
@@ -246,7 +300,14 @@ final class TxnTokenOwnership {
   /// @param reply gets whether the session is admitted; `owned` gets whether the shard already owns
   ///   the keys
   void admit(MoveSession session, Set<Key> keys, boolean[] owned, Consumer<Boolean> reply) {
-    submit(
+    submitUnlessBatched(
+        () ->
+            state()
+                .storedBatches()
+                .intents()
+                .map(Intent::key)
+                .anyMatch(key -> keys.contains(key) && !state().owned().contains(key)),
+        BATCH_POLLS,
         () -> {
           owned[0] = keys.stream().anyMatch(state().owned()::contains);
           if (owned[0]) {
@@ -267,7 +328,12 @@ final class TxnTokenOwnership {
 
   /// Makes the shard own the keys that a ring assigns to it.
   void own(TxnRing.Version ring, ShardId shard, Consumer<Boolean> reply) {
-    submit(
+    submitUnlessBatched(
+        () ->
+            !state().batches().isEmpty()
+                && !ring.keysOf(shard).containsAll(state().owned())
+                && !context.hasMutation(TxnMutation.MOVE_DESPITE_BATCHES),
+        BATCH_POLLS,
         () -> {
           departed = replica.handover().departing(ring.keysOf(shard));
           if (fence.epoch() == ring.epoch()) {
