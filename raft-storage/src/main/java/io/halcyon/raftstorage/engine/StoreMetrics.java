@@ -36,6 +36,7 @@ public final class StoreMetrics {
     counter(environment, "compaction.read", "bytes", TickerType.COMPACT_READ_BYTES);
     counter(environment, "compaction.written", "bytes", TickerType.COMPACT_WRITE_BYTES);
     counter(environment, "flush.written", "bytes", TickerType.FLUSH_WRITE_BYTES);
+    counter(environment, "writes", null, TickerType.NUMBER_KEYS_WRITTEN);
     counter(environment, "stall", "us", TickerType.STALL_MICROS);
     FunctionCounter.builder("halcyon.storage.rows.hits", environment.rows(), RowCache::hits)
         .description("Row cache hits")
