@@ -13,6 +13,7 @@ import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnId;
+import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -283,6 +284,13 @@ final class TxnRouter {
           () -> input(coordinator, driver, new Input.RequestFailed(send.call())));
       return;
     }
+    TxnSplit split = context.split();
+    if (split != null
+        && request instanceof Request.ResolveAll(_, TxnOutcome.Committed _)
+        && split.beginBeforeResolution()) {
+      afterSplitEntry(split, () -> call(coordinator, driver, send, request, mutants));
+      return;
+    }
     boolean ends =
         request instanceof Request.Commit
             || request instanceof Request.Resolve
@@ -302,6 +310,10 @@ final class TxnRouter {
   private static boolean maySeparate(Request request) {
     return (request instanceof Request.CommitOnePhase whole && whole.writes().size() > 1)
         || (request instanceof Request.Commit commit && !commit.writes().isEmpty());
+  }
+
+  private void afterSplitEntry(TxnSplit split, Runnable step) {
+    soon(cluster.faultsActive() && !split.isApplied() ? () -> afterSplitEntry(split, step) : step);
   }
 
   private void afterRingChange(long epoch, Runnable step) {

@@ -17,6 +17,8 @@ final class TxnSplit {
   private final double snapshots;
   private final Set<NodeId> applied = new HashSet<>();
   private @Nullable LogEntry first;
+  // Whether the split waits until a coordinator is about to resolve a commit's batches.
+  private boolean awaitsResolution;
   private boolean finished;
 
   /// @param ring the ring after the split
@@ -26,6 +28,7 @@ final class TxnSplit {
     this.ring = ring;
     this.crashes = cluster.scheduler().chance(0.6) ? 0 : 0.7;
     this.snapshots = cluster.scheduler().chance(0.6) ? 0 : 0.9;
+    this.awaitsResolution = context.writingMany() && cluster.scheduler().chance(0.5);
   }
 
   void start() {
@@ -34,6 +37,21 @@ final class TxnSplit {
 
   boolean finished() {
     return finished;
+  }
+
+  /// Begins the split if it has waited for a resolution, and returns whether it did.
+  boolean beginBeforeResolution() {
+    boolean begins = awaitsResolution;
+    awaitsResolution = false;
+    if (begins) {
+      round();
+    }
+    return begins;
+  }
+
+  /// Returns whether any replica has applied the split entry.
+  boolean isApplied() {
+    return !applied.isEmpty();
   }
 
   /// Keeps no state between rounds, so each round could be run by a different driver.
@@ -55,7 +73,7 @@ final class TxnSplit {
   private void commit(NodeProcess node) {
     TxnReplica parent = Objects.requireNonNull(node.txnReplica(SimulatedCluster.FIRST));
     if (parent.ownership().epoch() < ring.epoch()) {
-      if (!awaitsBatch(parent)) {
+      if (!(awaitsResolution && cluster.faultsActive()) && !awaitsBatch(parent)) {
         parent.handover().split(ring);
       }
     } else if (parent.leads()) {

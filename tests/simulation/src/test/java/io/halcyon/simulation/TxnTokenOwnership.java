@@ -99,9 +99,6 @@ final class TxnTokenOwnership {
 
   void purged(Set<Key> keys) {
     unpurged.removeAll(keys);
-    if (context.hasMutation(TxnMutation.PURGE_OF_BATCHES)) {
-      state().storedBatches().removeHolding(keys);
-    }
   }
 
   void discarded(Set<Key> keys) {
@@ -128,6 +125,9 @@ final class TxnTokenOwnership {
       if (context.hasMutation(TxnMutation.PURGE_OF_UNOWNED)) {
         dropped.addAll(TxnSimulationContext.KEYS);
         dropped.removeAll(state().owned());
+      }
+      if (context.hasMutation(TxnMutation.PURGE_OF_BATCHES)) {
+        state().storedBatches().removeHolding(dropped);
       }
       state().take(TxnState.Part.nothing(dropped));
     }
