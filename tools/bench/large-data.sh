@@ -148,7 +148,7 @@ allow_splits() { [ "$system" != halcyon ] || admin rebalance resume; }
 
 # Prints id, bytes and whether it is purging, for each data shard.
 shards() {
-  curl -fsS "http://$http/cluster.json" | tr '{' '\n' |
+  curl -fsS --retry 5 "http://$http/cluster.json" | tr '{' '\n' |
     sed -n 's/^"id":\([1-9][0-9]*\),"group".*"bytes":\([0-9]*\),.*"purging":\([a-z]*\).*/\1 \2 \3/p' | grep .
 }
 
