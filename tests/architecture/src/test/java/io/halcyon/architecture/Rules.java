@@ -107,6 +107,7 @@ final class Rules {
           .because("everyone but who spoils it talks to the ReplicatedLog port");
 
   /// `StoreOptions` sets two options for which RocksDB's Java API has no public way.
+  /// `ThreadCompactionFilter` needs handles of its own methods for RocksDB to call.
   static final ArchRule REFLECTION =
       noClasses()
           .that()
@@ -115,6 +116,9 @@ final class Rules {
           .resideOutsideOfPackage("io.halcyon.raftstorage.ratis.internal")
           .and()
           .doNotHaveFullyQualifiedName("io.halcyon.raftstorage.engine.rocks.StoreOptions")
+          .and()
+          .doNotHaveFullyQualifiedName(
+              "io.halcyon.raftstorage.engine.rocks.ThreadCompactionFilter$Native")
           .should()
           .accessTargetWhere(touches("a member is accessed by reflection", REFLECTIVE_ACCESS))
           .because("one package uses Ratis's private members, and checks them at start-up");

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// above the last, the *parent level*. The two remaining levels are then compacted into the last in
 /// key order, a few files at a time. A small family needs just one compaction.
 ///
-/// RocksDB's own compactions go on between the steps. They only move old records down, and nobody
+/// RocksDB's own compactions go on between the steps. They only move old records down, and no entry
 /// writes new records of discarded tokens, so a purged level or key range stays purged.
 ///
 /// Not thread-safe.

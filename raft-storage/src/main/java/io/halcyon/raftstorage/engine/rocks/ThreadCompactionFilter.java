@@ -24,7 +24,7 @@ import org.rocksdb.Slice;
 ///
 /// RocksDB's Java interface accepts only native filters. Its C interface, which the same library
 /// exports except on Windows, makes one from function pointers. RocksDB's own threads get no
-/// filter: an upcall would attach them to the JVM for good, and the process would hang when it
+/// filter: an upcall would attach them to the JVM permanently, and the process would hang when it
 /// joins them at exit.
 ///
 /// Thread-safe.
