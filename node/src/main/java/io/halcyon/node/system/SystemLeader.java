@@ -263,8 +263,13 @@ public final class SystemLeader {
             .setNewestLevel(versions.newest())
             .putAllLabels(request.getLabelsMap());
     return at < 0
-        ? before.toBuilder().addNodes(node).build()
+        ? before.toBuilder().addNodes(node.setNeverActive(clearsNeverActive(before))).build()
         : before.toBuilder().setNodes(at, node).build();
+  }
+
+  /// Returns whether every system leader clears `never_active` when it activates a node.
+  private static boolean clearsNeverActive(ClusterState state) {
+    return ClusterVersions.of(state) >= ClusterVersions.INTENT_BATCHES;
   }
 
   /// Returns the index of a node's record: by its id or, for a node without one, the record that
@@ -301,7 +306,9 @@ public final class SystemLeader {
               }
               if (node.getLiveness() == NodeRecord.Liveness.JOINING) {
                 return before.toBuilder()
-                    .setNodes(i, node.toBuilder().setLiveness(NodeRecord.Liveness.ACTIVE))
+                    .setNodes(
+                        i,
+                        node.toBuilder().setLiveness(NodeRecord.Liveness.ACTIVE).clearNeverActive())
                     .build();
               }
             }

@@ -18,6 +18,7 @@ import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.NodeRecord.Liveness;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.liveness.MemberHealth;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -189,6 +190,23 @@ class SystemLeaderTest {
     assertThat(third.getState().getNodesList()).hasSize(3);
     assertThat(state().getVersion()).isEqualTo(INITIAL.getVersion() + 3);
     assertThat(systemAt(3).applied()).contains(state());
+  }
+
+  @Test
+  void aNewNodeIsMarkedUntilItsFirstActivationIfEveryLeaderClearsTheMark() {
+    long early = register(newcomer("early:1").clearIncarnation()).getNodeId();
+    assertThat(record(early).getNeverActive()).isFalse();
+    int level = ClusterVersions.INTENT_BATCHES;
+    shard.call(() -> system.update(before -> before.toBuilder().setLevel(level).build()));
+
+    long id = register(newcomer("late:1").clearIncarnation().setNewestLevel(level)).getNodeId();
+    register(known(id, 2, "late:1").setNewestLevel(level));
+    assertThat(record(id).getNeverActive()).isTrue();
+
+    var activation = ActivateRequest.newBuilder().setNodeId(id).setIncarnation(2).build();
+    shard.call(() -> leader.activate(activation));
+    register(known(id, 3, "late:1").setNewestLevel(level));
+    assertThat(record(id).getNeverActive()).isFalse();
   }
 
   @Test

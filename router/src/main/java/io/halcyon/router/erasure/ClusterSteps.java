@@ -50,12 +50,20 @@ final class ClusterSteps {
   }
 
   List<String> nodesDown() {
-    ClusterState state = state();
-    return state.getNodesList().stream()
+    return nodesDown(state());
+  }
+
+  static List<String> nodesDown(ClusterState state) {
+    return nodesWithData(state)
         .filter(node -> node.getLiveness() == NodeRecord.Liveness.DOWN && !isRemoved(node, state))
         .map(node ->
             "n%d is down (start it, or decommission it if it is lost)".formatted(node.getId()))
         .toList();
+  }
+
+  /// Leaves out a node that was killed while it joined. Only active nodes receive replicas.
+  private static Stream<NodeRecord> nodesWithData(ClusterState state) {
+    return state.getNodesList().stream().filter(node -> !node.getNeverActive());
   }
 
   private static boolean isRemoved(NodeRecord node, ClusterState state) {
@@ -124,12 +132,9 @@ final class ClusterSteps {
     ClusterState state = state();
     Map<Long, PurgeFilesResponse> previous = reports;
     removedNodes =
-        state.getNodesList().stream()
-            .filter(node -> isRemoved(node, state))
-            .map(NodeRecord::getId)
-            .toList();
+        nodesWithData(state).filter(node -> isRemoved(node, state)).map(NodeRecord::getId).toList();
     reports =
-        state.getNodesList().stream()
+        nodesWithData(state)
             .map(NodeRecord::getId)
             .filter(node -> !removedNodes.contains(node))
             .gather(

@@ -51,7 +51,7 @@ final class Operator {
 
   /// Decommissions the node identities that a server had before it lost its data, and waits until
   /// their replicas have been rebuilt elsewhere. That includes an id that the server was given but
-  /// was killed before saving, because an erasure waits for every node that is down.
+  /// was killed before saving.
   void replaceLost(ServerId server) {
     List<MatchResult> nodes = nodes(cluster(), server);
     long newest = newest(nodes);
