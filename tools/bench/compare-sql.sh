@@ -65,9 +65,15 @@ tpcc_rate() { # prints new orders a second, if the consistency conditions hold
     awk '/new orders per minute/ { print $1 / 60, 0 }' "$log"
 }
 
+tpcb_load_rate() { # prints accounts a second
+  local start=$EPOCHREALTIME
+  limited pgbench "$url" -q -i -s "${SCALE:-10}" >&2 &&
+    awk -v rows=$((${SCALE:-10} * 100000)) -v start="$start" -v end="$EPOCHREALTIME" 'BEGIN { print rows / (end - start), 0 }'
+}
+
 step_rate() {
   case $1 in
-    tpcb) limited pgbench "$url" -q -i -s "${SCALE:-10}" >&2 && warm_rate -b tpcb-like ;;
+    tpcb) measure tpcb-load tpcb_load_rate && warm_rate -b tpcb-like ;;
     tpcc) tpcc_rate ;;
     *) warm_rate -f "${scripts[$1]}" ;;
   esac
@@ -137,6 +143,7 @@ report() {
     $2 !~ /^memory:/ { if (!($2 in failed)) order[++rows] = $2; failed[$2] += $4 }
     END {
       title["fresh"] = "mix, first " (compile < 60 ? compile : 60) " s"; title["tpcc"] = "tpcc, new orders"
+      title["tpcb-load"] = "pgbench -i, accounts"
       columns = split(layouts, layout)
       for (r = 1; r <= rows; r++) {
         step = order[r]; theirs = value["postgres", step]

@@ -44,8 +44,6 @@ public final class IsolationCommand implements Callable<Integer> {
     HUGE
   }
 
-  private static final int SHARDS = 3;
-
   /// The other two nodes keep the ordinary heap, so that the cluster fits on one machine.
   private static final List<ServerId> WITH_LARGE_HEAP =
       List.of(Cluster.NODES.getFirst(), Cluster.ROUTER);
@@ -80,6 +78,13 @@ public final class IsolationCommand implements Callable<Integer> {
       defaultValue = "300000,3000000",
       description = "Table sizes of the part large (${DEFAULT-VALUE}).")
   private List<Integer> rows = List.of();
+
+  @Option(
+      names = "--shards",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Data shards of the parts large and huge (${DEFAULT-VALUE}).")
+  private int shards;
 
   @Option(
       names = "--statements",
@@ -209,7 +214,11 @@ public final class IsolationCommand implements Callable<Integer> {
 
   private void validate() {
     launcher = Cluster.launcher(spec, "--launcher", launcher);
-    if (Stream.of(rows, migrations, megabytes, List.of(hugeRows, tables, idleSeconds, limitSeconds))
+    if (Stream.of(
+            rows,
+            migrations,
+            megabytes,
+            List.of(shards, hugeRows, tables, idleSeconds, limitSeconds))
         .flatMap(List::stream)
         .anyMatch(size -> size < 1)) {
       throw new ParameterException(spec.commandLine(), "sizes and times must be at least 1");
@@ -272,7 +281,7 @@ public final class IsolationCommand implements Callable<Integer> {
     var profile =
         new Cluster.Profile(
             Backend.LOCAL,
-            SHARDS,
+            shards,
             settings,
             server -> jvm(WITH_LARGE_HEAP.contains(server) ? largeHeap : heap));
     LargeTransactions large = new LargeTransactions(report, statements, "");
@@ -306,7 +315,7 @@ public final class IsolationCommand implements Callable<Integer> {
     LargeTransactions huge = new LargeTransactions(report, hugeStatements, ", heaps " + heap);
     reference(runner, huge, hugeRows);
     runner.on(
-        new Cluster.Profile(Backend.LOCAL, SHARDS, settings, _ -> jvm(heap)),
+        new Cluster.Profile(Backend.LOCAL, shards, settings, _ -> jvm(heap)),
         "huge",
         cluster -> huge.onHalcyon(cluster, hugeRows));
   }
