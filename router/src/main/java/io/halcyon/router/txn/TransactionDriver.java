@@ -20,6 +20,7 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.spill.SpillConfig;
+import io.halcyon.txnwire.LoadClass;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -96,6 +97,7 @@ public final class TransactionDriver {
   private @Nullable Failure abandonReason;
   private volatile boolean finished;
   private volatile boolean requestIdInternal;
+  private volatile boolean bulk;
   private @Nullable TrafficMeter meter;
   private @Nullable FanOut fanOut;
   private @Nullable MessageReservation reservation;
@@ -245,6 +247,16 @@ public final class TransactionDriver {
     requestIdInternal = true;
   }
 
+  /// Declares that later requests are {@link LoadClass#BULK}. Callable from any thread.
+  public void markBulk() {
+    bulk = true;
+  }
+
+  /// Returns whether the transaction is large or was marked as bulk work. Callable from any thread.
+  public boolean isBulk() {
+    return bulk;
+  }
+
   /// See {@link RingRouting#markKeysAsSql}.
   public void markKeysAsSql() {
     routing.markKeysAsSql();
@@ -303,6 +315,7 @@ public final class TransactionDriver {
   }
 
   private void offload() {
+    markBulk();
     LargeTransactions large = transactions.large();
     if (large != null && !finished) {
       offloaded = true;
@@ -483,6 +496,7 @@ public final class TransactionDriver {
         send.shard(),
         routing.epoch(send.request()),
         send.request(),
+        bulk ? LoadClass.BULK : routing.loadClass(send.request()),
         meter == null ? reply : MeteredCalls.counted(send, reply, meter),
         reservation,
         metadata.staleMillis());

@@ -131,18 +131,7 @@ public final class TxnShardClient {
   }
 
   void send(ShardId shard, long epoch, Request request, Reply reply) {
-    send(shard, epoch, request, reply, null, 0);
-  }
-
-  /// Sends a request that counts as a client's.
-  public void send(
-      ShardId shard,
-      long epoch,
-      Request request,
-      Reply reply,
-      @Nullable MessageReservation reservation,
-      int staleMillis) {
-    send(shard, epoch, request, LoadClass.KEYED, reply, reservation, staleMillis);
+    send(shard, epoch, request, LoadClass.KEYED, reply, null, 0);
   }
 
   /// @param reservation the memory reservation for returned rows

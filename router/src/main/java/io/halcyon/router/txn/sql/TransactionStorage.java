@@ -109,8 +109,13 @@ public final class TransactionStorage implements Storage {
 
   @Override
   public StorageTransaction begin(TransactionMode mode) {
-    return begin(
-        mode, transactions.config().coordinator(0, 0, 0), TransactionStorage::noReservation);
+    StorageTransaction internal =
+        begin(mode, transactions.config().coordinator(0, 0, 0), TransactionStorage::noReservation);
+    if (mode.readOnly()) {
+      // The engine's own reads, such as those of schema changes, are no client's load.
+      internal.markBulk();
+    }
+    return internal;
   }
 
   @Override
@@ -151,13 +156,20 @@ public final class TransactionStorage implements Storage {
 
   @Override
   public StorageTransaction beginAt(long timestamp) {
-    return begin(TransactionMode.READ_ONLY_SNAPSHOT, timestamp, TransactionStorage::noReservation);
+    return beginBulkRead(timestamp, TransactionStorage::noReservation);
   }
 
   /// Begins a read at a timestamp for a client, whose large responses wait for memory in
   /// `reservation`.
   public StorageTransaction beginAt(long timestamp, MessageReservation reservation) {
-    return begin(TransactionMode.READ_ONLY_SNAPSHOT, timestamp, () -> reservation);
+    return beginBulkRead(timestamp, () -> reservation);
+  }
+
+  private StorageTransaction beginBulkRead(
+      long timestamp, Supplier<@Nullable MessageReservation> reservations) {
+    StorageTransaction reader = begin(TransactionMode.READ_ONLY_SNAPSHOT, timestamp, reservations);
+    reader.markBulk();
+    return reader;
   }
 
   @Override

@@ -38,7 +38,8 @@ public interface Storage extends ClusterVersionSource {
     return null;
   }
 
-  /// Begins a transaction that reads the data as of a past timestamp.
+  /// Begins a transaction that reads the data as of a past timestamp, as [bulk
+  /// work][StorageTransaction#markBulk].
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused
   StorageTransaction beginAt(long timestamp);
