@@ -8,6 +8,7 @@ import io.halcyon.node.sharding.ShardingConfig;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.EmbeddedNode;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.verify.database.ClientDatabase;
 import io.halcyon.verify.run.FaultInjector;
@@ -29,21 +30,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A small `halcyon chaos --grow-to`: under the workloads of `halcyon verify`, one shard splits for
-/// a new node although a node is killed, and the shards merge when the new node has left.
+/// Under the workloads of `halcyon verify`, one shard splits for its size although a node is
+/// killed, and spreads to a new node. The shards merge again under a higher limit.
 @Tag("slow")
 class GrowthIT {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
-  private static final ShardingConfig EAGER =
-      new ShardingConfig(1L << 30, 1_000_000, Duration.ofSeconds(1), Duration.ofSeconds(1));
+  private static final ShardingConfig SMALL = eager(1 << 20);
+  private static final ShardingConfig LARGE = eager(1L << 30);
+
+  /// Over 1 MiB after compression, which a bulk load writes as table files.
+  private static final String FILL =
+      "CREATE TABLE filler AS SELECT (SELECT string_agg(md5(i || '/' || j), '') FROM"
+          + " generate_series(1, 10) j) FROM generate_series(1, 6000) i";
+
+  private static ShardingConfig eager(long splitBytes) {
+    return new ShardingConfig(splitBytes, 1_000_000, Duration.ofSeconds(1), Duration.ofSeconds(1));
+  }
 
   @Test
   void aClusterGrowsAndShrinksByItselfAndSaysWhy() throws Exception {
     try (var cluster =
-            Halcyon.cluster(3).shards(0).nodeSettings(node -> node.withSharding(EAGER)).start();
+            Halcyon.cluster(3).shards(0).nodeSettings(node -> node.withSharding(SMALL)).start();
         var database = new ClientDatabase(cluster.endpoints(), "growth/", Duration.ofSeconds(30))) {
       assertThat(dataShards(cluster.admin().cluster().getState())).isOne();
 
@@ -62,10 +73,7 @@ class GrowthIT {
           .allSatisfy(
               each -> assertThat(each.decision()).as(each.headline()).isEqualTo(Decision.VALID));
       String[] said = {
-        "split s1, creating s2",
-        "owns 100% of the ring; the fair share of each of 4 nodes is 25.0%",
-        "merge s",
-        "small and cold"
+        "split s1, creating s2", "on disk; the limit is 1 MiB", "merge s", "small and cold"
       };
       assertThat(admin(cluster, "shard", "decisions").out()).contains(said);
       URI console = URI.create("http://" + cluster.routerHttpAddress() + "/cluster.json");
@@ -80,31 +88,37 @@ class GrowthIT {
     public void run(Stop stop, FaultLog faults) {
       try {
         cluster.addNode();
+        cluster.client().withTimeout(PATIENCE).sql().update(FILL);
         // The child has its record from the begin of the split.
         await(
             "a split",
             () -> dataShards(cluster.node(2).running().orElseThrow().view().current()) > 1);
         cluster.node(2).kill();
         cluster.node(2).start();
+        awaitEqualReplicas(
+            "a half on the new node",
+            state ->
+                state.getShardsList().stream()
+                    .skip(1)
+                    .flatMap(shard -> shard.getReplicasList().stream())
+                    .anyMatch(replica -> replica.getNode() == 4));
+        for (EmbeddedNode node : cluster.nodes()) {
+          node.stop();
+          node.start(node.config().withSharding(LARGE));
+          cluster.awaitReady(PATIENCE);
+        }
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      awaitEqualReplicas(4);
-      await(
-          "a merge that is held back",
-          () ->
-              admin(cluster, "shard", "decisions").out().contains("spread the data over 4 nodes"));
-      // Refused while a stalled node counts as down.
-      await("decommissioning", () -> admin(cluster, "node", "decommission", "n4").code() == 0);
-      awaitEqualReplicas(1);
+      awaitEqualReplicas("one shard", state -> dataShards(state) == 1);
     }
 
-    private void awaitEqualReplicas(int shards) {
+    private void awaitEqualReplicas(String what, Predicate<ClusterState> reached) {
       await(
-          shards + " shards",
+          what,
           () -> {
             ClusterState state = cluster.admin().cluster().getState();
-            return dataShards(state) == shards
+            return reached.test(state)
                 && !state.hasSplit()
                 && state.getShardsList().stream().noneMatch(ShardRecord::hasMove);
           });
