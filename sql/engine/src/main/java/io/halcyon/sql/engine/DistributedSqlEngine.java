@@ -269,6 +269,11 @@ public final class DistributedSqlEngine implements SqlEngine {
     return memory;
   }
 
+  @Override
+  public void markIdle() {
+    leases.markIdle();
+  }
+
   /// Releases the catalog lease and acquires no other; statements still work. Blocks for at most a
   /// second.
   public void releaseCatalogLease() {

@@ -18,4 +18,8 @@ public interface SqlEngine {
 
   /// Returns the cumulative statistics of this process.
   LocalStatistics counters();
+
+  /// Declares that the statements so far are no sign of more to come, so that the engine stops
+  /// renewing its catalog lease until the next one. Never blocks.
+  void markIdle();
 }

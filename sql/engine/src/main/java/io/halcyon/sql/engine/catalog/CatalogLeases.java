@@ -291,6 +291,12 @@ public final class CatalogLeases {
     release(Duration.ofNanos(2 * renewalNanos()));
   }
 
+  /// Treats the lease as long unused. It is then released instead of renewed, unless a transaction
+  /// uses it first. That includes a lease that is still being acquired. Never blocks.
+  public void markIdle() {
+    usedNanos = nanoTime.getAsLong() - (IDLE_LENGTHS + 1) * duration.toNanos();
+  }
+
   /// Releases the lease permanently, so that DDL on other routers need not wait for its expiry.
   public void close() {
     closed = true;

@@ -188,6 +188,14 @@ class CatalogLeasesTest {
   }
 
   @Test
+  void aLeaseThatIsMarkedIdleIsReturnedAndTheNextUseTakesAnother() {
+    leases.markIdle();
+
+    await(this::isReturned);
+    await(this::isLeased);
+  }
+
+  @Test
   void anOpenTransactionTradesItsLeaseForLocksAndSeesLaterDdl() {
     SchemaBoundTransaction open = begin();
     assertThat(
