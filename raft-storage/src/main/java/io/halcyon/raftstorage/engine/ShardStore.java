@@ -198,6 +198,12 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     }
   }
 
+  /// Returns the size of the files in which appended rows have bypassed the memtable since the
+  /// store was opened.
+  public long linkedBytes() {
+    return writer.linkedBytes();
+  }
+
   /// Merges some small files if the store has many. Returns whether to call again.
   public boolean compactSmallFiles() {
     return guarded(

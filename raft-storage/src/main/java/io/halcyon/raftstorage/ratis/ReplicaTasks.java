@@ -58,6 +58,9 @@ final class ReplicaTasks {
   /// now.
   private volatile long trimmedAt = -1;
 
+  /// The store's count at the last trim.
+  private volatile long linkedBytes;
+
   /// @param fetched called when a checkpoint has been fetched, before it is used
   ReplicaTasks(
       RaftConfig config, HostThreads threads, CheckpointSource checkpoints, Runnable fetched) {
@@ -121,6 +124,10 @@ final class ReplicaTasks {
       Path files = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
       if (hasFiles) {
         cleanup.run(division, staged, files);
+      }
+      long linked = store.linkedBytes();
+      if (hasFiles || linked != linkedBytes) {
+        linkedBytes = linked;
         compactSmallFiles(storeDir);
       }
       List<ClosedSegment> closed = StagedFileCleanup.withFiles(LogSegments.closed(files), staged);

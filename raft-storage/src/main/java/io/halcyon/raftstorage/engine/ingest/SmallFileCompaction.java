@@ -1,8 +1,11 @@
 package io.halcyon.raftstorage.engine.ingest;
 
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.raftstorage.engine.format.ColumnFamily;
 import io.halcyon.raftstorage.engine.rocks.Database;
-import java.util.ArrayList;
+import io.halcyon.raftstorage.engine.rocks.StoreProperties;
+import java.util.Arrays;
 import java.util.List;
 import org.rocksdb.ColumnFamilyMetaData;
 import org.rocksdb.CompactionOptions;
@@ -12,12 +15,17 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
 import org.rocksdb.Status;
 
-/// Merges adjacent small files of `newest`. RocksDB never compacts ingested files that overlap
+/// Merges adjacent small files of `newest`. RocksDB never compacts linked files that overlap
 /// nothing, so a long load would leave more files than the store keeps open.
 public final class SmallFileCompaction {
   private static final long SMALL_BYTES = 4 << 20;
   private static final int RUN_FILES_MIN = 4;
-  private static final int RUN_FILES_MAX = 16;
+  private static final int RUN_FILES_MAX = 256;
+  private static final long RUN_BYTES_MAX = 16 << 20;
+
+  /// A merge's result is this many times as large as any of its inputs, unless it is no longer
+  /// small. Otherwise one file would be rewritten again and again with a few tiny ones.
+  private static final int GROWTH_MIN = 3;
 
   private SmallFileCompaction() {}
 
@@ -25,29 +33,54 @@ public final class SmallFileCompaction {
   public static boolean step(Database database, int filesMax) {
     ColumnFamilyMetaData family =
         database.rocks().getColumnFamilyMetaData(database.handle(ColumnFamily.NEWEST));
-    if (family.fileCount() > filesMax) {
-      for (LevelMetaData level : family.levels().reversed()) {
-        List<String> run = firstRun(level);
-        if (level.level() > 0 && run.size() >= RUN_FILES_MIN) {
-          return merge(database, run, level.level());
+    if (family.fileCount() <= filesMax) {
+      return false;
+    }
+    // Two kinds of merges wait until they are urgent. Files above the last level are merged on
+    // their way down anyway. A file of two indexes keeps rows appended to the first out of its
+    // level.
+    boolean urgent = family.fileCount() > filesMax * 3L / 2;
+    for (LevelMetaData level : family.levels().reversed()) {
+      if (level.level() == StoreProperties.LEVELS - 1 || (urgent && level.level() > 0)) {
+        List<SstFileMetaData> run = firstRun(level.files(), urgent);
+        if (!run.isEmpty()) {
+          return merge(database, Lists.map(run, SstFileMetaData::fileName), level.level());
         }
       }
     }
     return false;
   }
 
-  private static List<String> firstRun(LevelMetaData level) {
-    List<String> run = new ArrayList<>();
-    for (SstFileMetaData file : level.files()) {
-      if (file.size() < SMALL_BYTES && !file.beingCompacted() && run.size() < RUN_FILES_MAX) {
-        run.add(file.fileName());
-      } else if (run.size() >= RUN_FILES_MIN) {
-        break;
-      } else {
-        run.clear();
+  /// Returns the first adjacent small files that are worth merging; none if there are no such.
+  private static List<SstFileMetaData> firstRun(
+      List<SstFileMetaData> files, boolean acrossIndexes) {
+    for (int from = 0; from < files.size(); from++) {
+      long bytes = 0;
+      long largest = 0;
+      int to = from;
+      while (to < files.size()
+          && to - from < RUN_FILES_MAX
+          && bytes < RUN_BYTES_MAX
+          && files.get(to).size() < SMALL_BYTES
+          && !files.get(to).beingCompacted()
+          && (acrossIndexes || !separates(files.get(from), files.get(to)))) {
+        bytes += files.get(to).size();
+        largest = Math.max(largest, files.get(to).size());
+        to++;
+      }
+      if (to - from >= RUN_FILES_MIN && bytes >= Math.min(SMALL_BYTES, GROWTH_MIN * largest)) {
+        return files.subList(from, to);
       }
     }
-    return run;
+    return List.of();
+  }
+
+  /// Returns whether two files begin in different SQL indexes.
+  private static boolean separates(SstFileMetaData first, SstFileMetaData later) {
+    int shared = Arrays.mismatch(first.smallestKey(), later.smallestKey());
+    return first.smallestKey()[0] == StoredKey.SQL
+        && shared >= 0
+        && shared < StoredKey.SQL_PREFIX_BYTES;
   }
 
   private static boolean merge(Database database, List<String> run, int level) {

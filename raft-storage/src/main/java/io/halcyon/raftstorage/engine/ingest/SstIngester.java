@@ -38,7 +38,7 @@ public final class SstIngester {
   /// Returns the number of copied records.
   ///
   /// @param mayLink false if the records must pass through the batch
-  /// @param flush flushes the store, and leaves the batch empty
+  /// @param flush flushes the store
   /// @throws HalcyonException with `Corrupted` if the file is missing or damaged
   public static int apply(
       Database database, Ingestion ingestion, boolean mayLink, Runnable flush, BatchBuffer batch) {
@@ -67,7 +67,7 @@ public final class SstIngester {
     }
   }
 
-  private static int level0Files(Database database) throws RocksDBException {
+  static int level0Files(Database database) throws RocksDBException {
     return Integer.parseInt(
         database
             .rocks()
@@ -75,7 +75,7 @@ public final class SstIngester {
   }
 
   /// Returns false if the file overlaps a memtable.
-  private static boolean link(Database database, Path path) throws RocksDBException, IOException {
+  static boolean link(Database database, Path path) throws RocksDBException, IOException {
     // RocksDB deletes the path that it ingests, and the log still needs the file, so pass it a hard
     // link.
     Path link = Files.createLink(path.resolveSibling(path.getFileName() + ".link"), path);

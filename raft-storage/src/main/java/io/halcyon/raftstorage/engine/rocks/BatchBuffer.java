@@ -6,10 +6,13 @@ import io.halcyon.raftstorage.engine.format.VersionSlice;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 
 /// Builds a RocksDB write batch in its serialized form. A batch of any size then costs three native
 /// calls (create, write, free) instead of one or two per record.
@@ -73,6 +76,10 @@ public final class BatchBuffer {
 
   public int count() {
     return count;
+  }
+
+  public int bytes() {
+    return length;
   }
 
   public void put(ColumnFamily family, byte[] key, byte[] value) {
@@ -169,23 +176,56 @@ public final class BatchBuffer {
 
   /// Visits every record except range deletions.
   public void forEach(Visitor visitor) {
+    walk((family, record) -> {
+      if (record.kind() != BatchRecord.Kind.DELETE_RANGE) {
+        int valueAt = record.kind() == BatchRecord.Kind.PUT ? record.valueAt() : -1;
+        visitor.record(family, buffer, record.keyAt(), record.keyLength(), valueAt);
+      }
+    });
+  }
+
+  /// Returns the records of a family, in the order in which they were added.
+  public List<BatchRecord> records(ColumnFamily wanted) {
+    List<BatchRecord> records = new ArrayList<>();
+    walk((family, record) -> {
+      if (family == wanted) {
+        records.add(record);
+      }
+    });
+    return records;
+  }
+
+  private void walk(BiConsumer<ColumnFamily, BatchRecord> visitor) {
     int at = HEADER;
     for (int i = 0; i < count; i++) {
-      byte tag = buffer[at];
+      BatchRecord.Kind kind =
+          switch (buffer[at]) {
+            case TAG_PUT -> BatchRecord.Kind.PUT;
+            case TAG_DELETE -> BatchRecord.Kind.DELETE;
+            default -> BatchRecord.Kind.DELETE_RANGE;
+          };
       int family = readVarint(at + 1);
       int keyLength = readVarint(read);
       int keyAt = read;
-      int valueAt = keyAt + keyLength;
-      at = valueAt;
-      if (tag != TAG_DELETE) {
-        int valueLength = readVarint(valueAt);
-        valueAt = read;
-        at = valueAt + valueLength;
-      }
-      if (tag != TAG_DELETE_RANGE) {
-        visitor.record(families[family], buffer, keyAt, keyLength, tag == TAG_PUT ? valueAt : -1);
-      }
+      read = keyAt + keyLength;
+      int valueLength = kind == BatchRecord.Kind.DELETE ? 0 : readVarint(read);
+      var record = new BatchRecord(kind, buffer, at, keyAt, keyLength, read, valueLength);
+      visitor.accept(families[family], record);
+      at = record.end();
     }
+  }
+
+  /// @param removed some of the result of one call of {@link #records}, in the same order
+  public void remove(List<BatchRecord> removed) {
+    int to = removed.isEmpty() ? length : removed.getFirst().start();
+    for (int i = 0; i < removed.size(); i++) {
+      int from = removed.get(i).end();
+      int kept = (i + 1 < removed.size() ? removed.get(i + 1).start() : length) - from;
+      System.arraycopy(buffer, from, buffer, to, kept);
+      to += kept;
+    }
+    length = to;
+    count -= removed.size();
   }
 
   private int readVarint(int from) {

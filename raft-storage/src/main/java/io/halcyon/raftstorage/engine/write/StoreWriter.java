@@ -17,6 +17,7 @@ import io.halcyon.raftstorage.engine.format.ColumnFamily;
 import io.halcyon.raftstorage.engine.format.Layout;
 import io.halcyon.raftstorage.engine.format.MetaKeys;
 import io.halcyon.raftstorage.engine.format.SplitPoint;
+import io.halcyon.raftstorage.engine.ingest.AppendedRuns;
 import io.halcyon.raftstorage.engine.ingest.SstIngester;
 import io.halcyon.raftstorage.engine.move.TokenWriteTracker;
 import io.halcyon.raftstorage.engine.purge.DiscardedTokens;
@@ -43,6 +44,7 @@ public final class StoreWriter {
   private final RecentWrites recent;
   private final DiscardedTokens discarded;
   private final LongAdder copiedRecords = new LongAdder();
+  private final AppendedRuns runs;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -84,6 +86,7 @@ public final class StoreWriter {
     this.outcomes = outcomes;
     this.database = database;
     this.rows = rows;
+    this.runs = new AppendedRuns(database);
     this.batch = BatchBuffer.of(database);
     byte[] record = database.get(ColumnFamily.META, MetaKeys.APPLIED);
     if (record != null && record.length != AppliedState.BYTES) {
@@ -146,9 +149,8 @@ public final class StoreWriter {
           before.after(term, index, entry.bound(), entry.closedTs(), summary.timestamp());
       long dedupHorizon = Math.max(forgottenBeforeMillis, summary.forgetBeforeMillis());
       Ingestion ingestion = Ingestion.of(entry);
-      if (ingestion != null && durable.index() < hashedIndex) {
-        // Otherwise a replay would hash the store again, with this file in it.
-        flush();
+      if (ingestion != null) {
+        flushIfHashed();
       }
       recent.add(entry);
       boolean written = false;
@@ -161,8 +163,7 @@ public final class StoreWriter {
           // A token move tracks writes through the batch, so the file must not be linked during a
           // move.
           copiedRecords.add(
-              SstIngester.apply(
-                  database, ingestion, tracker == null, this::flushBeforeBatch, batch));
+              SstIngester.apply(database, ingestion, tracker == null, this::flush, batch));
         }
         applier(entry).build(entry, before.maxTimestamp(), watermarks.maxDeletion());
         if (dedupHorizon > forgottenBeforeMillis) {
@@ -176,7 +177,11 @@ public final class StoreWriter {
         if (summary.batches()) {
           batchEffects.beforeWrite(entry, batch);
         }
-        write(after);
+        // A token move tracks writes through the batch.
+        if (ingestion == null && tracker == null && AppendedRuns.mayBeIn(batch)) {
+          runs.link(batch, this::flushIfHashed);
+        }
+        write(batch, after);
         batchEffects.afterWrite();
         written = true;
       } finally {
@@ -202,19 +207,22 @@ public final class StoreWriter {
     }
   }
 
-  private void flushBeforeBatch() {
-    lock.lock();
-    try {
-      flush();
-      batch.reset();
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /// Returns how many records of ingested files were copied instead of linked.
   public long copiedRecords() {
     return copiedRecords.sum();
+  }
+
+  /// Must precede the linking of a file. Otherwise a replay would hash the store again, with that
+  /// file in it.
+  private void flushIfHashed() {
+    if (durable.index() < hashedIndex) {
+      flush();
+    }
+  }
+
+  /// Returns the size of the files that {@link AppendedRuns} has linked.
+  public long linkedBytes() {
+    return runs.linkedBytes();
   }
 
   /// Records that the store is being hashed at the applied index.
@@ -242,8 +250,8 @@ public final class StoreWriter {
     try {
       flushed = applied;
       if (recordedIndex < flushed.index()) {
-        batch.reset();
-        write(flushed);
+        // An entry's batch may be under construction.
+        write(BatchBuffer.of(database), flushed);
       }
     } finally {
       lock.unlock();
@@ -285,14 +293,14 @@ public final class StoreWriter {
   }
 
   @GuardedBy("lock")
-  private void write(AppliedState state) {
+  private void write(BatchBuffer records, AppliedState state) {
     state.encode(encoded);
-    batch.put(ColumnFamily.META, MetaKeys.APPLIED, encoded);
-    database.write(batch.serialize());
+    records.put(ColumnFamily.META, MetaKeys.APPLIED, encoded);
+    database.write(records.serialize());
     TokenWriteTracker writeTracker = tracker;
     if (writeTracker != null) {
       // Report after the write, so that a reader of the tracked keys finds the new records.
-      batch.forEach(writeTracker);
+      records.forEach(writeTracker);
     }
     recordedIndex = state.index();
   }

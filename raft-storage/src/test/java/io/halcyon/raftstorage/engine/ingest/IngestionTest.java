@@ -276,7 +276,7 @@ class IngestionTest {
 
     assertThat(db.store.compactSmallFiles()).isTrue();
     assertThat(db.store.compactSmallFiles()).isFalse();
-    assertThat(db.store.filesAtLevel(StoreProperties.LEVELS - 1)).isEqualTo(25);
+    assertThat(db.store.filesAtLevel(StoreProperties.LEVELS - 1)).isEqualTo(1);
     assertThat(db.scan("a", "z", false, 50, 100)).isEqualTo(before);
   }
 
