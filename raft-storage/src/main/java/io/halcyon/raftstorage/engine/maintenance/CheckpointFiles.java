@@ -68,6 +68,7 @@ public final class CheckpointFiles {
     try (Database copy = Database.openReadOnly(shard, directory, resources)) {
       if (everyBlock) {
         copy.rocks().verifyChecksum();
+        var _ = BlobFiles.verify(copy, _ -> true);
       }
       byte[] applied = copy.get(ColumnFamily.META, MetaKeys.APPLIED);
       if (applied == null || applied.length != AppliedState.BYTES) {

@@ -20,10 +20,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
 
@@ -84,7 +85,7 @@ public final class FilePurge {
         "replaced files are in use",
         DELETION_WAIT,
         () -> {
-          Set<Path> live = liveTables();
+          Set<Path> live = liveFiles();
           for (Path file : replaced) {
             if (!live.contains(file) && StrictFiles.exists(file)) {
               return false;
@@ -104,8 +105,16 @@ public final class FilePurge {
   /// Compacts all files. Returns the files that must end up either live or deleted.
   private List<Path> rewrite(long sequence, long previous) throws IOException, RocksDBException {
     writer.flush();
-    Set<Path> before = liveTables();
-    database.rewrite();
+    Set<Path> before = liveFiles();
+    BlobFiles.setRewriting(database, true);
+    try {
+      database.rewrite();
+    } finally {
+      BlobFiles.setRewriting(database, false);
+    }
+    if (!Collections.disjoint(before, BlobFiles.live(database))) {
+      throw new IOException("a blob file in " + database.directory() + " was not rewritten");
+    }
     for (LiveFileMetaData table : database.rocks().getLiveFilesMetaData()) {
       // A record that has reached the last level, and hides nothing, has sequence number 0.
       if (before.contains(path(table))
@@ -113,7 +122,7 @@ public final class FilePurge {
         throw new IOException(path(table) + " was not fully compacted");
       }
     }
-    List<Path> files = list("{*.sst,MANIFEST-*}");
+    List<Path> files = list("{*.sst,*.blob,MANIFEST-*}");
     // The MANIFEST contains the first and last key of every SST file that ever existed.
     database.rocks().setDBOptions(StoreOptions.manifestRolling(true));
     try {
@@ -143,10 +152,10 @@ public final class FilePurge {
     }
   }
 
-  private Set<Path> liveTables() {
-    return database.rocks().getLiveFilesMetaData().stream()
-        .map(this::path)
-        .collect(Collectors.toSet());
+  private Set<Path> liveFiles() throws RocksDBException {
+    Set<Path> live = new HashSet<>(BlobFiles.live(database));
+    database.rocks().getLiveFilesMetaData().forEach(table -> live.add(path(table)));
+    return live;
   }
 
   private Path path(LiveFileMetaData table) {

@@ -7,7 +7,7 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
-/// Verifies the checksum of every block of an open store's SST files, bypassing all caches.
+/// Verifies the checksum of every block of an open store's SST and blob files, bypassing caches.
 /// Otherwise damage to unread data would go unnoticed until that replica is the last copy.
 ///
 /// Verifies one file at a time, because RocksDB's check of a whole store cannot be throttled.
@@ -25,7 +25,7 @@ public final class TableScrub {
         return false;
       }
     }
-    return true;
+    return BlobFiles.verify(database, throttle);
   }
 
   private static List<LiveFileMetaData> tables(Database database) {

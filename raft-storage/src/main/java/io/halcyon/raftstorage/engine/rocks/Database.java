@@ -471,11 +471,11 @@ public final class Database implements AutoCloseable {
     return status.getCode() == Status.Code.Corruption;
   }
 
-  /// Returns whether an SST file listed in the manifest is missing. RocksDB's Java API has no
-  /// status code for this.
+  /// Returns whether an SST or blob file listed in the manifest is missing. RocksDB's Java API has
+  /// no status code for this.
   private static boolean isMissingFile(Status status, String detail) {
     return status.getCode() == Status.Code.IOError
-        && detail.contains(".sst")
+        && (detail.contains(".sst") || detail.contains(".blob"))
         && detail.contains("No such file or directory");
   }
 

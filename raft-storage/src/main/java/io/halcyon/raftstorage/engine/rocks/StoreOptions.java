@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.engine.rocks;
 
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.raftstorage.engine.format.ColumnFamily;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -62,6 +63,11 @@ public final class StoreOptions implements AutoCloseable {
 
   private static final int LEVEL_0_DELAY_FILES = 36;
   private static final int LEVEL_0_STOP_FILES = 60;
+
+  /// When a snapshot is released, RocksDB rewrites every file that has no older data below it, to
+  /// drop what snapshots had kept. That includes each file that was just flushed, moved or linked.
+  /// After this delay most of those have been merged or dropped anyway.
+  private static final Duration LAST_REWRITE_DELAY = Duration.ofHours(1);
 
   private static final long MANIFEST_BYTES = 4 * MIB;
 
@@ -139,8 +145,7 @@ public final class StoreOptions implements AutoCloseable {
       ColumnFamily family, long writeBuffer, RocksResources resources) {
     boolean small = family.access() == ColumnFamily.Access.SMALL;
     long memtableBytes = resources.settings().shardWriteBufferBytes();
-    ColumnFamilyOptions options =
-        family == ColumnFamily.OUTCOMES ? insertedInOrder() : compactedOnDeletion(family);
+    ColumnFamilyOptions options = compactedOnDeletion(family, byName(family));
     options
         .setWriteBufferSize(writeBuffer)
         // Small arena blocks: eight families of several shards share one memtable budget.
@@ -168,6 +173,15 @@ public final class StoreOptions implements AutoCloseable {
       // first SQL keys would overlap all pairs appended in order, and cause them to be rewritten.
       options.setSstPartitionerFactory(own(new SstPartitionerFixedPrefixFactory(1)));
     }
+    if (family == ColumnFamily.BATCHES) {
+      // A flush writes the values to a blob file, which is deleted with its last value. Compactions
+      // rewrite only the references, even if the batches of several transactions interleave.
+      options
+          .setEnableBlobFiles(true)
+          .setMinBlobSize(0)
+          .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
+          .setBlobGarbageCollectionAgeCutoff(1);
+    }
     boolean outcomes = family == ColumnFamily.OUTCOMES || family == ColumnFamily.REMEMBERED;
     if (outcomes) {
       options.setTargetFileSizeBase(OUTCOME_FILE_BYTES);
@@ -187,28 +201,38 @@ public final class StoreOptions implements AutoCloseable {
     return options;
   }
 
-  /// The option has no setter in Java.
-  private static ColumnFamilyOptions insertedInOrder() {
+  /// Returns the options that have no setter in Java.
+  private static ColumnFamilyOptions byName(ColumnFamily family) {
     Properties properties = new Properties();
-    properties.setProperty("memtable_insert_with_hint_prefix_extractor", OUTCOME_SESSION);
+    properties.setProperty(
+        "bottommost_file_compaction_delay", Long.toString(LAST_REWRITE_DELAY.toSeconds()));
+    if (family == ColumnFamily.OUTCOMES) {
+      properties.setProperty("memtable_insert_with_hint_prefix_extractor", OUTCOME_SESSION);
+    }
     return Objects.requireNonNull(
         ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties),
         "RocksDB does not know an option");
   }
 
-  /// The factory can be set on {@link Options} only, from which family options are copied.
-  private ColumnFamilyOptions compactedOnDeletion(ColumnFamily family) {
-    if (family != ColumnFamily.NEWEST
-        && family != ColumnFamily.EXPIRY
-        && family != ColumnFamily.INTENTS) {
-      return new ColumnFamilyOptions();
-    }
+  /// Adds the family's rule for compacting files with many deletions. Its factory can be set on
+  /// {@link Options} only, from which family options are copied.
+  private ColumnFamilyOptions compactedOnDeletion(ColumnFamily family, ColumnFamilyOptions base) {
     TablePropertiesCollectorFactory factory =
-        own(
-            TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
-                DELETION_WINDOW, DELETION_TRIGGER, 0));
-    Options options = own(new Options());
-    options.setTablePropertiesCollectorFactory(List.of(factory));
+        switch (family) {
+          case NEWEST, EXPIRY, INTENTS ->
+              TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                  DELETION_WINDOW, DELETION_TRIGGER, 0);
+          // Each deletion frees a whole batch, and compacting this family moves no values.
+          case BATCHES ->
+              TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                  DELETION_WINDOW, 1, 0);
+          case META, HISTORY, TXNS, OUTCOMES, REMEMBERED -> null;
+        };
+    if (factory == null) {
+      return base;
+    }
+    Options options = own(new Options(database, own(base)));
+    options.setTablePropertiesCollectorFactory(List.of(own(factory)));
     return new ColumnFamilyOptions(options);
   }
 
