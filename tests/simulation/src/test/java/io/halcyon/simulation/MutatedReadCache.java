@@ -1,10 +1,12 @@
 package io.halcyon.simulation;
 
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.txn.cache.ReadCache;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Owner;
 import io.halcyon.txn.record.Span;
+import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +44,14 @@ final class MutatedReadCache implements ReadCache {
                 && read.join() != null
                 && !read.spans().contains(span));
     if (!lost && !forgets()) {
-      cache.recordRead(span, readAt, reader);
+      boolean asPoint = context.hasMutation(TxnMutation.PREFIX_READ_AS_POINT) && isPrefix(span);
+      cache.recordRead(asPoint ? Span.point(span.start()) : span, readAt, reader);
     }
+  }
+
+  private static boolean isPrefix(Span span) {
+    Key end = span.end();
+    return end != null && Arrays.equals(end.bytes(), StoredKey.prefixEnd(span.start().bytes()));
   }
 
   private boolean forgets() {

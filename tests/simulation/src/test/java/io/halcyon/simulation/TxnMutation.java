@@ -23,6 +23,8 @@ public enum TxnMutation {
   READS_NOT_NOTED,
   /// T1: range reads are not recorded in the timestamp cache.
   RANGES_NOT_NOTED,
+  /// T1: a writer finds the read of a prefix only under its whole key.
+  PREFIX_READ_AS_POINT,
   /// T1: the timestamp cache evicts without raising its low-water mark.
   CACHE_FORGETS,
   /// A refresh succeeds without any check.

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// The timestamp cache of a shard's leader in one term. Its memory is bounded.
 ///
 /// Point reads are stored by key hash in a fixed-size array. Colliding keys share the greatest
-/// timestamp, which is conservative. Range reads are stored in a bounded list, and evicted ranges
-/// move to {@link ReadIntervals}. A recorded read is therefore never lost; it only becomes coarser.
-/// (Hekaton and CockroachDB keep exact intervals in a paged skip list. Hashed points are cheaper,
-/// and no workload can make them grow.)
+/// timestamp, which is conservative. Reads of a short prefix are hashed too ({@link PrefixReads}).
+/// Other range reads are stored in a bounded list, and evicted ranges move to {@link
+/// ReadIntervals}. A recorded read is therefore never lost; it only becomes coarser. (Hekaton and
+/// CockroachDB keep exact intervals in a paged skip list. Hashed points are cheaper, and no
+/// workload can make them grow.)
 ///
 /// Each slot stores its greatest timestamp with the reader, and the greatest timestamp of any other
 /// reader, so that a transaction is not pushed by its own reads.
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe: any thread may record a read.
 public final class TimestampCache implements ReadCache {
   private static final int INTERVALS_PER_RANGE = 16;
+  private static final int POINT_SLOTS_PER_PREFIX_SLOT = 4;
 
   /// @param cumulative summarizes this read and all range reads recorded before it
   private record RangeRead(
@@ -33,6 +35,7 @@ public final class TimestampCache implements ReadCache {
   private final Deque<RangeRead> ranges = new ArrayDeque<>();
   private final int rangesMax;
   private final ReadIntervals older;
+  private final PrefixReads prefixes;
   private final long lowWaterMark;
 
   /// @param slots the number of slots for point reads; a power of two
@@ -47,6 +50,7 @@ public final class TimestampCache implements ReadCache {
     this.readers = new Owner[slots];
     this.rangesMax = rangesMax;
     this.older = new ReadIntervals(INTERVALS_PER_RANGE * rangesMax);
+    this.prefixes = new PrefixReads(Math.max(1, slots / POINT_SLOTS_PER_PREFIX_SLOT));
     this.lowWaterMark = lowWater;
   }
 
@@ -71,6 +75,10 @@ public final class TimestampCache implements ReadCache {
       recordRead(span.start(), readAt, reader);
       return;
     }
+    if (PrefixReads.isShortPrefix(span)) {
+      prefixes.recordRead(span.start().bytes(), readAt, reader);
+      return;
+    }
     RangeRead newest = ranges.peekLast();
     long at = readAt;
     if (newest != null && newest.span.equals(span) && Objects.equals(newest.reader, reader)) {
@@ -92,7 +100,7 @@ public final class TimestampCache implements ReadCache {
   public synchronized long latest(Key key, Owner writer, long atLeast) {
     int slot = slot(key);
     long ofPoints = writer.equals(readers[slot]) ? greatestOfOthers[slot] : greatest[slot];
-    long latest = Math.max(atLeast, Math.max(lowWaterMark, ofPoints));
+    long latest = prefixes.latest(key, writer, Math.max(atLeast, Math.max(lowWaterMark, ofPoints)));
     for (RangeRead range : ranges.reversed()) {
       // A transaction that has read many ranges must not scan all of them for each key it writes.
       if (range.cumulative.isAtMost(latest, writer)) {

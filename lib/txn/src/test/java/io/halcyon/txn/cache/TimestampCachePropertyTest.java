@@ -3,11 +3,13 @@ package io.halcyon.txn.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Owner;
 import io.halcyon.txn.record.Span;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -26,7 +28,13 @@ class TimestampCachePropertyTest {
     List<RecordedRead> all = new ArrayList<>();
     for (int i = 0; i < 60; i++) {
       Key start = key(random);
-      Span span = random.nextBoolean() ? Span.point(start) : new Span(start, key(random));
+      Span span =
+          switch (random.nextInt(3)) {
+            case 0 -> Span.point(start);
+            case 1 -> new Span(start, key(random));
+            default ->
+                prefix(Arrays.copyOf(start.bytes(), 1 + random.nextInt(start.bytes().length)));
+          };
       Owner reader = random.nextBoolean() ? OWN : OTHER;
       long at = random.nextLong(1_000);
       cache.recordRead(span, at, reader);
@@ -44,6 +52,32 @@ class TimestampCachePropertyTest {
       long atLeast = random.nextLong(1_000);
       assertThat(cache.latest(written, OWN, atLeast)).isEqualTo(Math.max(latest, atLeast));
     }
+  }
+
+  private static Span prefix(byte[] bytes) {
+    byte[] end = StoredKey.prefixEnd(bytes);
+    return new Span(new Key(bytes), end == null ? null : new Key(end));
+  }
+
+  @Test
+  void manyEqualityRangesEvictNoOtherRangeAndPushOnlyTheirOwnKeys() {
+    TimestampCache cache = new TimestampCache(1 << 16, 1, 0);
+    String far = "range-" + "x".repeat(70);
+    cache.recordRead(new Span(Key.of(far + "b"), Key.of(far + "d")), 1, OTHER);
+    for (int i = 1_000; i < 3_000; i += 2) {
+      cache.recordRead(prefix(Key.of("index-1" + i).bytes()), i, OTHER);
+    }
+
+    // An evicted range would have been rounded to include this key.
+    assertThat(cache.latest(Key.of(far + "a"), OWN, 0)).isZero();
+    int pushed = 0;
+    for (int i = 1_000; i < 3_000; i += 2) {
+      assertThat(cache.latest(Key.of("index-1" + i + "/row"), OWN, 0)).isGreaterThanOrEqualTo(i);
+      assertThat(cache.latest(Key.of("index-1" + i + "/row"), OTHER, 0)).isZero();
+      assertThat(cache.latest(Key.of("index-2" + i + "/row"), OWN, 0)).isZero();
+      pushed += cache.latest(Key.of("index-1" + (i + 1) + "/row"), OWN, 0) > 0 ? 1 : 0;
+    }
+    assertThat(pushed).isLessThan(10);
   }
 
   private static Key key(RandomGenerator random) {
