@@ -134,7 +134,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
         new StoreWriter(database, rows, outcomes, attempts, batches, environment.recentWrites());
     this.watermarks = writer.watermarks();
     this.points = new PointReader(database, rows, horizon, watermarks);
-    this.ranges = new RangeScanner(database, horizon, watermarks);
+    this.ranges = new RangeScanner(database, rows, horizon, watermarks);
     this.batchScanner = new BatchScanner(database, rows, horizon, watermarks);
     this.changes = new ChangeScanner(database, horizon, watermarks);
     this.exports = new ExportScanner(database, horizon);
@@ -347,6 +347,11 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   /// @throws HalcyonException with `OutOfRange` if `readAt` is below the GC horizon
   public ScanPage scan(ScanRange range) {
     return guarded(() -> ranges.scan(range));
+  }
+
+  /// Returns how many iterators this store has opened.
+  public long iteratorsOpened() {
+    return database.iteratorsOpened();
   }
 
   /// Passes the rows of a range to the visitor in key order and in batches, some of them from the

@@ -16,6 +16,7 @@ import io.halcyon.node.replica.write.EntryProposer;
 import io.halcyon.node.replica.write.GroupCommitPacer;
 import io.halcyon.node.replica.write.WritePreconditions;
 import io.halcyon.node.replica.write.WriteQueue;
+import io.halcyon.raftstorage.engine.rocks.ReadScope;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.IntentHolder;
@@ -89,7 +90,7 @@ public final class ParticipantMode implements LeaderMode {
     do {
       readsLeft = host.completeRead();
     } while (readsLeft && !executor.isSliceOver());
-    deliverCalls();
+    ReadScope.sharingIterator(this::deliverCalls);
     deliverWrites();
     deliverLargeCall();
     host.advanceClosedTimestamp();

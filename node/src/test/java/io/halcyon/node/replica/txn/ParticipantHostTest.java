@@ -23,16 +23,19 @@ import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
+import io.halcyon.node.testing.Transactions;
 import io.halcyon.node.testing.TxnAnswer;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Write;
 import io.halcyon.txnwire.TxnCodec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -55,6 +58,24 @@ class ParticipantHostTest {
       assertThat(ended.outcome()).isInstanceOf(TxnOutcome.Committed.class);
       assertThat(shard.read(1, get("a")).value()).isEqualTo("1");
       assertThat(shard.read(1, get("b")).value()).isEqualTo("2");
+    }
+  }
+
+  @Test
+  void theRangeReadsOfAFrameShareOneIterator() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3)) {
+      shard.transact(1, commitOnePhase(txn("a"), set("a1", "1"), set("b1", "2")));
+      long before = shard.node(1).store().iteratorsOpened();
+
+      List<TxnAnswer> answers = new ArrayList<>();
+      for (String prefix : List.of("a", "b", "a", "b")) {
+        Span span = new Span(Transactions.key(prefix), Transactions.key(prefix + "9"));
+        answers.add(shard.ask(1, new Request.Read(null, 0, List.of(span), 10, false, List.of())));
+      }
+      shard.settle();
+
+      assertThat(answers).allMatch(answer -> answer.as(Response.Rows.class).rows().size() == 1);
+      assertThat(shard.node(1).store().iteratorsOpened() - before).isEqualTo(1);
     }
   }
 

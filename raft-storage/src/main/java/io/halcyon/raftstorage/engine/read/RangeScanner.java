@@ -1,5 +1,7 @@
 package io.halcyon.raftstorage.engine.read;
 
+import io.halcyon.raftstorage.engine.cache.NewestRows;
+import io.halcyon.raftstorage.engine.rocks.BoundedIterator;
 import io.halcyon.raftstorage.engine.rocks.Database;
 import java.util.Arrays;
 import java.util.List;
@@ -19,10 +21,13 @@ public final class RangeScanner {
   private static final int PASSED_MAX = 16;
 
   private final Database database;
+  private final NewestRows rows;
   private final GcHorizon horizon;
   private final WriteWatermarks watermarks;
 
-  public RangeScanner(Database database, GcHorizon horizon, WriteWatermarks watermarks) {
+  public RangeScanner(
+      Database database, NewestRows rows, GcHorizon horizon, WriteWatermarks watermarks) {
+    this.rows = rows;
     this.database = database;
     this.horizon = horizon;
     this.watermarks = watermarks;
@@ -37,7 +42,9 @@ public final class RangeScanner {
     }
     if (isCurrent(range)) {
       try (NewestCursor newest =
-          new NewestCursor(database, null, range.start(), range.end(), range.reverse())) {
+          new NewestCursor(
+              BoundedIterator.overNewest(database, rows.sequence(), range.start(), range.end()),
+              range.reverse())) {
         // Check again now that the iterator's view is fixed, so that the view has nothing newer
         // than the read.
         if (isCurrent(range)) {

@@ -33,6 +33,7 @@ public final class BoundedIterator implements AutoCloseable {
   private final Database database;
   private final List<AutoCloseable> owned = new ArrayList<>(4);
   private final RocksIterator iterator;
+  private boolean failed;
   private byte[] key = new byte[INITIAL_KEY_BYTES];
   private int keyLength;
 
@@ -71,7 +72,7 @@ public final class BoundedIterator implements AutoCloseable {
       options.setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES);
     }
     if (scope.isCacheOnly()) {
-      options.setReadTier(ReadTier.BLOCK_CACHE_TIER).setMaxSkippableInternalKeys(SKIPPED_MAX);
+      cacheOnly(options);
     } else {
       database.beforeBlockingRead();
     }
@@ -87,7 +88,36 @@ public final class BoundedIterator implements AutoCloseable {
     if (upper != null) {
       options.setIterateUpperBound(own(new Slice(upper)));
     }
-    iterator = own(database.rocks().newIterator(database.handle(family), options));
+    iterator = own(database.newIterator(family, options));
+  }
+
+  private BoundedIterator(Database database, SharedIterator shared, RocksIterator lent) {
+    this.database = database;
+    this.iterator = lent;
+    owned.add(() -> shared.release(failed));
+  }
+
+  /// Opens an iterator over the current state of `newest`, or borrows the one that the thread's
+  /// {@linkplain ReadScope#sharingIterator scans share}.
+  ///
+  /// @param writes a number that changes with every write to the store, read before this call
+  public static BoundedIterator overNewest(
+      Database database, long writes, byte[] lower, byte @Nullable [] upper) {
+    ReadScope scope = ReadScope.current();
+    SharedIterator shared = scope.sharedIterator();
+    if (shared != null) {
+      scope.charge(OPEN_STEPS);
+      RocksIterator lent = shared.lend(database, writes, lower, upper);
+      if (lent != null) {
+        return new BoundedIterator(database, shared, lent);
+      }
+    }
+    return new BoundedIterator(database, ColumnFamily.NEWEST, null, lower, upper);
+  }
+
+  /// Makes an iterator fail instead of reading the disk or skipping many tombstones.
+  static ReadOptions cacheOnly(ReadOptions options) {
+    return options.setReadTier(ReadTier.BLOCK_CACHE_TIER).setMaxSkippableInternalKeys(SKIPPED_MAX);
   }
 
   public boolean seekToFirst() {
@@ -152,6 +182,7 @@ public final class BoundedIterator implements AutoCloseable {
       try {
         iterator.status();
       } catch (RocksDBException e) {
+        failed = true;
         throw database.failure(e);
       }
       return false;

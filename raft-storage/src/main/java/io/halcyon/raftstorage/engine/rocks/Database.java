@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
@@ -84,6 +86,7 @@ public final class Database implements AutoCloseable {
   private final ReentrantLock fileDrops = new ReentrantLock();
   private final ReentrantLock compactingFiles = new ReentrantLock();
   private final AtomicBoolean closing = new AtomicBoolean();
+  private final LongAdder iterators = new LongAdder();
 
   private Database(
       ShardId shard,
@@ -256,6 +259,16 @@ public final class Database implements AutoCloseable {
     } catch (RocksDBException e) {
       throw failure(e);
     }
+  }
+
+  RocksIterator newIterator(ColumnFamily family, ReadOptions how) {
+    iterators.increment();
+    return rocks.newIterator(handle(family), how);
+  }
+
+  /// Returns how many iterators have been opened.
+  public long iteratorsOpened() {
+    return iterators.sum();
   }
 
   private ReadOptions readOptions() {

@@ -30,6 +30,9 @@ public final class ReadScope {
   // The permits for large reads while a read pool task runs; null on other threads.
   private @Nullable Semaphore largeReads;
   private long bytes;
+  private boolean sharing;
+  // Created when the thread first shares an iterator, and then kept for its buffers.
+  private @Nullable SharedIterator shared;
 
   private ReadScope() {}
 
@@ -47,6 +50,33 @@ public final class ReadScope {
     } finally {
       scope.cacheOnly = false;
     }
+  }
+
+  /// Runs `reads` so that their cache-only scans share one iterator. The caller must return soon,
+  /// because the iterator pins files and keeps its store from closing.
+  public static void sharingIterator(Runnable reads) {
+    ReadScope scope = current();
+    boolean outer = scope.sharing;
+    scope.sharing = true;
+    try {
+      reads.run();
+    } finally {
+      scope.sharing = outer;
+      if (scope.shared != null) {
+        scope.shared.close();
+      }
+    }
+  }
+
+  /// Returns the iterator that a scan may borrow now; null if there is none.
+  @Nullable SharedIterator sharedIterator() {
+    if (!sharing || !cacheOnly || view != null) {
+      return null;
+    }
+    if (shared == null) {
+      shared = new SharedIterator();
+    }
+    return shared;
   }
 
   /// Runs `reads` so that they may block, even inside {@link #cacheOnly}.
