@@ -67,6 +67,12 @@ final class ExtendedQuery {
       @Nullable StatementText text,
       @Nullable Prepared prepared,
       boolean textOnly) {
+    NamedStatement shown() {
+      return prepared == null
+          ? named
+          : named.executed(prepared.genericPlans(), prepared.customPlans());
+    }
+
     String sql() {
       return named.text();
     }
@@ -107,7 +113,7 @@ final class ExtendedQuery {
     this.client = client;
     this.reader = reader;
     this.openSession = openSession;
-    this.statements = session.named().createProtocolStatements(Parsed::named);
+    this.statements = session.named().createProtocolStatements(Parsed::shown);
     this.portals = session.named().createPortals(portal -> close(portal));
     this.pipelinedBatch = new PipelinedBatch(session, reader);
     session.utilityStatements().fetchAlsoFrom(this::cursorOf);

@@ -7,6 +7,7 @@ import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.ExecutorState;
 import io.halcyon.sql.execute.operator.BatchSources;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.OperatorMemory;
@@ -35,6 +36,7 @@ public final class Executor implements EvaluationContext.Subqueries {
   private final LockRows locks = new LockRows(this);
   private final OperatorFactory operators = new OperatorFactory(this);
   private final Optimizer optimizer;
+  private final ExecutorState state;
   private final @Nullable ExecutionProfile profile;
   private @Nullable BoundQuery statement;
   private boolean rowByRow;
@@ -61,6 +63,7 @@ public final class Executor implements EvaluationContext.Subqueries {
     this.tables = tables;
     this.budget = budget;
     this.optimizer = new Optimizer(tables, budget.bytesMax(), plans);
+    this.state = plans.executorState();
     this.profile = profile;
   }
 
@@ -81,7 +84,7 @@ public final class Executor implements EvaluationContext.Subqueries {
 
   /// Returns the context in which the statement's expressions are evaluated.
   public EvaluationContext context(SessionContext session, List<@Nullable Object> parameters) {
-    return new EvaluationContext(session, parameters, this, List.of(), budget);
+    return new EvaluationContext(session, parameters, this, List.of(), budget).keeping(state);
   }
 
   /// Runs a query and returns all its batches. Their memory stays reserved.

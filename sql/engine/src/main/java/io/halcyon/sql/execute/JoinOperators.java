@@ -8,6 +8,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.ExecutorState;
 import io.halcyon.sql.execute.join.HashJoin;
 import io.halcyon.sql.execute.join.JoinSpec;
 import io.halcyon.sql.execute.join.MergeJoin;
@@ -132,6 +133,39 @@ record JoinOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
   }
 
   private JoinSpec spec(JoinKind kind, Layout left, Layout right, JoinCondition condition) {
+    Remapped remapped =
+        context.executorState().get(REMAPPED, condition, _ -> remapped(left, right, condition));
+    if (!remapped.left.equals(left.kept) || !remapped.right.equals(right.kept)) {
+      remapped = remapped(left, right, condition);
+    }
+    return new JoinSpec(
+        kind,
+        Lists.map(left.kept, left.all::get),
+        Lists.map(right.kept, right.all::get),
+        Lists.map(
+            remapped.leftKeys, key -> CompiledExpression.folded(key, left.kept.size(), context)),
+        Lists.map(
+            remapped.rightKeys, key -> CompiledExpression.folded(key, right.kept.size(), context)),
+        Lists.map(condition.keys(), JoinKey::type),
+        remapped.residual.isEmpty()
+            ? null
+            : Conjunction.folded(remapped.residual, left.kept.size() + right.kept.size(), context),
+        condition.search());
+  }
+
+  /// A join's condition over the columns `left` and `right` of its inputs.
+  private record Remapped(
+      List<Integer> left,
+      List<Integer> right,
+      List<BoundExpression> leftKeys,
+      List<BoundExpression> rightKeys,
+      List<BoundExpression> residual) {}
+
+  private static final ExecutorState.Kind<JoinCondition, Remapped> REMAPPED =
+      new ExecutorState.Kind<>(condition ->
+          ExecutorState.nodes(condition.equalities()) + ExecutorState.nodes(condition.residual()));
+
+  private static Remapped remapped(Layout left, Layout right, JoinCondition condition) {
     int leftWidth = left.all.size();
     BoundExpression residual = Conjuncts.allOrNull(condition.residual());
     if (residual != null && !(left.isWhole() && right.isWhole())) {
@@ -143,22 +177,12 @@ record JoinOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
                       ? left.kept.indexOf(index)
                       : left.kept.size() + right.kept.indexOf(index - leftWidth));
     }
-    return new JoinSpec(
-        kind,
-        Lists.map(left.kept, left.all::get),
-        Lists.map(right.kept, right.all::get),
-        Lists.map(
-            condition.keys(),
-            key -> CompiledExpression.folded(left.remap(key.left()), left.kept.size(), context)),
-        Lists.map(
-            condition.keys(),
-            key -> CompiledExpression.folded(right.remap(key.right()), right.kept.size(), context)),
-        Lists.map(condition.keys(), JoinKey::type),
-        residual == null
-            ? null
-            : Conjunction.folded(
-                Conjuncts.of(residual), left.kept.size() + right.kept.size(), context),
-        condition.search());
+    return new Remapped(
+        left.kept,
+        right.kept,
+        Lists.map(condition.keys(), key -> left.remap(key.left())),
+        Lists.map(condition.keys(), key -> right.remap(key.right())),
+        residual == null ? List.of() : Conjuncts.of(residual));
   }
 
   /// The columns of an input that the join holds and copies.

@@ -1,6 +1,8 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.access.AccessPathEnumerator;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Subquery;
@@ -9,6 +11,7 @@ import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -24,6 +27,7 @@ import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Opens the scan of a plan node.
@@ -51,26 +55,57 @@ record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
 
   private BatchSource read(PhysicalOperator.Scan scan, @Nullable GroupStates groups) {
     Tables tables = executor.tables();
-    TableAccess access = withValues(scan.access());
-    if (groups != null) {
-      return tables.openGrouped(access, scan.path(), groups, context);
-    }
-    return scan.topN() == null
-        ? tables.open(access, scan.path(), context)
-        : tables.openRanked(access, scan.path(), scan.topN(), context);
+    return withOperands(
+        scan.access(),
+        (access, bound) -> {
+          if (groups != null) {
+            return tables.openGrouped(access, scan.path(), groups, bound);
+          }
+          return scan.topN() == null
+              ? tables.open(access, scan.path(), bound)
+              : tables.openRanked(access, scan.path(), scan.topN(), bound);
+        });
+  }
+
+  /// Opens a read with the values of this execution, in its predicates or in its context.
+  private BatchSource withOperands(
+      TableAccess planned, BiFunction<TableAccess, EvaluationContext, BatchSource> reader) {
+    ScanOperands operands =
+        context.executorState().isActive() && !planned.relation().kind().computed()
+            ? ScanOperands.of(planned, context.executorState())
+            : null;
+    return operands == null || operands.access() == null
+        ? reader.apply(withValues(planned), context)
+        : reader.apply(operands.access(), operands.bind(context));
+  }
+
+  /// Returns the cost of a fallback scan for this execution, which a generic plan does not know.
+  private double costOf(PhysicalOperator.Scan fallback) {
+    AccessPath planned = fallback.path();
+    List<BoundExpression> conditions = fallback.access().conditions();
+    boolean open =
+        Lists.any(conditions, PredicateSimplifier::variesByExecution)
+            && UserCalls.in(conditions).isEmpty();
+    return !open
+        ? planned.costInAnyOrder()
+        : AccessPathEnumerator.paths(executor.tables(), withValues(fallback.access())).stream()
+            .filter(path -> path.index() == planned.index())
+            .mapToDouble(AccessPath::costInAnyOrder)
+            .min()
+            .orElse(planned.costInAnyOrder());
   }
 
   private BatchSource adaptive(PhysicalOperator.Scan ordered, PhysicalOperator.Scan fallback) {
     TopN topN = Objects.requireNonNull(fallback.topN());
     return AdaptiveTopNScan.open(
         topN.count(),
-        fallback.path().costInAnyOrder(),
+        () -> costOf(fallback),
         shouldContinue ->
             widened(
-                executor
-                    .tables()
-                    .openWhile(
-                        withValues(ordered.access()), ordered.path(), shouldContinue, context),
+                withOperands(
+                    ordered.access(),
+                    (access, bound) ->
+                        executor.tables().openWhile(access, ordered.path(), shouldContinue, bound)),
                 ordered),
         () -> {
           executor.report(plan, OperatorProfile::fellBack);

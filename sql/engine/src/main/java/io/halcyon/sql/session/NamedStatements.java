@@ -17,8 +17,10 @@ import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
+import io.halcyon.sql.plpgsql.interpreter.RoutineStatementCache;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.ReusableBinding;
 import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -37,13 +40,23 @@ import org.jspecify.annotations.Nullable;
 /// thread.
 public final class NamedStatements {
   private record Named(
-      Statement statement, List<SqlType> declared, NamedStatement shown, StatementText text) {}
+      Statement statement,
+      List<SqlType> declared,
+      NamedStatement shown,
+      StatementText text,
+      ReusableBinding binding) {
+    NamedStatement counted() {
+      Prepared latest = binding.latest();
+      return latest == null ? shown : shown.executed(latest.genericPlans(), latest.customPlans());
+    }
+  }
 
   private final SessionExecutor executor;
   private final LongSupplier statementMicros;
   private final PreparedMemory memory;
   private final RecordedInputs inputs;
   private final NamedObjectMap<Named> named;
+  private final RoutineStatementCache ofRoutines;
   private NamedObjectMap<?> ofProtocol;
   private Supplier<Stream<NamedStatement>> shownOfProtocol = Stream::empty;
   private Runnable closePortals = () -> {};
@@ -59,6 +72,12 @@ public final class NamedStatements {
     this.memory = memory;
     this.named = new NamedObjectMap<>(memory);
     this.ofProtocol = new NamedObjectMap<>(memory);
+    this.ofRoutines = new RoutineStatementCache(memory.cachePool());
+  }
+
+  /// Returns the statements that the bodies of routines have prepared.
+  RoutineStatementCache ofRoutines() {
+    return ofRoutines;
   }
 
   /// Creates the map for the protocol's prepared statements, where `DEALLOCATE` and `DISCARD ALL`
@@ -83,7 +102,7 @@ public final class NamedStatements {
 
   /// Returns all statements except the unnamed one.
   List<NamedStatement> list() {
-    return Stream.concat(named.values().map(Named::shown), shownOfProtocol.get())
+    return Stream.concat(named.values().map(Named::counted), shownOfProtocol.get())
         .filter(statement -> !statement.name().isEmpty())
         .toList();
   }
@@ -91,6 +110,7 @@ public final class NamedStatements {
   /// Releases all statements and portals when the session ends.
   void close() {
     List.of(named, ofProtocol).forEach(NamedObjectMap::clear);
+    ofRoutines.clear();
     closePortals.run();
   }
 
@@ -105,8 +125,13 @@ public final class NamedStatements {
     String text = Printer.print(prepare);
     NamedStatement shown =
         new NamedStatement(prepare.name(), text, statementMicros.getAsLong(), types, true);
-    Named made = new Named(prepare.statement(), declared, shown, StatementText.of(text));
+    // The account exists only once the statement is stored.
+    LongPredicate[] account = new LongPredicate[1];
+    ReusableBinding binding =
+        new ReusableBinding(prepare.statement(), text, declared, bytes -> account[0].test(bytes));
+    Named made = new Named(prepare.statement(), declared, shown, StatementText.of(text), binding);
     named.put(prepare.name(), made, PreparedMemory.estimate(text));
+    account[0] = named.extraMemory(prepare.name());
   }
 
   private SqlType type(TypeName name) {
@@ -196,7 +221,13 @@ public final class NamedStatements {
   Invocation invocationOf(Statement executing) {
     SessionStatement.Execute execute = execute(executing);
     Named statement = find(execute);
-    Prepared prepared = prepared(statement, executing);
+    Prepared prepared =
+        switch (executing) {
+          case SessionStatement.Execute _ -> executor.prepare(statement.binding());
+          case MaintenanceStatement.Explain(_, _, SessionStatement.Execute _) ->
+              prepared(statement, executing).withPlansOf(executor.prepare(statement.binding()));
+          default -> prepared(statement, executing);
+        };
     if (prepared.parameters().size() != execute.arguments().size()) {
       throw new SqlError(
               SqlState.SYNTAX_ERROR,
@@ -216,8 +247,16 @@ public final class NamedStatements {
     return new Invocation(prepared, parameters, false);
   }
 
-  /// Evaluates an argument by running it as a query.
+  /// Evaluates an argument. Any but the simplest literals are run as a query.
   private @Nullable Object argument(Expression expression, SqlType type) {
+    if (expression instanceof Expression.IntegerLiteral(_, int number)
+        && (type.equals(Types.INT4) || type.equals(Types.INT8))) {
+      return type.equals(Types.INT4) ? (Object) number : (Object) (long) number;
+    }
+    if (expression instanceof Expression.StringLiteral(_, String text)
+        && (type.equals(Types.TEXT) || type.equals(Types.VARCHAR))) {
+      return text;
+    }
     String sql = "SELECT CAST((" + Printer.print(expression) + ") AS " + fullName(type) + ")";
     return executor.scalar(sql).value();
   }

@@ -11,6 +11,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.plpgsql.interpreter.CallStack;
 import io.halcyon.sql.plpgsql.interpreter.RoutineHost;
+import io.halcyon.sql.plpgsql.interpreter.RoutineStatementCache;
 import io.halcyon.sql.plpgsql.interpreter.Variables;
 import io.halcyon.sql.settings.ParsedSettings;
 import io.halcyon.sql.settings.Settings;
@@ -151,6 +152,11 @@ public final class RoutineSession implements RoutineHost {
   @Override
   public CursorStatements cursors() {
     return cursors;
+  }
+
+  @Override
+  public RoutineStatementCache statementCache() {
+    return named.ofRoutines();
   }
 
   @Override

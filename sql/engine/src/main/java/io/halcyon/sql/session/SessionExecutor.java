@@ -4,6 +4,7 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.ReusableBinding;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.StatementExecutor;
 import io.halcyon.sql.statement.TypedValue;
@@ -43,6 +44,11 @@ final class SessionExecutor {
   /// See {@link StatementExecutor#prepare}.
   Prepared prepare(Statement statement, List<SqlType> declared) {
     return engine.prepare(statement, declared, context());
+  }
+
+  /// See {@link ReusableBinding#in}.
+  Prepared prepare(ReusableBinding binding) {
+    return binding.in(engine, context());
   }
 
   /// See {@link StatementExecutor#parametersOf}.

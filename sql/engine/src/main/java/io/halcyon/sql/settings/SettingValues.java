@@ -6,6 +6,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.plan.logical.RuleName;
+import io.halcyon.sql.plan.optimizer.PlanCacheMode;
 import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.text.Trigrams;
 import io.halcyon.sql.text.scalar.Encoding;
@@ -207,6 +208,7 @@ public final class SettingValues {
         && !DEFAULTS.containsKey(name)
         && !DEFAULT_ONLY.contains(definition.name())
         && !name.equalsIgnoreCase(QuotedName.QUOTE_ALL)
+        && !name.equalsIgnoreCase(PlanCacheMode.SETTING)
         && !name.equalsIgnoreCase(Settings.MAX_CONNECTIONS);
   }
 

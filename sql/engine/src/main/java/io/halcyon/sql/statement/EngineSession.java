@@ -28,10 +28,6 @@ public interface EngineSession
   List<Rows> executeEach(
       Prepared prepared, List<@Nullable Object[]> parameters, SessionContext context);
 
-  /// Returns whether a prepared statement's original binding is still valid in the current
-  /// transaction.
-  boolean isCurrent(Prepared prepared, SessionContext context);
-
   /// Opens a table for `COPY FROM` in the current transaction.
   ///
   /// @param table its name, of one to three parts

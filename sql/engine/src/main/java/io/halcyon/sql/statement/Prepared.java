@@ -75,6 +75,18 @@ public interface Prepared {
   /// followed by the procedure's input arguments.
   Routine procedure();
 
+  /// Returns how many executions have used a generic plan.
+  long genericPlans();
+
+  /// Returns how many executions have used a custom plan.
+  long customPlans();
+
+  /// Continues the counts of an earlier preparation of the same statement.
+  void continueFrom(Prepared earlier);
+
+  /// Returns this `EXPLAIN` with the plans of the prepared statement that it explains.
+  Prepared withPlansOf(Prepared explained);
+
   /// Sets the callback that accounts for the memory of the statement's cached plans.
   ///
   /// @param account receives their size in bytes, and returns whether they may be cached

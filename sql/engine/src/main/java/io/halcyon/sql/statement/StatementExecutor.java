@@ -28,6 +28,9 @@ public interface StatementExecutor {
     return prepare(statement, declared, context).parameters();
   }
 
+  /// Returns whether preparing a statement again would give the same result.
+  boolean isCurrent(Prepared prepared, SessionContext context);
+
   /// Looks up names or privileges in the catalog that {@link #prepare} would use.
   <T> T lookUp(SessionContext context, Function<SessionContext, T> lookup);
 

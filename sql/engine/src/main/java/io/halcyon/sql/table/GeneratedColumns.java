@@ -25,10 +25,11 @@ public final class GeneratedColumns {
         if (columns == null) {
           columns = new ArrayList<>(rows.columns());
         }
+        EvaluationContext invariant = layout.invariantContext(context);
         columns.set(
             i,
-            CompiledExpression.of(value, rows.columns().size())
-                .evaluate(rows, layout.invariantContext(context)));
+            CompiledExpression.of(value, rows.columns().size(), invariant)
+                .evaluate(rows, invariant));
       }
     }
     return columns == null ? rows : new Batch(rows.size(), columns);

@@ -61,7 +61,8 @@ public final class RowConstraints {
         checks.add(
             new Check(
                 table.checks().get(i),
-                CompiledExpression.of(layout.checks().get(i), table.columns().size())));
+                CompiledExpression.of(
+                    layout.checks().get(i), table.columns().size(), checkContext)));
       }
     }
   }

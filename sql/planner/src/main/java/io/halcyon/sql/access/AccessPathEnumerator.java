@@ -18,11 +18,13 @@ import io.halcyon.sql.index.NearestNeighbours;
 import io.halcyon.sql.index.TermCondition;
 import io.halcyon.sql.index.TermScan;
 import io.halcyon.sql.statistics.Selectivity;
+import io.halcyon.sql.statistics.TableProfile;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Enumerates and costs the ways to read a table: its primary index, and its ordered, inverted and
@@ -38,13 +40,19 @@ public final class AccessPathEnumerator {
 
   /// Returns the paths of an access, the cheapest first; at least one.
   public static List<AccessPath> paths(TableMetadata tables, TableAccess access) {
+    return paths(tables, access, TableProfile::selectivity);
+  }
+
+  /// Like {@link #paths(TableMetadata, TableAccess)}, with other estimates.
+  public static List<AccessPath> paths(
+      TableMetadata tables, TableAccess access, Function<TableProfile, Selectivity> estimates) {
     if (access.relation().kind().computed()) {
       double rows = COMPUTED_ROWS / (1 + access.conditions().size());
       return List.of(new AccessPath("Seq Scan", 0, false, rows, COMPUTED_ROWS, List.of()));
     }
     IndexedTable table = tables.indexes(access.relation());
     List<AccessPath> paths =
-        indexPaths(table, tables.profile(access.relation()).selectivity(), access);
+        indexPaths(table, estimates.apply(tables.profile(access.relation())), access);
     return table.table().partitioned()
         ? PartitionedPaths.of(table, tables.partitions(table.table())).adjust(paths, access)
         : paths;

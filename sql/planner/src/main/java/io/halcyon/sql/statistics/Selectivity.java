@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param rows the row count before any predicate
 /// @param columns returns a column's statistics, or null
-
-public record Selectivity(double rows, IntFunction<@Nullable ColumnStatistics> columns) {
+/// @param assumed estimates the comparisons whose values a generic plan leaves open
+public record Selectivity(
+    double rows, IntFunction<@Nullable ColumnStatistics> columns, Assumed assumed) {
   /// The selectivity of a predicate that cannot be estimated.
   public static final double UNKNOWN = 0.33;
 
@@ -36,6 +37,32 @@ public record Selectivity(double rows, IntFunction<@Nullable ColumnStatistics> c
 
   /// The elements of a longer list count as average values.
   private static final int LISTED_MAX = 32;
+
+  /// Supplies selectivities for comparisons with parameters.
+  public interface Assumed {
+    /// Returns whether the selectivity of a comparison is assumed.
+    boolean covers(Comparison comparison);
+
+    /// Returns the selectivity of comparisons of one subject, of which some are covered.
+    double of(List<Comparison> comparisons);
+  }
+
+  private static final Assumed NOTHING =
+      new Assumed() {
+        @Override
+        public boolean covers(Comparison comparison) {
+          return false;
+        }
+
+        @Override
+        public double of(List<Comparison> comparisons) {
+          throw new IllegalArgumentException("no comparison is covered");
+        }
+      };
+
+  public Selectivity(double rows, IntFunction<@Nullable ColumnStatistics> columns) {
+    this(rows, columns, NOTHING);
+  }
 
   /// Returns the selectivity of a conjunction.
   public double ofConditions(List<BoundExpression> predicates) {
@@ -101,14 +128,16 @@ public record Selectivity(double rows, IntFunction<@Nullable ColumnStatistics> c
   /// Returns the selectivity of a conjunction of comparisons.
   public double of(List<Comparison> comparisons) {
     if (comparisons.size() == 1) {
-      return of(comparisons.getFirst());
+      return assumed.covers(comparisons.getFirst())
+          ? assumed.of(comparisons)
+          : of(comparisons.getFirst());
     }
     Map<BoundExpression, List<Comparison>> bySubject = new LinkedHashMap<>();
     comparisons.forEach(
         each -> bySubject.computeIfAbsent(each.subject(), _ -> new ArrayList<>()).add(each));
     double selectivity = 1;
     for (List<Comparison> same : bySubject.values()) {
-      selectivity *= ofOneSubject(same);
+      selectivity *= Lists.any(same, assumed::covers) ? assumed.of(same) : ofOneSubject(same);
     }
     return selectivity;
   }
@@ -146,16 +175,18 @@ public record Selectivity(double rows, IntFunction<@Nullable ColumnStatistics> c
   /// Returns whether the selectivity of a comparison is a default that no statistics support.
   public boolean guesses(Comparison comparison) {
     ColumnStatistics column = column(comparison.subject());
-    return column == null
-        || switch (comparison.kind()) {
-          case IS_NULL, NOT_NULL, EQUAL -> false;
-          case IN ->
-              !(comparison.value() instanceof Constant
-                  || comparison.value() instanceof RuntimeValue
-                  || comparison.value() instanceof BoundExpression.ArrayConstructor);
-          case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
-              ConstantValues.comparableTo(column, comparison.value()) == null;
-        };
+    if (column == null || assumed.covers(comparison)) {
+      return column == null;
+    }
+    return switch (comparison.kind()) {
+      case IS_NULL, NOT_NULL, EQUAL -> false;
+      case IN ->
+          !(comparison.value() instanceof Constant
+              || comparison.value() instanceof RuntimeValue
+              || comparison.value() instanceof BoundExpression.ArrayConstructor);
+      case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
+          ConstantValues.comparableTo(column, comparison.value()) == null;
+    };
   }
 
   private static boolean isRange(Comparison comparison) {

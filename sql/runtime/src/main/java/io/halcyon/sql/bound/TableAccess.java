@@ -2,6 +2,7 @@ package io.halcyon.sql.bound;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,9 @@ public record TableAccess(
 
   /// Returns a copy with another lock.
   public TableAccess locking(@Nullable RowLock other) {
-    return new TableAccess(relation, columns, conditions, rowsMax, other);
+    return Objects.equals(lock, other)
+        ? this
+        : new TableAccess(relation, columns, conditions, rowsMax, other);
   }
 
   /// A row lock of `FOR UPDATE`, `FOR SHARE` or DML.

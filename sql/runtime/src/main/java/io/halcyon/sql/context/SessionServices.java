@@ -403,7 +403,23 @@ public interface SessionServices {
   /// @param micros when the statement was prepared, since 2000-01-01 UTC
   /// @param fromSql whether it was prepared by `PREPARE`, rather than by a protocol message
   record NamedStatement(
-      String name, String text, long micros, List<SqlType> parameters, boolean fromSql) {}
+      String name,
+      String text,
+      long micros,
+      List<SqlType> parameters,
+      boolean fromSql,
+      long genericPlans,
+      long customPlans) {
+    public NamedStatement(
+        String name, String text, long micros, List<SqlType> parameters, boolean fromSql) {
+      this(name, text, micros, parameters, fromSql, 0, 0);
+    }
+
+    /// Returns a copy with the numbers of executions by kind of plan.
+    public NamedStatement executed(long generic, long custom) {
+      return new NamedStatement(name, text, micros, parameters, fromSql, generic, custom);
+    }
+  }
 
   /// Returns the statements that the session has prepared under a name.
   default List<NamedStatement> preparedStatements() {

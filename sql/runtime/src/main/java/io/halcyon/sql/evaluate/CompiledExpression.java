@@ -14,7 +14,11 @@ public final class CompiledExpression {
   private final PhysicalType physicalType;
   private final boolean computes;
 
-  private CompiledExpression(Node root, BoundExpression of) {
+  private final @Nullable BoundSlots slots;
+
+  /// @param slots null unless the nodes are those of a template with slots
+  CompiledExpression(Node root, BoundExpression of, @Nullable BoundSlots slots) {
+    this.slots = slots;
     this.physicalType = of.type().physicalType();
     this.computes =
         !(of instanceof BoundExpression.Column || of instanceof BoundExpression.Constant);
@@ -26,17 +30,38 @@ public final class CompiledExpression {
   /// @param width the number of columns in the batches
   /// @throws io.halcyon.sql.error.SqlError if it calls an unimplemented function (0A000)
   public static CompiledExpression of(BoundExpression expression, int width) {
-    return new CompiledExpression(new Compiler(width).compile(expression), expression);
+    return new CompiledExpression(new Compiler(width).compile(expression), expression, null);
   }
 
-  /// Compiles an expression after constant folding.
+  /// Returns how many operators and calls this process has compiled.
+  public static long compilations() {
+    return Compiler.compilations();
+  }
+
+  /// Compiles an expression without folding, unless the statement keeps it compiled. A constant
+  /// part then fails only for a row that reaches it.
+  public static CompiledExpression of(
+      BoundExpression expression, int width, EvaluationContext context) {
+    CompiledExpression kept = ExpressionTemplate.instantiate(expression, width, context);
+    return kept == null ? of(expression, width) : kept;
+  }
+
+  /// Compiles an expression after constant folding, unless the statement keeps it compiled.
   public static CompiledExpression folded(
       BoundExpression expression, int width, EvaluationContext context) {
-    return of(Folding.fold(expression, context), width);
+    CompiledExpression kept = ExpressionTemplate.instantiate(expression, width, context);
+    return kept == null ? of(Folding.fold(expression, context), width) : kept;
   }
 
   /// Returns the value of an expression that references no columns.
   public static @Nullable Object value(BoundExpression expression, EvaluationContext context) {
+    CompiledExpression kept =
+        !context.executorState().isActive() || Folding.foldsToConstant(expression)
+            ? null
+            : ExpressionTemplate.instantiate(expression, 0, context);
+    if (kept != null) {
+      return kept.evaluate(Batch.SINGLE_ROW, context).get(0);
+    }
     BoundExpression folded = Folding.fold(expression, context);
     return folded instanceof BoundExpression.Constant constant
         ? constant.value()
@@ -48,7 +73,12 @@ public final class CompiledExpression {
   /// @throws io.halcyon.sql.error.SqlError if a row fails
   public Vector evaluate(Batch batch, EvaluationContext context) {
     context.expressionMemory().beforeEvaluation(batch);
-    return root.evaluate(batch, context);
+    return root.evaluate(batch, slots == null ? context : context.withSlots(slots));
+  }
+
+  /// Returns whether this predicate is a constant that no row meets.
+  boolean isNeverTrue() {
+    return root instanceof ConstantNode constant && !Boolean.TRUE.equals(constant.value());
   }
 
   /// Evaluates only the selected rows, and returns their values at their original positions. The

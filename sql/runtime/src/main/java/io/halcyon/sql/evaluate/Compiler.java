@@ -13,22 +13,43 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Compiles bound expressions to nodes. Used once, for batches of a known width.
 final class Compiler {
+  private static final LongAdder COMPILATIONS = new LongAdder();
+
   private final int width;
   private final Map<Integer, Integer> columnOfSlot;
 
+  // Receives the slots of a template; null if the nodes serve one execution.
+  private final @Nullable List<ExpressionTemplate.Slot> templateSlots;
+
   Compiler(int width) {
-    this(width, Map.of());
+    this(width, Map.of(), null);
   }
 
-  private Compiler(int width, Map<Integer, Integer> columnOfSlot) {
+  static Compiler forTemplate(int width, List<ExpressionTemplate.Slot> slots) {
+    return new Compiler(width, Map.of(), slots);
+  }
+
+  /// See {@link CompiledExpression#compilations}.
+  static long compilations() {
+    return COMPILATIONS.sum();
+  }
+
+  private Compiler(
+      int width,
+      Map<Integer, Integer> columnOfSlot,
+      @Nullable List<ExpressionTemplate.Slot> templateSlots) {
+    this.templateSlots = templateSlots;
     this.width = width;
     this.columnOfSlot = columnOfSlot;
   }
@@ -37,7 +58,7 @@ final class Compiler {
   Compiler withSlot(int slot) {
     Map<Integer, Integer> slots = new HashMap<>(columnOfSlot);
     slots.put(slot, width);
-    return new Compiler(width + 1, slots);
+    return new Compiler(width + 1, slots, templateSlots);
   }
 
   List<Node> compileAll(List<BoundExpression> expressions) {
@@ -48,7 +69,22 @@ final class Compiler {
     return List.copyOf(nodes);
   }
 
+  /// Returns a slot of the template, which each execution fills with a node of its own.
+  private Node perExecution(ExpressionTemplate.Slot node) {
+    List<ExpressionTemplate.Slot> slots = Objects.requireNonNull(templateSlots);
+    slots.add(node);
+    return new ExpressionTemplate.SlotNode(slots.size() - 1);
+  }
+
   Node compile(BoundExpression expression) {
+    if (templateSlots != null && Folding.foldsToConstant(expression)) {
+      var physicalType = expression.type().physicalType();
+      return perExecution((_, context) ->
+          new ConstantNode(physicalType, Folding.constantValue(expression, context)));
+    }
+    if (!(expression instanceof BoundExpression.Leaf)) {
+      COMPILATIONS.increment();
+    }
     return switch (expression) {
       case BoundExpression.Leaf leaf -> leaf(leaf);
       case BoundExpression.Condition condition -> condition(condition);
@@ -95,8 +131,10 @@ final class Compiler {
 
   private Node condition(BoundExpression.Condition condition) {
     return switch (condition) {
-      case BoundExpression.And(_, var operands) -> new LogicNode(compileAll(operands), true);
-      case BoundExpression.Or(_, var operands) -> new LogicNode(compileAll(operands), false);
+      case BoundExpression.And(_, var operands) ->
+          new LogicNode(compileAll(constantsFirst(operands)), true);
+      case BoundExpression.Or(_, var operands) ->
+          new LogicNode(compileAll(constantsFirst(operands)), false);
       case BoundExpression.Not(_, var operand) -> TruthNodes.not(compile(operand));
       case BoundExpression.IsNull isNull -> {
         boolean row = isNull.operand().type().isRow();
@@ -114,6 +152,16 @@ final class Compiler {
     };
   }
 
+  /// Folding drops all other operands if a constant decides the result, so a template must not
+  /// evaluate them before it.
+  private List<BoundExpression> constantsFirst(List<BoundExpression> operands) {
+    return templateSlots == null
+        ? operands
+        : operands.stream()
+            .sorted(Comparator.comparing(each -> !Folding.foldsToConstant(each)))
+            .toList();
+  }
+
   private Node quantified(BoundExpression.QuantifiedArray quantified) {
     SqlType left = quantified.left().type();
     SqlType element = Types.elementOf(quantified.array().type());
@@ -123,14 +171,22 @@ final class Compiler {
         quantified.all()
             ? operator != null && operator.symbol().equals("<>") && isEquality(operator.negator())
             : Operators.isEquality(quantified.function().id());
-    return new QuantifiedNode(
-        compile(quantified.left()),
-        compile(quantified.array()),
-        comparison(quantified.function(), List.of(left, element)),
-        element.physicalType(),
-        quantified.function().strict(),
-        quantified.all(),
-        membership && alike ? new Members(left) : null);
+    Node values = compile(quantified.left());
+    Node array = compile(quantified.array());
+    Kernel comparison = comparison(quantified.function(), List.of(left, element));
+    UnaryOperator<Node> over =
+        elements ->
+            new QuantifiedNode(
+                values,
+                elements,
+                comparison,
+                element.physicalType(),
+                quantified.function().strict(),
+                quantified.all(),
+                membership && alike ? new Members(left) : null);
+    return templateSlots == null
+        ? over.apply(array)
+        : perExecution((earlier, _) -> over.apply(ExpressionTemplate.resolve(array, earlier)));
   }
 
   private static boolean isEquality(int operatorId) {
@@ -219,14 +275,20 @@ final class Compiler {
           throw new IllegalStateException("not within a window: " + window.function().name());
       case BoundExpression.GroupingCall _ ->
           throw new IllegalStateException("GROUPING not within a group");
-      case BoundExpression.Subquery subquery -> SubqueryNodes.node(subquery);
+      case BoundExpression.Subquery subquery ->
+          templateSlots == null
+              ? SubqueryNodes.node(subquery)
+              : perExecution((_, _) -> SubqueryNodes.node(subquery));
     };
   }
 
   private Node call(BoundExpression.Call call) {
     List<SqlType> types = Lists.map(call.arguments(), BoundExpression::type);
-    Kernel kernel =
-        Kernels.of(call.function(), new CallTypes(types, call.type(), call.variadicArray()));
-    return new CallNode(kernel, compileAll(call.arguments()));
+    CallTypes callTypes = new CallTypes(types, call.type(), call.variadicArray());
+    Kernel kernel = Kernels.of(call.function(), callTypes);
+    List<Node> arguments = compileAll(call.arguments());
+    return templateSlots != null && Kernels.cachesValues(call.function())
+        ? perExecution((_, _) -> new CallNode(Kernels.of(call.function(), callTypes), arguments))
+        : new CallNode(kernel, arguments);
   }
 }

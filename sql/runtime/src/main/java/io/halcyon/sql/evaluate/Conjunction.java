@@ -47,7 +47,11 @@ public final class Conjunction {
         conjuncts.add(new Conjunct(predicate, CompiledExpression.of(predicate, width)));
       }
     }
-    if (conjuncts.size() > 1 && Lists.any(predicates, Conjunction::callsUserFunction)) {
+    return ordered(conjuncts);
+  }
+
+  private static Conjunction ordered(List<Conjunct> conjuncts) {
+    if (conjuncts.size() > 1 && Lists.any(conjuncts, each -> callsUserFunction(each.predicate))) {
       conjuncts.sort(
           Comparator.comparing(each ->
               callsUserFunction(each.predicate)
@@ -56,18 +60,26 @@ public final class Conjunction {
     return new Conjunction(conjuncts);
   }
 
-  /// Compiles predicates after folding their constants, up to the first that no row can meet.
+  /// Compiles predicates after folding their constants, up to the first that no row can meet. Uses
+  /// those that the statement keeps compiled.
   public static Conjunction folded(
       List<BoundExpression> predicates, int width, EvaluationContext context) {
-    List<BoundExpression> folded = new ArrayList<>(predicates.size());
+    List<Conjunct> conjuncts = new ArrayList<>(predicates.size());
     for (BoundExpression predicate : predicates) {
-      folded.add(Folding.fold(predicate, context));
-      if (folded.getLast() instanceof BoundExpression.Constant constant
-          && !Boolean.TRUE.equals(constant.value())) {
-        return of(List.of(constant), width);
+      CompiledExpression kept =
+          predicate instanceof BoundExpression.And
+              ? null
+              : ExpressionTemplate.instantiate(predicate, width, context);
+      if (kept == null) {
+        conjuncts.addAll(of(List.of(Folding.fold(predicate, context)), width).conjuncts);
+      } else {
+        conjuncts.add(new Conjunct(predicate, kept));
+      }
+      if (conjuncts.getLast().compiled.isNeverTrue()) {
+        return new Conjunction(List.of(conjuncts.getLast()));
       }
     }
-    return of(folded, width);
+    return ordered(conjuncts);
   }
 
   private static boolean callsUserFunction(BoundExpression expression) {

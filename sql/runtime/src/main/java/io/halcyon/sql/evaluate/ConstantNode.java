@@ -20,6 +20,10 @@ final class ConstantNode implements Node {
     this.made = Vector.repeat(physicalType, value, 1);
   }
 
+  @Nullable Object value() {
+    return value;
+  }
+
   @Override
   public Vector evaluate(Batch batch, EvaluationContext context) {
     Vector vector = made;

@@ -18,13 +18,17 @@ import org.jspecify.annotations.Nullable;
 /// @param outerRows the current rows of the enclosing queries, nearest first
 /// @param expressionMemory accounts for the computed values
 /// @param runtimeValues the values that enclosing operators have supplied, by slot
+/// @param executorState what the statement keeps between its executions
+/// @param slots those of the expression that is being evaluated
 public record EvaluationContext(
     SessionContext session,
     List<@Nullable Object> parameters,
     Subqueries subqueries,
     List<@Nullable Object[]> outerRows,
     ExpressionMemory expressionMemory,
-    Map<Integer, @Nullable Object> runtimeValues) {
+    Map<Integer, @Nullable Object> runtimeValues,
+    ExecutorState executorState,
+    BoundSlots slots) {
   public EvaluationContext(
       SessionContext session,
       List<@Nullable Object> parameters,
@@ -37,7 +41,9 @@ public record EvaluationContext(
         subqueries,
         outerRows,
         expressionMemory,
-        Collections.<Integer, @Nullable Object>emptyMap());
+        Collections.<Integer, @Nullable Object>emptyMap(),
+        ExecutorState.NONE,
+        BoundSlots.NONE);
   }
 
   /// Runs subqueries.
@@ -55,10 +61,35 @@ public record EvaluationContext(
     }
   }
 
+  /// Returns a copy for a statement that keeps state between its executions.
+  public EvaluationContext keeping(ExecutorState state) {
+    return new EvaluationContext(
+        session, parameters, subqueries, outerRows, expressionMemory, runtimeValues, state, slots);
+  }
+
+  EvaluationContext withSlots(BoundSlots filled) {
+    return new EvaluationContext(
+        session,
+        parameters,
+        subqueries,
+        outerRows,
+        expressionMemory,
+        runtimeValues,
+        executorState,
+        filled);
+  }
+
   /// Returns a copy with another session.
   public EvaluationContext in(SessionContext other) {
     return new EvaluationContext(
-        other, parameters, subqueries, outerRows, expressionMemory, runtimeValues);
+        other,
+        parameters,
+        subqueries,
+        outerRows,
+        expressionMemory,
+        runtimeValues,
+        executorState,
+        slots);
   }
 
   /// Returns the context of a subquery for one outer row.
@@ -67,7 +98,14 @@ public record EvaluationContext(
     rows.add(row);
     rows.addAll(outerRows);
     return new EvaluationContext(
-        session, parameters, subqueries, rows, expressionMemory, runtimeValues);
+        session,
+        parameters,
+        subqueries,
+        rows,
+        expressionMemory,
+        runtimeValues,
+        executorState,
+        slots);
   }
 
   /// Returns the context with one more runtime value.
@@ -75,7 +113,7 @@ public record EvaluationContext(
     Map<Integer, @Nullable Object> values = new HashMap<>(runtimeValues);
     values.put(slot, value);
     return new EvaluationContext(
-        session, parameters, subqueries, outerRows, expressionMemory, values);
+        session, parameters, subqueries, outerRows, expressionMemory, values, executorState, slots);
   }
 
   @Nullable Object runtimeValue(int slot) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.evaluate;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.UserCalls;
@@ -7,6 +8,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function.Volatility;
 import io.halcyon.sql.kernel.Kernels;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// Constant folding. Errors are raised here, even in a branch that no row would take (PostgreSQL's
 /// manual, 4.2.14).
 public final class Folding {
+  private static final ExecutorState.Kind<BoundExpression, CompiledExpression> OPERATION =
+      new ExecutorState.Kind<>(expression -> 1 + BoundTrees.children(expression).size());
+
   private Folding() {}
 
   /// Returns the expression with its constant subexpressions evaluated.
@@ -53,7 +58,7 @@ public final class Folding {
       default -> {
         BoundExpression folded =
             BoundTrees.replaceChildren(expression, child -> simplified(child, context));
-        yield isConstant(folded) ? evaluated(folded, context) : folded;
+        yield isConstant(folded) ? evaluated(expression, folded, context) : folded;
       }
     };
   }
@@ -169,22 +174,75 @@ public final class Folding {
 
   /// Returns whether an expression is immutable and has only constant operands.
   private static boolean isConstant(BoundExpression expression) {
+    return isFoldable(expression)
+        && BoundTrees.allChildren(expression, BoundExpression.Constant.class::isInstance);
+  }
+
+  /// Returns whether folding yields a constant, whatever the parameters and runtime values are.
+  static boolean foldsToConstant(BoundExpression expression) {
+    return switch (expression) {
+      case BoundExpression.Constant _,
+          BoundExpression.Parameter _,
+          BoundExpression.RuntimeValue _ ->
+          true;
+      case BoundExpression.Subquery _ -> false;
+      default ->
+          isFoldable(expression) && BoundTrees.allChildren(expression, Folding::foldsToConstant);
+    };
+  }
+
+  /// Returns the value of an expression that {@link #foldsToConstant}.
+  static @Nullable Object constantValue(BoundExpression expression, EvaluationContext context) {
+    return ((BoundExpression.Constant) simplified(expression, context)).value();
+  }
+
+  private static boolean isFoldable(BoundExpression expression) {
     if (expression instanceof BoundExpression.Leaf
         || expression instanceof BoundExpression.Aggregate) {
       return false;
     }
-    if (expression instanceof BoundExpression.Call call
-        && (call.function().volatility() != Volatility.IMMUTABLE
-            || call.function().returnsSet()
-            || !Kernels.has(call.function()))) {
-      return false;
-    }
-    return BoundTrees.allChildren(expression, BoundExpression.Constant.class::isInstance);
+    return !(expression instanceof BoundExpression.Call call)
+        || (call.function().volatility() == Volatility.IMMUTABLE
+            && !call.function().returnsSet()
+            && Kernels.has(call.function()));
   }
 
-  private static BoundExpression evaluated(BoundExpression expression, EvaluationContext context) {
-    Object value = CompiledExpression.of(expression, 0).evaluate(Batch.SINGLE_ROW, context).get(0);
-    return constant(expression, value);
+  /// Evaluates an operation on constants. A statement keeps the operation compiled over a row of
+  /// its operands.
+  ///
+  /// @param folded the original with constants as operands
+  private static BoundExpression evaluated(
+      BoundExpression original, BoundExpression folded, EvaluationContext context) {
+    boolean cachesValues =
+        original instanceof BoundExpression.QuantifiedArray
+            || (original instanceof BoundExpression.Call call
+                && Kernels.cachesValues(call.function()));
+    CompiledExpression kept =
+        cachesValues
+            ? null
+            : context.executorState().find(OPERATION, original, Folding::overOperands);
+    if (kept == null) {
+      return constant(
+          folded, CompiledExpression.of(folded, 0).evaluate(Batch.SINGLE_ROW, context).get(0));
+    }
+    List<Vector> operands =
+        Lists.map(
+            BoundTrees.children(folded),
+            each ->
+                Vector.repeat(
+                    each.type().physicalType(), ((BoundExpression.Constant) each).value(), 1));
+    return constant(folded, kept.evaluate(new Batch(1, operands), context).get(0));
+  }
+
+  private static CompiledExpression overOperands(BoundExpression operation) {
+    int[] count = {0};
+    BoundExpression overColumns =
+        BoundTrees.replaceChildren(
+            operation,
+            each ->
+                new BoundExpression.Column(
+                    each.at(), each.type(), each.modifier(), 0, count[0]++, "", ""));
+    return CompiledExpression.of(overColumns, count[0]);
   }
 
   /// Returns whether an expression is known to have the same value in every session.

@@ -73,6 +73,12 @@ public final class Kernels {
     return TABLE.has(function.implementation());
   }
 
+  /// Returns whether each kernel of a function retains its last arguments, so that executions must
+  /// not share one.
+  public static boolean cachesValues(Function function) {
+    return function.implementation().equals("row_member");
+  }
+
   /// Returns the kernel of a function.
   ///
   /// @throws SqlError if it is not implemented (0A000)

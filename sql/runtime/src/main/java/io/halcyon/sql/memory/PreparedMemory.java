@@ -23,8 +23,12 @@ public final class PreparedMemory {
   /// a full one only stops replays and must not fail a statement.
   private static final int REPLAY_DIVISOR = 4;
 
+  /// The same for the cached statements of routines, which are bound again if they do not fit.
+  private static final int CACHE_DIVISOR = 8;
+
   private final MemoryPool pool;
   private final MemoryPool replayPool;
+  private final MemoryPool cachePool;
 
   /// The purpose of a reservation, for its error message.
   public enum Use {
@@ -48,6 +52,7 @@ public final class PreparedMemory {
   private PreparedMemory(MemoryPool pool) {
     this.pool = pool;
     this.replayPool = new MemoryPool(pool.bytesMax() / REPLAY_DIVISOR);
+    this.cachePool = new MemoryPool(pool.bytesMax() / CACHE_DIVISOR);
   }
 
   /// Returns a pool of a quarter of the heap.
@@ -78,6 +83,11 @@ public final class PreparedMemory {
   /// Returns the pool for what transactions retain for their replay.
   public MemoryPool replayPool() {
     return replayPool;
+  }
+
+  /// Returns the pool for the statements that sessions cache for their routines.
+  public MemoryPool cachePool() {
+    return cachePool;
   }
 
   /// Returns how many bytes are reserved.

@@ -158,6 +158,27 @@ public record PreparedStatement(
         List.of());
   }
 
+  /// Returns this `EXPLAIN` with another binding of its statement, and with that binding's plans.
+  public PreparedStatement explaining(PreparedStatement other) {
+    return bound instanceof OfExplain(_, var options)
+            && catalog.equals(other.catalog)
+            && bindingKey.equals(other.bindingKey)
+        ? new PreparedStatement(
+            statement,
+            declared,
+            catalog,
+            bindingKey,
+            parameters,
+            columns,
+            returnsRows,
+            new OfExplain(other, options),
+            uses,
+            tables,
+            written,
+            other.plans)
+        : this;
+  }
+
   public PreparedStatement bound(BoundForm other) {
     return new PreparedStatement(
         statement,

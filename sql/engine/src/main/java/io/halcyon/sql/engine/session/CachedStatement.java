@@ -13,6 +13,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.dml.BatchedInserts;
 import io.halcyon.sql.engine.dml.BatchedUpdates;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
+import io.halcyon.sql.plan.optimizer.PlanCache;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
@@ -64,7 +65,9 @@ final class CachedStatement implements Prepared {
     if (!latest.isValidFor(catalog, context)) {
       unbound = true;
       pureQuery = null;
+      PlanCache previous = latest.plans();
       latest = binder.apply(original.statement(), original.parameters());
+      latest.plans().continueFrom(previous);
       if (planAccount != null) {
         chargePlansTo(planAccount);
       }
@@ -122,6 +125,26 @@ final class CachedStatement implements Prepared {
         .routines()
         .of(BoundCall.procedure(arguments))
         .taking(types.subList(1, types.size()));
+  }
+
+  @Override
+  public long genericPlans() {
+    return latest.plans().genericExecutions();
+  }
+
+  @Override
+  public long customPlans() {
+    return latest.plans().customExecutions();
+  }
+
+  @Override
+  public void continueFrom(Prepared earlier) {
+    latest.plans().continueFrom(((CachedStatement) earlier).latest.plans());
+  }
+
+  @Override
+  public Prepared withPlansOf(Prepared explained) {
+    return new CachedStatement(latest.explaining(((CachedStatement) explained).latest));
   }
 
   @Override

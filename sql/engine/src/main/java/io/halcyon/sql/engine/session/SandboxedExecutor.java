@@ -198,6 +198,11 @@ final class SandboxedExecutor implements StatementExecutor {
   }
 
   @Override
+  public boolean isCurrent(Prepared prepared, SessionContext context) {
+    return ((CachedStatement) prepared).isCurrent(catalog, context);
+  }
+
+  @Override
   public <T> T lookUp(SessionContext context, Function<SessionContext, T> question) {
     return question.apply(withServices(context));
   }

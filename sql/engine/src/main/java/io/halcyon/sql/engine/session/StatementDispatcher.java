@@ -169,6 +169,7 @@ record StatementDispatcher(
             ? frame.halloweenProtection().track(transaction.tables())
             : transaction.tables();
     Executor executor = transaction.executor(tables, budget, statement.plans(), profile);
+    executor.optimizer().beginExecution(context, parameters.length > 0);
     List<@Nullable Object> values = new ArrayList<>();
     for (Object parameter : parameters) {
       values.add(parameter);

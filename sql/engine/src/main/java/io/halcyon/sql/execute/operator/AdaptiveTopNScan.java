@@ -6,6 +6,7 @@ import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoublePredicate;
+import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -24,23 +25,26 @@ public final class AdaptiveTopNScan {
 
   private boolean fallbackDisabled;
   private boolean fellBack;
+  private double limit = Double.NaN;
 
   private AdaptiveTopNScan() {}
 
   /// Returns the first rows in order; more may follow. Nothing is read until the first batch is
   /// requested.
   ///
+  /// @param fallbackCost is asked only if the scan turns out to be long
   /// @param inOrder opens the ordered scan, as {@link io.halcyon.sql.access.Tables#openWhile} does
   public static BatchSource open(
       int count,
-      double fallbackCost,
+      DoubleSupplier fallbackCost,
       Function<DoublePredicate, BatchSource> inOrder,
       Supplier<BatchSource> fallback) {
     return BatchSources.lazily(() -> {
       AdaptiveTopNScan scan = new AdaptiveTopNScan();
       BatchSource rows =
           inOrder.apply(cost -> {
-            scan.fellBack |= !scan.fallbackDisabled && cost >= Math.max(COST_MIN, fallbackCost);
+            scan.fellBack |=
+                !scan.fallbackDisabled && cost >= COST_MIN && cost >= scan.limit(fallbackCost);
             return !scan.fellBack;
           });
       List<Batch> kept = scan.first(rows, count);
@@ -50,6 +54,11 @@ public final class AdaptiveTopNScan {
       rows.close();
       return fallback.get();
     });
+  }
+
+  private double limit(DoubleSupplier fallbackCost) {
+    limit = Double.isNaN(limit) ? fallbackCost.getAsDouble() : limit;
+    return limit;
   }
 
   private List<Batch> first(BatchSource rows, int count) {

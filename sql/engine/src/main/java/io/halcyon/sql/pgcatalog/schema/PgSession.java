@@ -53,7 +53,9 @@ final class PgSession {
               .set("statement", statement.text())
               .set("prepare_time", statement.micros())
               .set("parameter_types", SqlArray.of(Types.REGTYPE, types))
-              .set("from_sql", statement.fromSql());
+              .set("from_sql", statement.fromSql())
+              .set("generic_plans", statement.genericPlans())
+              .set("custom_plans", statement.customPlans());
     }
   }
 

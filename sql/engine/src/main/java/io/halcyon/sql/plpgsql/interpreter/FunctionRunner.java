@@ -201,11 +201,9 @@ public final class FunctionRunner {
         if (result != null && i == statements.size() - 1) {
           boolean all = routine.descriptor().returnsSet();
           // Rows that are not returned must cause no side effects, locks or errors.
-          Statement last =
-              !all && statements.get(i) instanceof Query query && !query.changesRows()
-                  ? query.limitedByDefault(1)
-                  : statements.get(i);
-          var _ = result.addAll(sqlExecutor.open(last, List.of(), true), all);
+          Statement last = statements.get(i);
+          boolean first = !all && last instanceof Query query && !query.changesRows();
+          var _ = result.addAll(sqlExecutor.openStatic(last, first ? 1 : 0), all);
         } else {
           var _ = sqlExecutor.run(statements.get(i), List.of(), true);
         }

@@ -26,6 +26,7 @@ import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -36,8 +37,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates the expressions and runs the SQL of a `DO`, function or procedure through the engine,
-/// and assigns the results to variables. Each text is bound at every execution, with the variables
-/// as constants. Owned by the session's thread.
+/// and assigns the results to variables. Static queries and DML are bound once, with the variables
+/// as parameters ({@link RoutineStatementCache}). Other statements, and the queries of cursors, are
+/// bound at every execution, with the variables as constants. Owned by the session's thread.
 public final class PlpgsqlSqlExecutor {
   private final PlpgsqlEnvironment environment;
   private final RoutineHost session;
@@ -163,15 +165,15 @@ public final class PlpgsqlSqlExecutor {
   /// side effects.
   Result first(Step.Source source, int rows) {
     Statement statement = singleStatement(statements(source));
-    return run(
-        statement instanceof Query query ? query.limitedByDefault(rows) : statement,
-        List.of(),
-        true);
+    return statement instanceof Query
+        ? result(statement, openStatic(statement, rows), List.of())
+        : run(statement, List.of(), true);
   }
 
   /// Opens the rows of a query.
   Rows open(Step.Source source) {
-    return openQuery(source).rows();
+    Statement query = source.dynamic() ? null : singleStatement(statements(source.text()));
+    return query != null && returnsRows(query) ? openStatic(query, 0) : openQuery(source).rows();
   }
 
   RoutineCursors.OpenQuery openQuery(Step.Source source) {
@@ -190,7 +192,7 @@ public final class PlpgsqlSqlExecutor {
     }
     List<TypedValue> using = Lists.map(source.using(), this::parameter);
     long before = variables.boundBytes();
-    Rows rows = open(query, using, dynamicSql == null);
+    Rows rows = openWithConstants(query, using, dynamicSql == null);
     long given = using.stream().mapToLong(each -> SizeEstimator.ofValue(each.value())).sum();
     return new RoutineCursors.OpenQuery(
         rows,
@@ -232,7 +234,16 @@ public final class PlpgsqlSqlExecutor {
       return environment.atomically(
           () -> ProcedureCall.of(call, environment, using, withVariables ? variables : null).run());
     }
-    try (Rows rows = open(statement, using, withVariables)) {
+    return result(
+        statement,
+        withVariables && using.isEmpty()
+            ? openStatic(statement, 0)
+            : openWithConstants(statement, using, withVariables),
+        using);
+  }
+
+  private Result result(Statement statement, Rows opened, List<TypedValue> using) {
+    try (Rows rows = opened) {
       Batch first = rows.next();
       long count = 0;
       for (Batch batch = first; batch != null; batch = rows.next()) {
@@ -244,7 +255,8 @@ public final class PlpgsqlSqlExecutor {
       }
       String tag = rows.tag(count);
       String last = tag.substring(tag.lastIndexOf(' ') + 1);
-      long tagCount = last.matches("[0-9]+") ? Long.parseLong(last) : -1;
+      long tagCount =
+          !last.isEmpty() && last.chars().allMatch(Character::isDigit) ? Long.parseLong(last) : -1;
       return new Result(
           rows.columns(),
           first,
@@ -254,7 +266,39 @@ public final class PlpgsqlSqlExecutor {
     }
   }
 
-  Rows open(Statement statement, List<TypedValue> using, boolean withVariables) {
+  /// Opens a statement of the body's own text.
+  ///
+  /// @param rowsMax the limit of a query that has none; 0 for all rows
+  Rows openStatic(Statement statement, int rowsMax) {
+    boolean cacheable =
+        switch (statement) {
+          case Query query -> query.intoTable() == null;
+          case DataStatement.Insert _,
+              DataStatement.Update _,
+              DataStatement.Delete _,
+              DataStatement.Merge _ ->
+              true;
+          default -> false;
+        };
+    Variables.Parameters parameters = cacheable ? variables.asParameters() : null;
+    if (parameters == null) {
+      return openWithConstants(RoutineStatementCache.limited(statement, rowsMax), List.of(), true);
+    }
+    SessionContext context = session.context(parameters.scope());
+    Prepared prepared =
+        session
+            .statementCache()
+            .binding(statement, rowsMax, parameters.signature(), List.of())
+            .in(session.engine(), context);
+    if (!prepared.parameters().isEmpty()) {
+      // The text has a parameter that is no argument, which this reports.
+      return openWithConstants(statement, List.of(), true);
+    }
+    return session.engine().execute(prepared, parameters.values(), context);
+  }
+
+  private Rows openWithConstants(
+      Statement statement, List<TypedValue> using, boolean withVariables) {
     if (session.isUtility(statement)) {
       return session.openUtility(statement);
     }
@@ -410,7 +454,25 @@ public final class PlpgsqlSqlExecutor {
     String name =
         session.lookUp(
             context -> String.valueOf(context.services().typeName(type.declaredOid(), -1)));
-    Result result = run(singleStatement("SELECT $1::" + name), List.of(given), false);
+    Statement cast = singleStatement("SELECT $1::" + name);
+    SqlType from = given.type();
+    Result result;
+    if (from.physicalType() == PhysicalType.OBJECT && !from.equals(Types.NUMERIC)) {
+      // Such a type may have fields or a collation, which its name does not determine.
+      result = run(cast, List.of(given), false);
+    } else {
+      SessionContext context = session.context();
+      Prepared prepared =
+          session
+              .statementCache()
+              .binding(cast, 0, List.of(from.declaredOid()), List.of(from))
+              .in(session.engine(), context);
+      result =
+          result(
+              cast,
+              session.engine().execute(prepared, new @Nullable Object[] {given.value()}, context),
+              List.of(given));
+    }
     return cell(result.columns(), result.first(), 0, 0).value();
   }
 

@@ -22,6 +22,8 @@ public interface RoutineHost {
 
   CallStack callStack();
 
+  RoutineStatementCache statementCache();
+
   /// Returns the name of the user who has connected.
   String sessionUser();
 

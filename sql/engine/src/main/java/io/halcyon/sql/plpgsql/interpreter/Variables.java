@@ -1,5 +1,6 @@
 package io.halcyon.sql.plpgsql.interpreter;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
@@ -17,6 +18,8 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Row;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -40,7 +44,9 @@ public final class Variables {
   private boolean hideColumns;
   // Collects the variables that a statement references, during {@link #usedBy}; otherwise null.
   private @Nullable Map<String, Variable> used;
-  private final Deque<VariableScope> scopes = new ArrayDeque<>();
+  private Deque<VariableScope> scopes = new ArrayDeque<>();
+  // The variables that are bound as `$1`, `$2` and so on; null if they are bound as constants.
+  private @Nullable List<Single> numbered;
   private Map<String, BoundQuery.TransitionTable> tables = Map.of();
   private long boundBytes;
   private @Nullable SqlType ofCall;
@@ -248,6 +254,80 @@ public final class Variables {
     return known;
   }
 
+  /// The variables in scope as the parameters of a statement.
+  ///
+  /// @param scope resolves names to parameters
+  /// @param signature equal for all scopes in which a statement is bound alike
+  record Parameters(Variables scope, List<Object> signature, List<Single> variables) {
+    @Nullable Object[] values() {
+      @Nullable Object[] values = new Object[variables.size()];
+      Arrays.setAll(values, i -> variables.get(i).value);
+      return values;
+    }
+  }
+
+  /// A type with what `SqlType.equals` ignores.
+  private record Declared(
+      String name,
+      SqlType type,
+      int modifier,
+      long oid,
+      @Nullable Object collation,
+      List<Declared> fields) {
+    static Declared of(String name, SqlType type, int modifier) {
+      return new Declared(
+          name,
+          type,
+          modifier,
+          type.declaredOid(),
+          type.collation(),
+          Lists.map(type.fields(), field -> of(field.name(), field.type(), -1)));
+    }
+  }
+
+  /// Returns all variables in scope as parameters. Returns null if a binding must contain values:
+  /// the rows of transition tables, or a value without a usable type.
+  @Nullable Parameters asParameters() {
+    if (!tables.isEmpty()) {
+      return null;
+    }
+    List<Single> singles = new ArrayList<>();
+    List<Object> signature = new ArrayList<>(List.of(yieldToColumns, hideColumns));
+    for (VariableScope level : scopes.reversed()) {
+      signature.add(Optional.ofNullable(level.label()));
+      level
+          .variables()
+          .forEach((name, variable) -> {
+            List<Single> own =
+                switch (variable) {
+                  case Single single -> List.of(single);
+                  case Composite row -> Objects.requireNonNullElse(row.fields, List.of());
+                };
+            singles.addAll(own);
+            signature.add(name);
+            // An alias has the number of the variable that it names.
+            signature.add(own.isEmpty() ? -1 : singles.indexOf(own.getFirst()));
+            if (variable instanceof Composite row) {
+              signature.add(List.of(row.named, row.absent, row.fields == null));
+            }
+            own.forEach(each ->
+                signature.add(
+                    Declared.of(each.column.name(), each.column.type(), each.column.modifier())));
+          });
+    }
+    if (Lists.any(
+        singles,
+        each ->
+            each.column.type().equals(Types.UNKNOWN) || each.column.type().equals(Types.VOID))) {
+      return null;
+    }
+    Variables scope = new Variables(memory, yieldToColumns);
+    scope.hideColumns = hideColumns;
+    scope.scopes = scopes;
+    scope.numbered = singles;
+    return new Parameters(scope, signature, singles);
+  }
+
   void declare(String name, Variable variable) {
     scopes.element().variables().put(name, variable);
   }
@@ -353,7 +433,7 @@ public final class Variables {
     }
     return switch (found) {
       case null -> null;
-      case Single single -> constant(single, at);
+      case Single single -> bound(single, at);
       case Composite row when row.fields == null ->
           new BoundExpression.Constant(at, Types.RECORD, -1, null);
       case Composite row when row.absent -> new BoundExpression.Constant(at, row.type(), -1, null);
@@ -363,7 +443,7 @@ public final class Variables {
             at,
             row.type(),
             -1,
-            fields.stream().map(field -> constant(field, at)).toList(),
+            fields.stream().map(field -> bound(field, at)).toList(),
             fields.stream().map(field -> field.column.name()).toList());
       }
     };
@@ -374,7 +454,11 @@ public final class Variables {
     return boundBytes;
   }
 
-  private BoundExpression constant(Single variable, Position at) {
+  private BoundExpression bound(Single variable, Position at) {
+    if (numbered != null) {
+      return new BoundExpression.Parameter(
+          at, variable.column.type(), variable.column.modifier(), numbered.indexOf(variable) + 1);
+    }
     boundBytes += variable.bytes;
     return new BoundExpression.Constant(
         at, variable.column.type(), variable.column.modifier(), variable.value);

@@ -38,7 +38,7 @@ final class IndexConditionPushdown {
       BoundExpression folded = index.covers(referenced) ? Folding.fold(condition, context) : null;
       if (folded != null && new TotalityAnalyzer(UnaryOperator.identity()).neverFails(folded)) {
         columns.addAll(referenced);
-        conditions.add(CompiledExpression.of(folded, width));
+        conditions.add(CompiledExpression.folded(condition, width, context));
       }
     }
   }

@@ -39,6 +39,18 @@ public final class RowDecoder {
   // The output slot of each column by ordinal; -1 if the column is not decoded.
   private final int[] slots;
 
+  /// The columns to decode. Immutable.
+  static final class Selection {
+    final boolean raw;
+    private final int[] slots;
+
+    Selection(EntryLayout rows, Set<Integer> needed) {
+      this.slots = new int[rows.table().columns().size()];
+      this.raw = needed.contains(slots.length);
+      Arrays.setAll(slots, ordinal -> needed.contains(ordinal) ? ordinal : -1);
+    }
+  }
+
   /// @param needed the ordinals to decode; the ordinal after the table's last column selects the
   ///   row's stored value
   public RowDecoder(
@@ -47,13 +59,21 @@ public final class RowDecoder {
       Set<Integer> needed,
       int width,
       EvaluationContext context) {
+    this(transaction, rows, new Selection(rows, needed), width, context);
+  }
+
+  RowDecoder(
+      StorageTransaction transaction,
+      EntryLayout rows,
+      Selection selection,
+      int width,
+      EvaluationContext context) {
     this.transaction = transaction;
     this.rows = rows;
     this.width = width;
     this.context = context;
-    this.slots = new int[rows.table().columns().size()];
-    this.raw = needed.contains(slots.length);
-    Arrays.setAll(slots, ordinal -> needed.contains(ordinal) ? ordinal : -1);
+    this.slots = selection.slots;
+    this.raw = selection.raw;
   }
 
   boolean needsOutOfLineValues(byte[] value) {

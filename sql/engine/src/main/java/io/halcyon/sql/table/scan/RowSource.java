@@ -20,7 +20,6 @@ import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
 import org.jspecify.annotations.Nullable;
@@ -94,13 +93,10 @@ public final class RowSource implements BatchSource {
     this.access = access;
     this.context = context;
     this.width = access.relation().columns().size();
-    Set<Integer> needed = access.neededColumns();
-    this.raw = needed.contains(layout.table().columns().size());
-    this.fetches = !index.covers(needed);
-    if (access.lock() != null) {
-      layout.rows().parts().forEach(part -> needed.add(part.ordinal()));
-    }
-    this.decoder = new RowDecoder(transaction, layout.rows(), needed, width, context);
+    ScanColumns columns = ScanColumns.of(layout, index, access, context.executorState());
+    this.raw = columns.selection().raw;
+    this.fetches = columns.fetches();
+    this.decoder = new RowDecoder(transaction, layout.rows(), columns.selection(), width, context);
     this.conditions = Conjunction.folded(access.conditions(), width, context);
     if (fetches) {
       hint(Batch.ROWS);

@@ -258,8 +258,9 @@ public final class TableReader implements Tables {
           () -> open(access, AccessPathEnumerator.cheapest(this, access), pushdown, context));
     }
     IndexLayout index = layout.indexed().scannedIndex(path.index());
-    IndexMatch match = index.match(Comparison.among(access.conditions()));
-    KeysetBound keyset = KeysetBound.of(match, access.conditions());
+    ScanBounds bounds = ScanBounds.of(layout, path.index(), access, context.executorState());
+    IndexMatch match = bounds.match();
+    KeysetBound keyset = bounds.keyset();
     KeyRanges keys = KeyRanges.of(match, keyset, context);
     List<KeyRange> ranges = keys.ranges();
     // If the ranges are not exact, some of the rows that are read will be filtered out.
@@ -268,9 +269,7 @@ public final class TableReader implements Tables {
         exact
             || (access.rowsMax() < Long.MAX_VALUE
                 && keys.exact()
-                && match.boundingPredicates(access.conditions()).size()
-                        + (keyset != null && keyset.whole() ? 1 : 0)
-                    == access.conditions().size());
+                && bounds.boundingCount() == access.conditions().size());
     long wanted = access.rowsMax();
     long rowsMax = bounded || wanted > Batch.ROWS ? wanted : wanted + SPARE_ROWS;
     int rowsEach = exact ? Math.clamp(path.rowsEach(), 1, Integer.MAX_VALUE) : Integer.MAX_VALUE;
@@ -278,8 +277,7 @@ public final class TableReader implements Tables {
     boolean isPointLookup =
         index.index().primary() && match.isUnique() && ranges.size() <= access.rowsMax();
     boolean inAnyOrder = path.ordering().isEmpty() && path.rowsEach() == Long.MAX_VALUE;
-    TermScan scan =
-        isPointLookup ? null : TermScan.of(layout.indexNumbered(path.index()), access.conditions());
+    TermScan scan = isPointLookup ? null : bounds.terms();
     Function<StorageTransaction, EntrySource> byTerms =
         scan == null
             ? null

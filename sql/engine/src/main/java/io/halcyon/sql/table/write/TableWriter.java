@@ -96,8 +96,8 @@ public final class TableWriter {
               index.entries(),
               Lists.map(
                   vector ? index.subjects() : index.expressions(),
-                  each -> CompiledExpression.of(each, width)),
-              predicate == null ? null : CompiledExpression.of(predicate, width)));
+                  each -> CompiledExpression.of(each, width, keyContext)),
+              predicate == null ? null : CompiledExpression.of(predicate, width, keyContext)));
     }
   }
 

@@ -123,7 +123,7 @@ public final class CardinalityEstimator {
           of(input)
               .withRows(of(input).groups(Lists.map(keys, key -> Conjuncts.column(input, key))));
       case BoundQuery.Limit(var input, var count, _) ->
-          count != null && context.value(count) instanceof Constant(_, _, _, Long rows)
+          count != null && context.limit(count) instanceof Constant(_, _, _, Long rows)
               ? of(input).withRows(Math.min((double) rows, of(input).rows()))
               : of(input);
       case BoundQuery.SetOperation set ->
@@ -155,14 +155,20 @@ public final class CardinalityEstimator {
     return switch (call.function().isOfUsers() ? "" : call.function().name()) {
       case "unnest" ->
           arguments.getFirst() instanceof BoundExpression.Leaf leaf
-                  && context.value(leaf) instanceof Constant(_, _, _, SqlArray array)
-              ? array.size()
+              ? context.rowsOf(
+                  List.of(leaf),
+                  values ->
+                      values.getFirst() instanceof SqlArray array ? array.size() : ARRAY_LENGTH)
               : ARRAY_LENGTH;
       case "generate_series" ->
           arguments.size() == 2
-                  && context.value(arguments.getFirst()) instanceof Constant(_, _, _, Number from)
-                  && context.value(arguments.getLast()) instanceof Constant(_, _, _, Number to)
-              ? to.doubleValue() - from.doubleValue() + 1
+              ? context.rowsOf(
+                  arguments,
+                  values ->
+                      values.getFirst() instanceof Number from
+                              && values.getLast() instanceof Number to
+                          ? to.doubleValue() - from.doubleValue() + 1
+                          : UNKNOWN_ROWS)
               : UNKNOWN_ROWS;
       default -> call.function().returnsSet() ? UNKNOWN_ROWS : 1;
     };

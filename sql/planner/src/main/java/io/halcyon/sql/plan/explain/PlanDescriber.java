@@ -299,6 +299,9 @@ public final class PlanDescriber {
   }
 
   private BoundExpression withParameters(BoundExpression expression) {
+    if (optimizer.leavesParametersOpen()) {
+      return expression;
+    }
     return expression instanceof BoundExpression.Parameter
         ? Folding.fold(expression, context)
         : BoundTrees.replaceChildren(expression, this::withParameters);

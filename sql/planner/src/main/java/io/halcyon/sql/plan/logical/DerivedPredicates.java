@@ -3,6 +3,7 @@ package io.halcyon.sql.plan.logical;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Call;
 import io.halcyon.sql.bound.BoundExpression.Constant;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.SqlType;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -159,7 +161,7 @@ public record DerivedPredicates(PlanningContext context) {
           || !Comparisons.isColumn(model.arguments().getFirst())) {
         continue;
       }
-      List<Constant> values = Conjuncts.inEach(alternatives, each -> named(each, model));
+      List<Constant> values = values(Conjuncts.inEach(alternatives, each -> named(each, model)));
       SqlType type = model.arguments().getLast().type();
       if (values != null && Types.arrayOf(type) != null) {
         all.add(
@@ -181,8 +183,17 @@ public record DerivedPredicates(PlanningContext context) {
       if (!(first instanceof Call model) || bound(model, model, side) == null) {
         continue;
       }
-      List<Constant> values = Conjuncts.inEach(alternatives, each -> bound(each, model, side));
-      if (values != null) {
+      List<BoundExpression> bounds =
+          Conjuncts.inEach(alternatives, each -> bound(each, model, side));
+      if (bounds != null
+          && bounds.stream().distinct().count() == 1
+          && bounds.getFirst() instanceof BoundExpression.Parameter) {
+        // The keyset predicate `a > $1 OR a = $1 AND b > $2` needs no value.
+        Comparisons.compare(model.arguments().getFirst(), side + "=", bounds.getFirst(), all);
+        continue;
+      }
+      List<Constant> values = values(bounds);
+      if (values != null && values.stream().allMatch(each -> each.value() != null)) {
         Comparator<Constant> order =
             Comparator.comparing(Constant::value, Order.of(values.getFirst().type()));
         Constant last = Collections.min(values, side.equals(">") ? order : order.reversed());
@@ -191,9 +202,19 @@ public record DerivedPredicates(PlanningContext context) {
     }
   }
 
-  /// Returns the constant by which a predicate bounds a column on one side. Returns null unless it
+  /// Returns the values of operands; null unless all are known.
+  private @Nullable List<Constant> values(@Nullable List<BoundExpression> operands) {
+    List<Constant> values =
+        operands == null
+            ? List.of()
+            : operands.stream().map(context::value).filter(Objects::nonNull).toList();
+    return operands != null && values.size() == operands.size() ? values : null;
+  }
+
+  /// Returns the operand by which a predicate bounds a column on one side. Returns null unless it
   /// compares the same column with the same type as `model`.
-  private @Nullable Constant bound(BoundExpression condition, Call model, String side) {
+  private static @Nullable BoundExpression bound(
+      BoundExpression condition, Call model, String side) {
     if (!(condition instanceof Call call)) {
       return null;
     }
@@ -209,20 +230,26 @@ public record DerivedPredicates(PlanningContext context) {
             && other.type().equals(model.arguments().getLast().type())
             && Comparisons.hashable(column.type(), other.type())
             && Order.exists(other.type());
-    Constant value = alike ? context.value(other) : null;
-    return value == null || value.value() == null ? null : value;
+    boolean isNull = other instanceof Constant constant && constant.value() == null;
+    return alike && !isNull && isBuiltInValue(other) ? other : null;
   }
 
-  /// Returns the constant of an equality that differs from `model` only in that constant, otherwise
+  private static boolean isBuiltInValue(BoundExpression operand) {
+    return PredicateSimplifier.isRowIndependent(operand)
+        && UserCalls.in(List.of(operand)).isEmpty();
+  }
+
+  /// Returns the operand of an equality that differs from `model` only in that operand, otherwise
   /// null.
-  private @Nullable Constant named(BoundExpression condition, Call model) {
+  private static @Nullable BoundExpression named(BoundExpression condition, Call model) {
     return condition instanceof Call call
             && Operators.isEquality(call.function().id())
             && call.function().id() == model.function().id()
             && call.arguments().getFirst().equals(model.arguments().getFirst())
             && call.arguments().getLast().type().equals(model.arguments().getLast().type())
             && !call.arguments().getLast().type().isArray()
-        ? context.value(call.arguments().getLast())
+            && isBuiltInValue(call.arguments().getLast())
+        ? call.arguments().getLast()
         : null;
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.plan.logical;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.AccessPathEnumerator;
 import io.halcyon.sql.bound.BoundExpression;
@@ -7,6 +8,7 @@ import io.halcyon.sql.bound.BoundExpression.Call;
 import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TableAccess.RowLock;
@@ -17,12 +19,17 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.evaluate.TotalityAnalyzer;
+import io.halcyon.sql.statistics.Selectivity;
 import io.halcyon.sql.statistics.TableProfile;
 import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,6 +37,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The optimizer's only view of its {@link Environment}. It records each value that it reads as an
@@ -41,16 +49,34 @@ public final class PlanningContext {
 
   private final Environment environment;
   private final BooleanSupplier settingsAreFixed;
+  private final ParameterUse use;
+  private final Map<Object, Double> assumedRows;
+  // The operands that a generic plan leaves open, and the estimates that depend on them.
+  private final Set<BoundExpression> open = new HashSet<>();
+  private final Map<Object, ParameterEstimate> estimates = new LinkedHashMap<>();
+  private final List<Predicate<Environment>> statistics = new ArrayList<>();
   private final List<Predicate<Environment>> assumptions = new ArrayList<>();
   private final Map<Long, TableProfile> profiles = new HashMap<>();
   private final Set<RuleName> disabled;
   private final boolean readsFreely;
   private final long memoryBytes;
   private boolean reusable = true;
+  private boolean custom;
   private int slots;
 
   /// @param settingsAreFixed whether the statement is known to change no setting while it runs
   public PlanningContext(Environment environment, BooleanSupplier settingsAreFixed) {
+    this(environment, settingsAreFixed, ParameterUse.BY_VALUE, Map.of());
+  }
+
+  /// @param assumedRows overrides {@linkplain #estimates estimates} by their groups
+  public PlanningContext(
+      Environment environment,
+      BooleanSupplier settingsAreFixed,
+      ParameterUse use,
+      Map<Object, Double> assumedRows) {
+    this.use = use;
+    this.assumedRows = assumedRows;
     this.environment = environment;
     this.settingsAreFixed = settingsAreFixed;
     this.disabled =
@@ -72,7 +98,22 @@ public final class PlanningContext {
 
   /// Returns the assumptions that must hold to reuse the plan, or null if the plan is not reusable.
   public @Nullable List<Predicate<Environment>> assumptions() {
-    return reusable ? List.copyOf(assumptions) : null;
+    return reusable && estimates.size() <= ASSUMPTIONS_MAX ? List.copyOf(assumptions) : null;
+  }
+
+  /// Returns the assumptions about statistics. Once one fails, it never holds again.
+  public List<Predicate<Environment>> statistics() {
+    return List.copyOf(statistics);
+  }
+
+  /// Returns the estimates of a generic plan that other values would change.
+  public List<ParameterEstimate> estimates() {
+    return List.copyOf(estimates.values());
+  }
+
+  /// Returns whether the plan depends on a value of this execution, other than a limit.
+  public boolean isCustom() {
+    return custom;
   }
 
   public boolean isEnabled(RuleName rule) {
@@ -102,7 +143,15 @@ public final class PlanningContext {
   }
 
   public TableProfile profile(RelationDescriptor table) {
-    return profiles.computeIfAbsent(table.id(), _ -> observe(now -> now.tables().profile(table)));
+    return profiles.computeIfAbsent(
+        table.id(),
+        _ -> {
+          TableProfile profile = observe(now -> now.tables().profile(table));
+          if (reusable) {
+            statistics.add(assumptions.getLast());
+          }
+          return profile;
+        });
   }
 
   public List<AccessPath> paths(TableAccess access) {
@@ -110,7 +159,170 @@ public final class PlanningContext {
       // The paths depend on the profile, so record it as an assumption.
       var _ = profile(access.relation());
     }
-    return AccessPathEnumerator.paths(environment.tables(), access);
+    return AccessPathEnumerator.paths(environment.tables(), access, this::selectivity);
+  }
+
+  private Selectivity selectivity(TableProfile table) {
+    if (open.isEmpty()) {
+      return table.selectivity();
+    }
+    return new Selectivity(
+        table.rows(),
+        table::column,
+        new Selectivity.Assumed() {
+          @Override
+          public boolean covers(Comparison comparison) {
+            return open.contains(comparison.value());
+          }
+
+          @Override
+          public double of(List<Comparison> comparisons) {
+            // The length of an array also enters costs directly, so other rows cannot be assumed
+            // for it.
+            boolean lists = Lists.any(comparisons, each -> each.kind() == Comparison.Kind.IN);
+            // The ranges of one column grow and shrink together.
+            Object group =
+                Lists.any(comparisons, each -> each.kind() != Comparison.Kind.EQUAL)
+                    ? comparisons.getFirst().subject()
+                    : List.copyOf(comparisons);
+            return estimate(
+                    List.of(table.table().id(), List.copyOf(comparisons)),
+                    List.of(table.table().id(), group),
+                    lists ? 0 : table.rows(),
+                    matchingRows(table, List.copyOf(comparisons), Set.copyOf(open)))
+                / table.rows();
+          }
+        });
+  }
+
+  private static ToDoubleFunction<Environment> matchingRows(
+      TableProfile table, List<Comparison> comparisons, Set<BoundExpression> open) {
+    List<Boolean> opened =
+        Lists.map(comparisons, each -> each.value() != null && open.contains(each.value()));
+    Selectivity selectivity = table.selectivity();
+    return now -> {
+      List<Comparison> known = new ArrayList<>(comparisons);
+      for (int i = 0; i < known.size(); i++) {
+        Comparison each = known.get(i);
+        if (opened.get(i)) {
+          known.set(
+              i,
+              new Comparison(
+                  each.subject(),
+                  each.kind(),
+                  evaluate(Objects.requireNonNull(each.value()), now),
+                  each.valueType()));
+        }
+      }
+      return selectivity.rows() * selectivity.of(known);
+    };
+  }
+
+  private double estimate(
+      Object key, Object group, double tableRows, ToDoubleFunction<Environment> rows) {
+    return estimates
+        .computeIfAbsent(
+            key,
+            _ -> {
+              Double assumed = assumedRows.get(group);
+              return new ParameterEstimate(
+                  group,
+                  assumed == null ? rows.applyAsDouble(environment) : assumed,
+                  tableRows,
+                  rows);
+            })
+        .planned();
+  }
+
+  /// Returns a row estimate that depends on the values of some expressions.
+  ///
+  /// @param rows receives the values, with null for an unknown one; must not capture this context
+  public double rowsOf(
+      List<BoundExpression> operands, ToDoubleFunction<List<@Nullable Object>> rows) {
+    if (use != ParameterUse.FOR_ESTIMATES || !operands.stream().allMatch(this::isKnowable)) {
+      return rows.applyAsDouble(values(operands, this::value));
+    }
+    return estimate(
+        operands,
+        operands,
+        0,
+        now -> rows.applyAsDouble(values(operands, each -> evaluate(each, now))));
+  }
+
+  private static List<@Nullable Object> values(
+      List<BoundExpression> operands, Function<BoundExpression, @Nullable Constant> evaluator) {
+    List<@Nullable Object> values = new ArrayList<>();
+    for (BoundExpression operand : operands) {
+      Constant known = evaluator.apply(operand);
+      values.add(known == null ? null : known.value());
+    }
+    return values;
+  }
+
+  /// Returns a predicate of a scan as a generic plan has it; null if the predicate is to be planned
+  /// with its values. Operands stay open unless their values may decide which indexes apply.
+  public @Nullable BoundExpression generic(RelationDescriptor table, BoundExpression predicate) {
+    if (use != ParameterUse.FOR_ESTIMATES) {
+      return null;
+    }
+    IndexedColumns indexed = indexedColumns(table);
+    BitSet columns = Conjuncts.columns(predicate);
+    Comparison comparison = Comparison.of(predicate);
+    if (columns.intersects(indexed.inverted())) {
+      return null;
+    }
+    if (comparison == null) {
+      boolean decides =
+          columns.intersects(indexed.partial())
+              || BoundTrees.anyChild(predicate, BoundExpression.Coalesce.class::isInstance);
+      if (!decides && predicate instanceof BoundExpression.RowComparison rows) {
+        // A comparison of the first fields is derived from it.
+        leaveOpen(rows.right().getFirst());
+      }
+      return decides ? null : predicate;
+    }
+    BoundExpression operand = Objects.requireNonNull(comparison.value());
+    if (!leaveOpen(operand) || !columns.intersects(indexed.partial())) {
+      return predicate;
+    }
+    return observe(matchingPartialIndex(predicate, operand, indexed.partialConjuncts()));
+  }
+
+  /// Returns whether an operand varies by execution and can be evaluated for estimates.
+  private boolean leaveOpen(BoundExpression operand) {
+    boolean varies = isKnowable(operand) && !Folding.isImmutable(operand, false);
+    if (varies) {
+      open.add(operand);
+    }
+    return varies;
+  }
+
+  /// Returns a function that yields a comparison with its value if that is part of the predicate of
+  /// a partial index, and else the comparison itself.
+  private static Function<Environment, BoundExpression> matchingPartialIndex(
+      BoundExpression predicate, BoundExpression operand, Set<Object> wanted) {
+    return now -> {
+      Constant value = evaluate(operand, now);
+      BoundExpression known =
+          BoundTrees.replaceChildren(
+              predicate, child -> value != null && child.equals(operand) ? value : child);
+      return wanted.contains(Comparison.meaning(known)) ? known : predicate;
+    };
+  }
+
+  /// Returns the predicates from which bounds of an index may be derived. Deriving needs values, so
+  /// a generic plan omits those that no index could use.
+  public List<BoundExpression> mayBound(
+      RelationDescriptor table, List<BoundExpression> predicates) {
+    if (use != ParameterUse.FOR_ESTIMATES) {
+      return predicates;
+    }
+    BitSet indexed = indexedColumns(table).ordered();
+    return Lists.filter(predicates, each -> Conjuncts.columns(each).intersects(indexed));
+  }
+
+  private IndexedColumns indexedColumns(RelationDescriptor table) {
+    return IndexedColumns.of(environment.tables().indexes(table));
   }
 
   /// Returns the path through a vector index, or null if there is none or the session requires
@@ -142,10 +354,27 @@ public final class PlanningContext {
   /// Returns the value of an expression, or null if it is known only at execution. User-defined
   /// functions are never called, since they may read rows.
   public @Nullable Constant value(BoundExpression expression) {
+    if (expression instanceof Constant
+        || !isKnowable(expression)
+        || Folding.isImmutable(expression, false)) {
+      return limit(expression);
+    }
+    if (use == ParameterUse.NONE) {
+      return null;
+    }
+    custom = true;
+    // A statement may have a generic plan for each outcome of a condition, but not for each value.
+    reusable &= use == ParameterUse.BY_VALUE || expression.type().equals(Types.BOOL);
+    return limit(expression);
+  }
+
+  /// Like {@link #value}, but also known to a generic plan, because a limit decides how many rows
+  /// are read and locked.
+  public @Nullable Constant limit(BoundExpression expression) {
     if (expression instanceof Constant constant) {
       return constant;
     }
-    if (!PredicateSimplifier.isRowIndependent(expression) || mustWait(expression)) {
+    if (!isKnowable(expression)) {
       return null;
     }
     Constant value = evaluate(expression, environment);
@@ -154,13 +383,17 @@ public final class PlanningContext {
       reusable &=
           value != null
               && assumptions.size() < ASSUMPTIONS_MAX
-              && Folding.isImmutable(expression, true)
+              && (Folding.isImmutable(expression, true) || value.type().equals(Types.BOOL))
               && (value.value() == null || value.type().physicalType() != PhysicalType.OBJECT);
       if (reusable) {
         assumptions.add(now -> Objects.equals(value, evaluate(expression, now)));
       }
     }
     return value;
+  }
+
+  private boolean isKnowable(BoundExpression expression) {
+    return PredicateSimplifier.isRowIndependent(expression) && !mustWait(expression);
   }
 
   private boolean mustWait(BoundExpression expression) {

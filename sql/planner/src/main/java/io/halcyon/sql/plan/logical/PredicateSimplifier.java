@@ -22,7 +22,15 @@ import org.jspecify.annotations.Nullable;
 /// predicates of partial indexes.
 ///
 /// @param values returns the value of an expression, or null if it is not known
-public record PredicateSimplifier(Function<BoundExpression, @Nullable Constant> values) {
+/// @param generic returns the form of a comparison or call that keeps its operands; null to replace
+///   them
+public record PredicateSimplifier(
+    Function<BoundExpression, @Nullable Constant> values,
+    Function<BoundExpression, @Nullable BoundExpression> generic) {
+  public PredicateSimplifier(Function<BoundExpression, @Nullable Constant> values) {
+    this(values, _ -> null);
+  }
+
   /// Returns whether an expression has one value throughout its statement and needs no row.
   public static boolean isRowIndependent(BoundExpression value) {
     return switch (value) {
@@ -49,7 +57,10 @@ public record PredicateSimplifier(Function<BoundExpression, @Nullable Constant> 
       case BoundExpression.Or or -> disjunction(or);
       case BoundExpression.Case choice when choice.operand() == null -> branch(choice);
       case Call _, QuantifiedArray _, BoundExpression.RowComparison _ ->
-          List.of(BoundTrees.replaceChildren(predicate, this::operand));
+          List.of(
+              Objects.requireNonNullElseGet(
+                  generic.apply(predicate),
+                  () -> BoundTrees.replaceChildren(predicate, this::operand)));
       default -> List.of(predicate);
     };
   }
@@ -111,7 +122,8 @@ public record PredicateSimplifier(Function<BoundExpression, @Nullable Constant> 
     return first != null && first.value() != null ? first : operand;
   }
 
-  private static boolean variesByExecution(BoundExpression value) {
+  /// Returns whether an expression has a parameter or a stable function.
+  public static boolean variesByExecution(BoundExpression value) {
     return value instanceof BoundExpression.Parameter
         || value instanceof BoundExpression.ContextValue
         || (value instanceof Call call && call.function().volatility() == Volatility.STABLE)

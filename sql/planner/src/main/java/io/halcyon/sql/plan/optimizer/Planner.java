@@ -214,7 +214,7 @@ final class Planner {
   }
 
   private PhysicalPlan limit(BoundQuery.Limit limit, RequiredProperties required) {
-    LimitBounds bounds = LimitBounds.of(limit, context::value);
+    LimitBounds bounds = LimitBounds.of(limit, context::limit);
     PhysicalPlan input =
         plan(
             limit.input(),

@@ -117,7 +117,9 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
             ? requested
             : requested.ordered(AccessPathSelector.plain(requested.order(), table));
     List<BoundExpression> derived =
-        table.kind().computed() ? List.of() : new DerivedPredicates(context).by(predicates);
+        table.kind().computed()
+            ? List.of()
+            : new DerivedPredicates(context).by(context.mayBound(table, predicates));
     List<Integer> columns =
         required.needed().get(0, scan.columns().size()).stream().boxed().toList();
     TableAccess all =

@@ -53,7 +53,7 @@ record SubqueryPlanner(Planner planner) {
   }
 
   private @Nullable BatchedSubquery byKeys(BoundQuery query, DecorrelateByKeys keyed) {
-    LimitBounds bounds = LimitBounds.of(keyed.limit(), planner.context()::value);
+    LimitBounds bounds = LimitBounds.of(keyed.limit(), planner.context()::limit);
     if (bounds == null) {
       return null;
     }
@@ -97,7 +97,7 @@ record SubqueryPlanner(Planner planner) {
   }
 
   private @Nullable BatchedSubquery byJoin(PhysicalPlan single, DecorrelateByJoin.Result joined) {
-    LimitBounds bounds = LimitBounds.of(joined.limit(), planner.context()::value);
+    LimitBounds bounds = LimitBounds.of(joined.limit(), planner.context()::limit);
     if (bounds == null) {
       return null;
     }

@@ -50,7 +50,9 @@ final class SimplifyScanPredicates implements Rule {
     if (equated.containsAll(table.primaryKey())) {
       return null;
     }
-    PredicateSimplifier simplifier = new PredicateSimplifier(context.planning()::value);
+    PredicateSimplifier simplifier =
+        new PredicateSimplifier(
+            context.planning()::value, each -> context.planning().generic(scan.relation(), each));
     List<BoundExpression> simplified = new ArrayList<>();
     for (int i = 0; i < conjuncts.size(); i++) {
       BoundExpression conjunct = conjuncts.get(i);
