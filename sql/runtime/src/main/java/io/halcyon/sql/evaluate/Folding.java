@@ -178,7 +178,8 @@ public final class Folding {
         && BoundTrees.allChildren(expression, BoundExpression.Constant.class::isInstance);
   }
 
-  /// Returns whether folding yields a constant, whatever the parameters and runtime values are.
+  /// Returns whether folding can compute an expression, whatever the parameters and runtime values
+  /// are.
   static boolean foldsToConstant(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.Constant _,
@@ -193,7 +194,11 @@ public final class Folding {
 
   /// Returns the value of an expression that {@link #foldsToConstant}.
   static @Nullable Object constantValue(BoundExpression expression, EvaluationContext context) {
-    return ((BoundExpression.Constant) simplified(expression, context)).value();
+    BoundExpression folded = simplified(expression, context);
+    // Folding leaves an `AND` or `OR` of several NULLs.
+    return folded instanceof BoundExpression.Constant constant
+        ? constant.value()
+        : CompiledExpression.of(folded, 0).evaluate(Batch.SINGLE_ROW, context).get(0);
   }
 
   private static boolean isFoldable(BoundExpression expression) {

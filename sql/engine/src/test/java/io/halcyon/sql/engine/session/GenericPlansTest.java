@@ -207,6 +207,13 @@ class GenericPlansTest {
   }
 
   @Test
+  void keptConditionsMayBeUnknown() {
+    establish("select not ($1 and $2), a > 0 and ($1 or $2) from t where id = 7", "true, false");
+
+    assertThat(execute("null, null")).containsExactly("NULL,NULL");
+  }
+
+  @Test
   void twoOpenPortalsKeepTheirOwnValues() {
     SqlSession session = SQL.session();
     String query =
