@@ -1,5 +1,6 @@
 package io.halcyon.node.replica.host;
 
+import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
@@ -59,6 +60,7 @@ import io.halcyon.node.replica.write.ReplicationSpans;
 import io.halcyon.node.replica.write.WritePreconditions;
 import io.halcyon.node.replica.write.WriteQueue;
 import io.halcyon.node.replica.write.WriteResponder;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ReplicaLoad;
 import io.halcyon.proto.v1.TokenMove;
 import io.halcyon.raftstorage.engine.ShardStore;
@@ -352,8 +354,14 @@ public final class Replica implements ReplicaMetrics.Source {
 
     @Override
     public boolean isMoveSource() {
-      TokenMove move = listener.cluster().getTokenMove();
-      return listener.cluster().hasTokenMove()
+      ClusterState state = listener.cluster();
+      TokenMove move = state.getTokenMove();
+      boolean paused =
+          !state.getRingChange().getDespitePause()
+              && ClusterSettings.PAUSED.equals(
+                  state.getSettingsOrDefault(ClusterSettings.REBALANCE, ""));
+      return state.hasTokenMove()
+          && !paused
           && move.getPhase() != TokenMove.Phase.CLEANING
           && move.getFrom() == role.shard().value();
     }
