@@ -101,6 +101,7 @@ public final class BatchDirectory {
   public @Nullable BatchWrites writes(Key name) {
     BatchWrites writes = cached(name);
     if (writes == null) {
+      ReadScope.requireBlocking();
       writes = read(name);
       if (writes != null) {
         keep(name, writes);

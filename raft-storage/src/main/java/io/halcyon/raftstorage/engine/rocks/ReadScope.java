@@ -143,6 +143,14 @@ public final class ReadScope {
     return view;
   }
 
+  /// Throws {@link WouldBlockException} in a cache-only scope. For work that is too long for one,
+  /// even if its data is in memory.
+  public static void requireBlocking() {
+    if (current().cacheOnly) {
+      throw new WouldBlockException();
+    }
+  }
+
   /// Counts work against the budget of a cache-only scope.
   void charge(int steps) {
     if (cacheOnly) {
