@@ -36,9 +36,10 @@
 /// - **Storage**: a change is one effect of an entry. Versions, intents and transaction records
 ///   have their own column families. Records are stored under `anchor | id`, so that they move with
 ///   the anchor's token. Outcomes are stored under the request id and resolution markers under `id
-///   | key`, both in buckets by the request's creation time, which `ForgetBefore` drops. No two
-///   proposals in flight touch the same key, so an entry never has two order-dependent changes of a
-///   key, except an intent's removal after its version.
+///   | key`, both in buckets by the request's creation time, which `ForgetBefore` drops. An intent
+///   batch is one record, whose resolution each replica expands into versions. No two proposals in
+///   flight touch the same key, so an entry never has two order-dependent changes of a key, except
+///   an intent's removal after its version.
 /// - **Closed timestamps**: call `closable`, put the result into the entry, and call `closed`. A
 ///   follower that encounters an intent at or below its read timestamp redirects to the leader. A
 ///   watch must not advance past an unresolved intent.

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 /// timestamp, at this leader or an earlier one. So nothing more is written there at or below the
 /// timestamp (C1, T1), except by existing intents. While there are such intents, the response lists
 /// them and nothing is evaluated. Otherwise the snapshot is immutable, and is read without the
-/// participant. The intents of a finished bulk transaction are merged in instead ({@link
+/// participant. The intent batches of an ended transaction are merged in instead ({@link
 /// IntentMergingScan}).
 ///
 /// A follower evaluates a bounded-staleness read if the timestamp is closed and no intent blocks
@@ -312,7 +312,7 @@ public final class Fragments {
   }
 
   /// @param blocking the keys of the intents that must be decided first
-  /// @param merged whether the scan merges in the intents of bulk transactions
+  /// @param merged whether the scan merges in intent batches
   private record Walk(
       List<ByteString> blocking,
       boolean merged,
