@@ -65,16 +65,16 @@ class TransactionWatchTest extends WatchFixture {
   }
 
   @Test
-  void aBulkTransactionHoldsBackOnlyWatchesOfItsKeys() throws IOException {
+  void intentBatchesHoldBackOnlyWatchesOfTheirKeys() throws IOException {
     try (TestShard shard = start(3)) {
       shard.elapse(1_500);
       TxnRef txn = Transactions.txn("elsewhere");
       for (int from = 0; from < 3_000; from += 1_000) {
         var writes =
             IntStream.range(from, from + 1_000)
-                .mapToObj(i -> set("large/table/" + i, "1"))
+                .mapToObj(i -> set("large/table/" + (10_000 + i), "1"))
                 .toList();
-        shard.transact(1, new Request.Prepare(txn, writes, 0)).as(Response.Prepared.class);
+        shard.transact(1, new Request.Prepare(txn, writes, 0, true)).as(Response.Prepared.class);
       }
       Received same = feed(shard, 1, "large/");
       Received other = feed(shard, 1, "small/");
@@ -86,7 +86,7 @@ class TransactionWatchTest extends WatchFixture {
       assertThat(same.events).isEmpty();
       assertThat(other.events).containsExactly(event(first, "small/a=1"));
 
-      var late = new Request.Prepare(txn, List.of(set("small/b", "2")), 1);
+      var late = new Request.Prepare(txn, List.of(set("small/b", "2")), 1, true);
       long at = shard.transact(1, late).as(Response.Prepared.class).at();
       Answer last = shard.write(1, put("small/c", "3"));
       passTime(shard);

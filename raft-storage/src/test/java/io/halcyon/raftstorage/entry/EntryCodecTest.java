@@ -103,7 +103,7 @@ class EntryCodecTest {
   void anUnknownKindOfEffectIsRefused() {
     EntryWriter writer = new EntryWriter().begin(1);
     writer.forgetBefore(5);
-    for (int code : new int[] {0, EffectKind.values().length + 1, 127, -1}) {
+    for (int code : new int[] {0, 16, EffectKind.BATCH_RESOLVE.code() + 1, 127, -1}) {
       byte[] entry = writer.finish(1, 0);
       entry[EntryWriter.HEADER] = (byte) code;
       assertThatThrownBy(() -> new EntryReader(entry, 0, entry.length))

@@ -6,6 +6,7 @@ import static io.halcyon.node.testing.Transactions.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.node.replica.host.ReplicaInternals;
+import io.halcyon.node.replica.maintenance.IntentSweeper;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
@@ -203,6 +204,25 @@ class BulkTransactionTest {
     public DecodedBatch merge(DecodedBatch earlier) {
       return this;
     }
+  }
+
+  @Test
+  void theSweeperResolvesTheBatchesOfASilentCoordinatorWithOnePush() {
+    List<Request> sent = new ArrayList<>();
+    var sweeper = new IntentSweeper(TestShard.SHARD, ReplicaInternals.modes(shard.replica(1)));
+
+    sweeper.sweep(
+        (_, request) -> {
+          sent.add(request);
+          return new Response.Ended(bulk, new TxnOutcome.Committed(at), null);
+        },
+        Long.MAX_VALUE);
+    shard.transact(1, new Request.Touch(txn("other")));
+    shard.elapse(20);
+
+    assertThat(sent).containsExactly(new Request.Push(bulk, 0, 0));
+    assertThat(shard.node(2).store().batches().isEmpty()).isTrue();
+    assertThat(shard.read(1, Requests.get(row(ROWS - 1))).value()).isEqualTo("v");
   }
 
   @Test
