@@ -43,8 +43,10 @@ import io.halcyon.raftstorage.engine.move.TokenRecords;
 import io.halcyon.raftstorage.engine.move.TokenWriteTracker;
 import io.halcyon.raftstorage.engine.read.BatchScanResult;
 import io.halcyon.raftstorage.engine.read.BatchScanner;
+import io.halcyon.raftstorage.engine.read.BlockSampler;
 import io.halcyon.raftstorage.engine.read.ExpiredKey;
 import io.halcyon.raftstorage.engine.read.GcHorizon;
+import io.halcyon.raftstorage.engine.read.KeyBlock;
 import io.halcyon.raftstorage.engine.read.KeyState;
 import io.halcyon.raftstorage.engine.read.PointReader;
 import io.halcyon.raftstorage.engine.read.RangeScanner;
@@ -69,9 +71,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The store of one shard replica: MVCC versions, intents, transaction records and request
@@ -362,6 +366,16 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   public BatchScanResult scanBatches(
       byte[] start, byte[] end, long readAt, int examinedMax, RowVisitor visitor) {
     return guarded(() -> batchScanner.scan(start, end, readAt, examinedMax, visitor));
+  }
+
+  /// Passes a random sample of a range's newest keys to a consumer; see {@link BlockSampler}.
+  public void sampleBlocks(
+      byte[] start, byte[] end, int blocks, RandomGenerator random, Consumer<KeyBlock> consumer) {
+    var _ =
+        guarded(() -> {
+          new BlockSampler(database, random).sample(start, end, blocks, consumer);
+          return true;
+        });
   }
 
   /// Returns every version and deletion of a range in `(afterTs, upToTs]`.

@@ -11,6 +11,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
 
 /// A RocksDB iterator with native bounds and a reused key buffer. The bounds keep it from scanning
 /// tombstones outside the range. It checks the status whenever the iteration ends, because an
@@ -33,9 +34,11 @@ public final class BoundedIterator implements AutoCloseable {
   private final Database database;
   private final List<AutoCloseable> owned = new ArrayList<>(4);
   private final RocksIterator iterator;
+  private final boolean mayGiveUp;
   private boolean failed;
   private byte[] key = new byte[INITIAL_KEY_BYTES];
   private int keyLength;
+  private boolean gaveUp;
 
   /// Whether reads fill the block cache.
   public enum Caching {
@@ -65,9 +68,32 @@ public final class BoundedIterator implements AutoCloseable {
       byte[] lower,
       byte @Nullable [] upper,
       Caching caching) {
+    this(database, family, snapshot, lower, upper, caching, 0);
+  }
+
+  /// Opens an iterator over the current state that ends early where one step would skip more than
+  /// this many tombstones; see {@link #hasGivenUp}. Not for a cache-only scope.
+  public static BoundedIterator skippingAtMost(
+      int tombstones, Database database, ColumnFamily family, byte[] lower, byte[] upper) {
+    return new BoundedIterator(database, family, null, lower, upper, Caching.FILL, tombstones);
+  }
+
+  /// @param skippedMax 0 for no limit
+  private BoundedIterator(
+      Database database,
+      ColumnFamily family,
+      @Nullable Snapshot snapshot,
+      byte[] lower,
+      byte @Nullable [] upper,
+      Caching caching,
+      int skippedMax) {
     this.database = database;
+    this.mayGiveUp = skippedMax > 0;
     scope.charge(OPEN_STEPS);
     ReadOptions options = own(new ReadOptions().setVerifyChecksums(true));
+    if (mayGiveUp) {
+      options.setMaxSkippableInternalKeys(skippedMax);
+    }
     if (caching == Caching.BYPASS) {
       options.setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES);
     }
@@ -94,6 +120,7 @@ public final class BoundedIterator implements AutoCloseable {
   private BoundedIterator(Database database, SharedIterator shared, RocksIterator lent) {
     this.database = database;
     this.iterator = lent;
+    this.mayGiveUp = false;
     owned.add(() -> shared.release(failed));
   }
 
@@ -175,6 +202,11 @@ public final class BoundedIterator implements AutoCloseable {
     return iterator.value(target);
   }
 
+  /// Returns whether a step has ended at the limit of {@link #skippingAtMost}.
+  public boolean hasGivenUp() {
+    return gaveUp;
+  }
+
   private boolean load() {
     scope.charge(1);
     if (!iterator.isValid()) {
@@ -183,7 +215,11 @@ public final class BoundedIterator implements AutoCloseable {
         iterator.status();
       } catch (RocksDBException e) {
         failed = true;
-        throw database.failure(e);
+        gaveUp =
+            mayGiveUp && e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
+        if (!gaveUp) {
+          throw database.failure(e);
+        }
       }
       return false;
     }

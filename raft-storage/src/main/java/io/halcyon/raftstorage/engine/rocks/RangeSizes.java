@@ -31,9 +31,32 @@ public final class RangeSizes {
       Range range = new Range(first, behind);
       // Memtables first: in the other order, records that are flushed in between would be missed.
       long inMemtables = inMemtables(database, newest, start, range, behind, recordsMax);
-      return inMemtables
-          + database.rocks()
-              .getApproximateSizes(newest, List.of(range), SizeApproximationFlag.INCLUDE_FILES)[0];
+      return inMemtables + bytesInFiles(database, start, end);
+    }
+  }
+
+  /// Returns the size of the blocks of files that end in a range. It reads only their indexes.
+  public static long bytesInFiles(Database database, byte[] start, byte[] end) {
+    try (Slice first = new Slice(start);
+        Slice behind = new Slice(end)) {
+      return database.rocks()
+          .getApproximateSizes(
+              database.handle(ColumnFamily.NEWEST),
+              List.of(new Range(first, behind)),
+              SizeApproximationFlag.INCLUDE_FILES)[0];
+    }
+  }
+
+  /// Estimates the number of a range's records in memtables, from the upper levels of their skip
+  /// lists. Small numbers are exact.
+  public static long recordsInMemtables(Database database, byte[] start, byte[] end) {
+    try (Slice first = new Slice(start);
+        Slice behind = new Slice(end)) {
+      return database
+          .rocks()
+          .getApproximateMemTableStats(
+              database.handle(ColumnFamily.NEWEST), new Range(first, behind))
+          .count;
     }
   }
 
