@@ -412,6 +412,9 @@ public final class Replica implements ReplicaMetrics.Source {
   /// Queues a TXN_CALL from a transaction's coordinator. The caller must call {@link
   /// #startEvaluation} to start its evaluation.
   public void transact(OpRequest request, Reply reply) {
+    if (request.bodyLength() == 0) {
+      reads.onProbe();
+    }
     callQueue.transact(request, reply);
   }
 

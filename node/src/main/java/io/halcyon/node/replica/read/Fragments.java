@@ -8,6 +8,7 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.command.Reply;
@@ -31,9 +32,11 @@ import io.halcyon.sql.encoding.EntryColumns;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.fragment.FragmentRun;
+import io.halcyon.sql.fragment.KeySample;
 import io.halcyon.sql.fragment.LocalEntries;
 import io.halcyon.sql.fragment.MultiRangeFragment;
 import io.halcyon.sql.fragment.PageCounts;
+import io.halcyon.sql.fragment.SampleRequest;
 import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
@@ -43,7 +46,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -57,6 +59,8 @@ import org.jspecify.annotations.Nullable;
 /// them and nothing is evaluated. Otherwise the snapshot is immutable, and is read without the
 /// participant. The intent batches of an ended transaction are merged in instead ({@link
 /// IntentMergingScan}).
+///
+/// The transaction's own writes come with the request ({@link WriteOverlay}).
 ///
 /// A follower evaluates a bounded-staleness read if the timestamp is closed and no intent blocks
 /// it.
@@ -78,6 +82,7 @@ public final class Fragments {
   private final ReplicaMetrics metrics;
   private final InternalWrites internalWrites;
   private final LeaderModes modes;
+  private final RunningPages running;
 
   public Fragments(
       ReplicaRole role,
@@ -96,10 +101,25 @@ public final class Fragments {
     this.metrics = metrics;
     this.internalWrites = internalWrites;
     this.modes = modes;
+    this.running = new RunningPages(clock.physical());
+  }
+
+  void onProbe() {
+    running.onProbe();
   }
 
   /// @param epoch the epoch of the shard's last ownership change, as the caller knows it
   void serve(ShardFragmentRequest request, long epoch, Reply reply, long deadlineNanos) {
+    running.evaluateOnce(
+        request,
+        epoch,
+        reply,
+        deadlineNanos,
+        page -> respondOrFail(request, epoch, page, deadlineNanos));
+  }
+
+  private void respondOrFail(
+      ShardFragmentRequest request, long epoch, Reply reply, long deadlineNanos) {
     try {
       respond(request, epoch, reply, deadlineNanos);
     } catch (HalcyonException e) {
@@ -130,7 +150,7 @@ public final class Fragments {
     if (request.getFollowerRead()) {
       LeaderState leader = role.leader();
       if (leader == null) {
-        respondAsFollower(request, epoch, reply, deadlineNanos);
+        respondAsFollower(request, epoch, reply);
         return;
       }
       if (data.store().closedTs() < readAt) {
@@ -152,7 +172,7 @@ public final class Fragments {
           new Failure.OutOfRange("timestamp " + readAt + " is too far in the future to be read"));
     }
     requireCovered(readAt);
-    Evaluated evaluated = evaluateOwned(request, ownership, deadlineNanos);
+    Evaluated evaluated = evaluateOwned(request, ownership, reply);
     if (!reply.reserve(evaluated.body.length)) {
       return;
     }
@@ -167,14 +187,13 @@ public final class Fragments {
         });
   }
 
-  private void respondAsFollower(
-      ShardFragmentRequest request, long epoch, Reply reply, long deadlineNanos) {
+  private void respondAsFollower(ShardFragmentRequest request, long epoch, Reply reply) {
     long closed = FollowerReads.readableTimestamp(role, data, lease);
     Ownership ownership = data.ownership();
     if (closed < request.getReadTimestamp() || ownership.checkRange(epoch) != null) {
       throw failed(role.notLeader());
     }
-    Evaluated evaluated = evaluateOwned(request, ownership, deadlineNanos);
+    Evaluated evaluated = evaluateOwned(request, ownership, reply);
     if (reply.reserve(evaluated.body.length)) {
       metrics.followerRead();
       reply.ok(evaluated.body);
@@ -198,13 +217,13 @@ public final class Fragments {
     }
   }
 
-  private Evaluated evaluateOwned(
-      ShardFragmentRequest request, Ownership ownership, long deadlineNanos) {
+  private Evaluated evaluateOwned(ShardFragmentRequest request, Ownership ownership, Reply reply) {
     TokenSet tokens =
         request.getFirstsCount() == 0
             ? null
             : RingCodec.tokens(request.getFirstsList(), request.getLastsList());
-    Evaluated evaluated = evaluate(request, new OwnedKeyFilter(ownership, tokens), deadlineNanos);
+    Evaluated evaluated =
+        evaluate(request, new OwnedKeyFilter(ownership, tokens), () -> requireAwaited(reply));
     if (data.ownership() != ownership) {
       throw failed(new Failure.NotOwner(role.shard(), data.ownership().epoch()));
     }
@@ -227,43 +246,33 @@ public final class Fragments {
   /// @param shown the greatest timestamp that the response depends on
   private record Evaluated(byte[] body, long shown) {}
 
+  /// @param going throws if no caller waits any longer
   private Evaluated evaluate(
-      ShardFragmentRequest request, OwnedKeyFilter keyFilter, long deadlineNanos) {
+      ShardFragmentRequest request, OwnedKeyFilter keyFilter, Runnable going) {
     byte[] fragment = request.getFragment().toByteArray();
     long readAt = request.getReadTimestamp();
     try {
-      ColocatedReads colocated = new ColocatedReads(keyFilter, readAt);
+      SampleRequest sample = SampleRequest.of(fragment);
+      if (sample != null) {
+        return sample(request, sample, keyFilter, going);
+      }
+      WriteOverlay.Writes writes = WriteOverlay.Writes.of(request.getWritesList());
+      ColocatedReads colocated = new ColocatedReads(keyFilter, writes, readAt);
       byte[] from = request.getStart().toByteArray();
       byte[] to = request.getEnd().toByteArray();
       var requested = MultiRangeFragment.of(fragment, from, to);
-      FragmentRun run =
-          FragmentRun.of(requested.fragment(), colocated, () -> requireBefore(deadlineNanos));
+      FragmentRun run = FragmentRun.of(requested.fragment(), colocated, going);
       Walk walk = walk(from, to, readAt);
       List<ByteString> blocking = new ArrayList<>(walk.blocking);
       run.forEachColocatedRange((start, end) -> blocking.addAll(colocated.blocking(start, end)));
-      if (!blocking.isEmpty() && role.leader() == null) {
-        // Only the leader knows which transactions were pushed.
-        throw failed(role.notLeader());
-      }
       if (!blocking.isEmpty()) {
-        return new Evaluated(
-            bytes(
-                ShardFragmentResponse.newBuilder()
-                    .addAllBlocking(
-                        blocking.stream().distinct().limit(Exports.BLOCKING_MAX).toList())),
-            0);
+        return blocked(blocking);
       }
       long begun = clock.physical().monotonicNanos();
-      BatchScanResult scanned =
-          walk.over.apply(
-              requested.ranges(),
-              new Rows(
-                  run,
-                  keyFilter,
-                  batch ->
-                      run.take(batch)
-                          && clock.physical().monotonicNanos() - begun < SLICE.toNanos(),
-                  new AtomicBoolean()));
+      Predicate<EntryColumns> taker =
+          batch -> run.take(batch) && clock.physical().monotonicNanos() - begun < SLICE.toNanos();
+      WriteOverlay rows = new WriteOverlay(writes, from, to, new Rows(run, keyFilter, taker));
+      BatchScanResult scanned = rows.finish(walk.over.apply(requested.ranges(), rows));
       PageCounts counts = run.counts();
       if (!request.getBulk()) {
         data.load().recordRows(counts.read());
@@ -295,10 +304,52 @@ public final class Fragments {
     }
   }
 
-  private BatchScanResult walk(List<KeyRange> ranges, long readAt, Rows rows) {
+  private Evaluated blocked(List<ByteString> keys) {
+    if (role.leader() == null) {
+      // Only the leader knows which transactions were pushed.
+      throw failed(role.notLeader());
+    }
+    return new Evaluated(
+        bytes(
+            ShardFragmentResponse.newBuilder()
+                .addAllBlocking(keys.stream().distinct().limit(Exports.BLOCKING_MAX).toList())),
+        0);
+  }
+
+  /// A sample is drawn from the newest versions, so all earlier commits must have been resolved.
+  private Evaluated sample(
+      ShardFragmentRequest request,
+      SampleRequest wanted,
+      OwnedKeyFilter keyFilter,
+      Runnable going) {
+    byte[] from = request.getStart().toByteArray();
+    byte[] to = request.getEnd().toByteArray();
+    List<ByteString> blocking =
+        Exports.blocking(data, modes.current().intentIndex(), from, to, request.getReadTimestamp());
+    if (!blocking.isEmpty()) {
+      return blocked(blocking);
+    }
+    ShardSampler sampler =
+        new ShardSampler(
+            data.store(),
+            key -> keyFilter.has(key, key.length),
+            Randomness.seeded(31 * wanted.seed() + role.shard().value()),
+            going);
+    KeySample sample =
+        sampler.sample(from, to, wanted.forShare(1.0 / Math.max(1, request.getShards())));
+    return new Evaluated(
+        bytes(
+            ShardFragmentResponse.newBuilder()
+                .setOfTokens(keyFilter.tokens != null)
+                .setRowsRead(sampler.keysRead())
+                .setOutput(UnsafeByteOperations.unsafeWrap(sample.toBytes()))),
+        0);
+  }
+
+  private BatchScanResult walk(List<KeyRange> ranges, long readAt, WriteOverlay rows) {
     long shown = 0;
     for (KeyRange range : ranges) {
-      if (rows.full.get()) {
+      if (rows.isFull()) {
         return new BatchScanResult(range.start(), shown);
       }
       BatchScanResult end =
@@ -316,7 +367,7 @@ public final class Fragments {
   private record Walk(
       List<ByteString> blocking,
       boolean merged,
-      BiFunction<List<KeyRange>, Rows, BatchScanResult> over) {}
+      BiFunction<List<KeyRange>, WriteOverlay, BatchScanResult> over) {}
 
   private Walk walk(byte[] start, byte[] end, long readAt) {
     List<ByteString> blocking =
@@ -336,12 +387,14 @@ public final class Fragments {
   /// Reads the right inputs of colocated joins for one page.
   private final class ColocatedReads implements LocalEntries {
     private final OwnedKeyFilter keyFilter;
+    private final WriteOverlay.Writes writes;
     private final long readAt;
     private boolean hasIntents;
     private long shown;
 
-    ColocatedReads(OwnedKeyFilter keyFilter, long readAt) {
+    ColocatedReads(OwnedKeyFilter keyFilter, WriteOverlay.Writes writes, long readAt) {
       this.keyFilter = keyFilter;
+      this.writes = writes;
       this.readAt = readAt;
     }
 
@@ -360,25 +413,22 @@ public final class Fragments {
       if (walk != null && !walk.blocking.isEmpty()) {
         return start;
       }
-      Rows rows =
-          new Rows(
-              decoder,
-              keyFilter,
-              batch -> {
-                taker.accept(batch);
-                return false;
-              },
-              new AtomicBoolean());
+      Predicate<EntryColumns> once =
+          batch -> {
+            taker.accept(batch);
+            return false;
+          };
+      WriteOverlay rows = new WriteOverlay(writes, start, end, new Rows(decoder, keyFilter, once));
       List<KeyRange> range = List.of(new KeyRange(start, end, null));
       BatchScanResult scanned =
-          walk == null ? walk(range, readAt, rows) : walk.over.apply(range, rows);
+          rows.finish(walk == null ? walk(range, readAt, rows) : walk.over.apply(range, rows));
       shown = Math.max(shown, scanned.shown());
       return Objects.requireNonNullElse(scanned.resumeKey(), end);
     }
   }
 
-  private void requireBefore(long deadlineNanos) {
-    if (clock.physical().monotonicNanos() - deadlineNanos > 0) {
+  private static void requireAwaited(Reply reply) {
+    if (reply.isAbandoned()) {
       throw failed(new Failure.DeadlineExceeded("a batch of rows was not evaluated in time"));
     }
   }
@@ -391,8 +441,7 @@ public final class Fragments {
     }
   }
 
-  private record Rows(
-      FragmentRun run, OwnedKeyFilter keyFilter, Predicate<EntryColumns> taker, AtomicBoolean full)
+  private record Rows(FragmentRun run, OwnedKeyFilter keyFilter, Predicate<EntryColumns> taker)
       implements RowVisitor {
     @Override
     public boolean wants(byte[] key, int keyLength) {
@@ -418,8 +467,7 @@ public final class Fragments {
 
     @Override
     public boolean take(DecodedBatch decoded) {
-      full.set(!taker.test(((FilteredColumns) decoded).columns));
-      return !full.get();
+      return taker.test(((FilteredColumns) decoded).columns);
     }
   }
 

@@ -35,6 +35,11 @@ public final class ReadDispatcher {
     this.fragments = fragments;
   }
 
+  /// Records that a router still waits for a response of this replica.
+  public void onProbe() {
+    fragments.onProbe();
+  }
+
   public void read(OpRequest request, Reply reply, long deadlineNanos) {
     Query query;
     try {

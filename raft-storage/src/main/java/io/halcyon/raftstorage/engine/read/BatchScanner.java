@@ -96,6 +96,7 @@ public final class BatchScanner {
       CachedRun.Rows cached = run.rows();
       if (!Arrays.equals(cached.start(), at)
           || cached.lastWriteTs() > readAt
+          || !visitor.isUnmodifiedBefore(cached.end())
           || !visitor.accepts(cached.decoded())) {
         return false;
       }
@@ -158,7 +159,7 @@ public final class BatchScanner {
           byte[] next = found ? iterator.key() : end;
           if (batchRows > 0) {
             DecodedBatch decoded = visitor.finishBatch();
-            if (batchCacheable) {
+            if (batchCacheable && visitor.isUnmodifiedBefore(next)) {
               watch.offer(
                   new CachedRun.Rows(at, next, keys, batchShown, decoded), batchBytes, readAt);
             }

@@ -22,6 +22,12 @@ public interface RowVisitor {
   /// instead of the rows.
   boolean accepts(DecodedBatch decoded);
 
+  /// Returns whether the current batch, if it ends before a key, consists of the stored rows and
+  /// nothing else. Otherwise it is neither taken from the scan cache nor added to it.
+  default boolean isUnmodifiedBefore(byte[] end) {
+    return true;
+  }
+
   /// Consumes the next batch.
   ///
   /// @return whether to continue; false ends the page after this batch

@@ -22,6 +22,10 @@ public record KeyRange(byte[] start, byte @Nullable [] end, byte @Nullable [] pa
     return keys.stream().map(key -> new KeyRange(key, null, null)).toList();
   }
 
+  public boolean isEmpty() {
+    return Arrays.compareUnsigned(start, toBefore()) >= 0;
+  }
+
   /// Returns whether this range contains a key.
   public boolean contains(byte[] key) {
     return Arrays.compareUnsigned(start, key) <= 0 && Arrays.compareUnsigned(key, toBefore()) < 0;

@@ -155,7 +155,8 @@ public final class FragmentRun {
   /// LocalEntries}.
   public void forEachColocatedRange(BiConsumer<byte[], byte[]> taker) {
     for (FragmentJoin join : fragment.joins()) {
-      if (join.right() instanceof FragmentJoin.Colocated range) {
+      if (join.right() instanceof FragmentJoin.Colocated range
+          && !Arrays.equals(range.start(), range.end())) {
         taker.accept(range.start(), range.end());
       }
     }
