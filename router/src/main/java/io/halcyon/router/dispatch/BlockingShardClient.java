@@ -105,8 +105,11 @@ public final class BlockingShardClient {
             .extendDeadlineForMemory()
             .bypassWriteWindow()
             .tracedIn(CurrentSpan.get(), call.getKindCase().name());
+    // The leader gets at least half of the time, in case the follower is stuck.
     dispatcher.sendToShard(
-        call.getShardFragment().getFollowerRead() ? operation.fromAnyReplica() : operation,
+        call.getShardFragment().getFollowerRead()
+            ? operation.fromAnyReplicaUntil(dispatcher.deadlineAfter(timeout.toNanos() / 2))
+            : operation,
         shard,
         epoch);
     return answered;

@@ -252,9 +252,8 @@ public final class Dispatcher {
     operation.attempts++;
     operation.overdue = null;
     long timeout = clock.stretch(config.attemptTimeout().toNanos() << doublings(operation));
-    // Only a leader can be probed.
     int millis =
-        millis(Math.min(remaining, operation.wasSentToAnyReplica() ? timeout : timeout / 2));
+        millis(Math.min(remaining, operation.isProbed(nowNanos()) ? timeout / 2 : timeout));
     // The node drops other requests that are still queued at their timeout, which costs no work.
     long patience =
         operation.renewalNanos > 0
@@ -317,7 +316,7 @@ public final class Dispatcher {
   /// Called by the operation, on an event loop.
   long onOverdue(Operation operation) {
     NodeLink link = links.to(operation.targetNode);
-    if (link == null || operation.wasSentToAnyReplica() || !operation.completion.isWanted()) {
+    if (link == null || !operation.isProbed(nowNanos()) || !operation.completion.isWanted()) {
       return 0;
     }
     OverdueAttempt overdue = operation.overdue;
@@ -327,7 +326,9 @@ public final class Dispatcher {
     if (overdue == null) {
       overdue =
           new OverdueAttempt(
-              clock, probes.of(operation.targetNode, operation.shard), doublings(operation));
+              clock,
+              probes.of(operation.targetNode, operation.shard, operation.wasSentToAnyReplica()),
+              doublings(operation));
       operation.overdue = overdue;
     }
     long left = Math.min(overdue.probe(link), operation.deadlineNanos - nowNanos());

@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 ///
 /// A *probe* is an empty `TXN_CALL` on the request's own stream. The node's event loop confirms it
 /// if the node still leads the shard. A node of release 0.2.0 rejects it as malformed, and so
-/// confirms nothing. All overdue requests to one replica share one probe.
+/// confirms nothing. All overdue requests to one replica share one probe. For a request that any
+/// replica can serve, `NotLeader` is a confirmation too.
 ///
 /// Thread-safe; never blocks. Requests that are answered in time never get here.
 final class LeaderProbes {
@@ -23,7 +24,7 @@ final class LeaderProbes {
   /// Beyond this many replicas, those without a probe in flight are forgotten.
   private static final int REPLICAS_MAX = 10_000;
 
-  private record Replica(long node, int shard) {}
+  private record Replica(long node, int shard, boolean mayFollow) {}
 
   private final PhysicalClock clock;
   private final long floorNanos;
@@ -35,23 +36,26 @@ final class LeaderProbes {
     this.floorNanos = floorNanos;
   }
 
-  synchronized Prober of(long node, int shard) {
+  synchronized Prober of(long node, int shard, boolean mayFollow) {
     if (probers.size() > REPLICAS_MAX) {
       probers.values().removeIf(prober -> !prober.inFlight);
     }
-    return probers.computeIfAbsent(new Replica(node, shard), _ -> new Prober(shard));
+    return probers.computeIfAbsent(
+        new Replica(node, shard, mayFollow), _ -> new Prober(shard, mayFollow));
   }
 
   /// The probes of one replica.
   final class Prober implements FrameConnection.ReplyHandler {
     private final int shard;
+    private final boolean mayFollow;
     private final AdaptiveTimeout timeout = new AdaptiveTimeout(floorNanos);
     private volatile boolean inFlight;
     private volatile long sentNanos;
     private volatile long confirmations;
 
-    private Prober(int shard) {
+    private Prober(int shard, boolean mayFollow) {
       this.shard = shard;
+      this.mayFollow = mayFollow;
     }
 
     /// Returns how many probes the node has confirmed so far.
@@ -91,7 +95,11 @@ final class LeaderProbes {
 
     @Override
     public void failed(Failure failure, boolean sent) {
-      inFlight = false;
+      if (mayFollow && failure instanceof Failure.NotLeader) {
+        reply(EMPTY);
+      } else {
+        inFlight = false;
+      }
     }
   }
 }

@@ -44,6 +44,11 @@ public final class Operation implements FrameConnection.ReplyHandler {
   /// Whether the first attempt may go to any replica.
   boolean anyReplica;
 
+  /// Whether that replica is probed like a leader, and until when.
+  boolean waitsForFollower;
+
+  long followerUntilNanos;
+
   /// The parent of the attempts' spans, and the name used for them.
   TraceSpan span;
 
@@ -98,6 +103,14 @@ public final class Operation implements FrameConnection.ReplyHandler {
     return this;
   }
 
+  /// Like {@link #fromAnyReplica()}, for a read that may take long on a healthy node. It stays with
+  /// a replica that answers probes until the given time.
+  Operation fromAnyReplicaUntil(long nanos) {
+    waitsForFollower = true;
+    followerUntilNanos = nanos;
+    return fromAnyReplica();
+  }
+
   /// Lets the operation wait up to a minute for response memory, and extends its deadline by the
   /// wait. For operations whose deadline is not a client's.
   public Operation extendDeadlineForMemory() {
@@ -145,6 +158,11 @@ public final class Operation implements FrameConnection.ReplyHandler {
 
   boolean wasSentToAnyReplica() {
     return anyReplica && attempts == 1;
+  }
+
+  /// Returns whether the current attempt may outlast its timeout while its node confirms probes.
+  boolean isProbed(long nowNanos) {
+    return !wasSentToAnyReplica() || (waitsForFollower && nowNanos - followerUntilNanos < 0);
   }
 
   /// Traces the attempts under `parent` instead of the completion's span.

@@ -3,9 +3,12 @@ package io.halcyon.router.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.core.load.RetryBudget;
 import io.halcyon.core.testing.VirtualLoop;
 import io.halcyon.core.wire.OpKind;
+import io.halcyon.proto.internal.v1.Call;
+import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.router.fake.Deadlines;
 import io.halcyon.router.fake.FakeCluster;
 import io.halcyon.router.shardmap.ClusterView;
@@ -41,6 +44,7 @@ class SlowLeaderTest {
   private int probes;
   private boolean confirms = true;
   private boolean overloaded;
+  private boolean follows;
 
   SlowLeaderTest() {
     view.accept(cluster.state());
@@ -79,7 +83,9 @@ class SlowLeaderTest {
   }
 
   private void serve(boolean probe, int millis, FrameConnection.ReplyHandler handler) {
-    if (probe && confirms) {
+    if (probe && follows) {
+      handler.failed(new Failure.NotLeader(new ShardId(1), null), false);
+    } else if (probe && confirms) {
       handler.reply(new byte[0]);
     } else if (overloaded) {
       handler.failed(new Failure.Overloaded("busy", Duration.ofMillis(1)), false);
@@ -111,6 +117,23 @@ class SlowLeaderTest {
     assertThat(attempts).containsExactly(1L, 1L);
     assertThat(callers).allMatch(caller -> caller.failure == null);
     assertThat(probes).isLessThanOrEqualTo(60);
+  }
+
+  @Test
+  void aPushedDownPageStaysWithAFollowerThatAnswersProbesForHalfItsTimeout() {
+    follows = true;
+    Call page =
+        Call.newBuilder()
+            .setShardFragment(ShardFragmentRequest.newBuilder().setFollowerRead(true))
+            .build();
+    var _ =
+        new BlockingShardClient(dispatcher, Duration.ofMinutes(1))
+            .send(OpKind.READ_CALL, page, 1, cluster.epoch());
+
+    loop.pass(29_000);
+    assertThat(attempts).hasSize(1);
+    loop.pass(2_000);
+    assertThat(attempts).hasSize(2).endsWith(1L);
   }
 
   @Test
