@@ -25,6 +25,7 @@ import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.storage.KeyLoad;
+import io.halcyon.sql.storage.WritePage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -170,11 +171,13 @@ public final class BulkAccess {
 
   /// Starts a scan in which the shards of a range evaluate a fragment.
   ///
+  /// @param writes the transaction's own, in key order; each is sent to the shard of its key
   /// @param reservations supplies, on the scan's thread, the memory reservation for the next page
   /// @param pusher reads keys in the transaction, which pushes or resolves the intents on them
   public RunningScan scan(
       Range range,
       byte[] fragment,
+      List<WritePage.Write> writes,
       TrafficMeter meter,
       Supplier<@Nullable MessageReservation> reservations,
       Consumer<List<byte[]>> pusher) {
@@ -185,7 +188,7 @@ public final class BulkAccess {
             ? map.shardsOf(range.start(), range.end())
             : List.of(map.ownerOf(StoredKey.partToken(range.start(), part)));
     return new RunningScan(
-        calls, map, shards, range, fragment, meter, prefetchMemory, reservations, pusher);
+        calls, map, shards, range, fragment, writes, meter, prefetchMemory, reservations, pusher);
   }
 
   /// Removes all keys of a range within one storage id.

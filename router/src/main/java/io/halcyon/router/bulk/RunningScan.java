@@ -1,6 +1,7 @@
 package io.halcyon.router.bulk;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
@@ -13,6 +14,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
+import io.halcyon.proto.internal.v1.FragmentWrite;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.proto.internal.v1.SqlFailure;
@@ -31,6 +33,7 @@ import io.halcyon.sql.fragment.PageCounts;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.WaitTimer;
+import io.halcyon.sql.storage.WritePage.Write;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -72,6 +75,8 @@ public final class RunningScan implements ShardScan {
   private final long readAt;
   private final boolean followerRead;
   private final ByteString fragment;
+  private final List<Write> writes;
+  private final int shardCount;
   private final TrafficMeter meter;
   private final BlockingQueue<ShardResponse> responses = new LinkedBlockingQueue<>();
   private final MemoryReservation prefetched;
@@ -107,6 +112,9 @@ public final class RunningScan implements ShardScan {
     /// Null for all tokens that the shard owns in `map`.
     final @Nullable TokenSet tokens;
 
+    /// The transaction's own writes that belong to the shard.
+    final List<FragmentWrite> writes = new ArrayList<>();
+
     ByteString start;
     int refusals;
 
@@ -130,6 +138,7 @@ public final class RunningScan implements ShardScan {
       List<Integer> shards,
       BulkAccess.Range range,
       byte[] fragment,
+      List<Write> writes,
       TrafficMeter meter,
       MemoryPool prefetchMemory,
       Supplier<@Nullable MessageReservation> reservations,
@@ -143,6 +152,8 @@ public final class RunningScan implements ShardScan {
     this.readAt = range.readAt();
     this.followerRead = range.followerRead();
     this.fragment = ByteString.copyFrom(fragment);
+    this.writes = writes;
+    this.shardCount = shards.size();
     shards.forEach(shard -> add(new Part(shard, map, null, ByteString.copyFrom(range.start()))));
     prefetch();
   }
@@ -154,6 +165,15 @@ public final class RunningScan implements ShardScan {
   }
 
   private void add(Part part) {
+    for (Write write : writes) {
+      if (part.map.locate(write.key()) == part.shard) {
+        var sent = FragmentWrite.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(write.key()));
+        if (write.value() != null) {
+          sent.setValue(UnsafeByteOperations.unsafeWrap(write.value()));
+        }
+        part.writes.add(sent.build());
+      }
+    }
     parts.add(part);
     unrequested.add(part);
   }
@@ -175,6 +195,8 @@ public final class RunningScan implements ShardScan {
             .setEnd(end)
             .setReadTimestamp(readAt)
             .setFollowerRead(followerRead)
+            .addAllWrites(part.writes)
+            .setShards(shardCount)
             .setFragment(fragment);
     TokenSet tokens = part.tokens;
     for (int range = 0; tokens != null && range < tokens.size(); range++) {

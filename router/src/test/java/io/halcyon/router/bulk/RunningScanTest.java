@@ -49,6 +49,7 @@ class RunningScanTest {
         .scan(
             new BulkAccess.Range(key(from), key(KEYS), null, harness.cluster.now(), false),
             new byte[0],
+            List.of(),
             new TrafficMeter(),
             () -> null,
             _ -> {});
@@ -120,6 +121,7 @@ class RunningScanTest {
           access.scan(
               new BulkAccess.Range(start, end, null, harness.cluster.now(), false),
               new byte[0],
+              List.of(),
               new TrafficMeter(),
               () -> null,
               _ -> {})) {

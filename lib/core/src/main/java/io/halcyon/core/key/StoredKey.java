@@ -171,6 +171,14 @@ public final class StoredKey {
     return Tokens.of(buffer, offset, length);
   }
 
+  /// Returns the part of a well-formed SQL key.
+  public static byte[] part(byte[] stored) {
+    int trailer = stored.length - SQL_TRAILER_BYTES;
+    int from = SQL_PREFIX_BYTES + ((short) KeyEncoder.SHORT.get(stored, trailer) & 0xFFFF);
+    int length = (short) KeyEncoder.SHORT.get(stored, trailer + 2) & 0xFFFF;
+    return Arrays.copyOfRange(stored, from, from + length);
+  }
+
   /// Returns the token of a stored key.
   public static long token(byte[] stored) {
     return token(stored, 0, stored.length);

@@ -11,9 +11,12 @@ import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Version;
+import io.halcyon.txn.spill.BufferedWrite;
 import io.halcyon.txn.spill.SpillConfig;
 import io.halcyon.txn.spill.SpillStore;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -304,11 +307,21 @@ public final class Coordinator {
         : context.attempt().writes().spill(store, config);
   }
 
-  /// Returns the least key of a span that the transaction has written; null if there is none.
-  public @Nullable Key firstWrittenIn(Span span) {
-    // The spill files are deleted when the transaction has finished.
-    WriteBuffer writes = context.attempt().writes();
-    return context.hasEnded() && writes.hasSpilled() ? null : writes.firstIn(span);
+  /// Returns the transaction's writes in a range, in key order. They are valid until the next
+  /// input.
+  public Iterator<BufferedWrite> writesIn(Span range) {
+    return hasWriteBuffer()
+        ? context.attempt().writes().within(range, false)
+        : Collections.emptyIterator();
+  }
+
+  public boolean hasWritten(Key key) {
+    return hasWriteBuffer() && context.attempt().writes().contains(key);
+  }
+
+  /// The spill files are deleted when the transaction has finished.
+  private boolean hasWriteBuffer() {
+    return !(context.hasEnded() && context.attempt().writes().hasSpilled());
   }
 
   /// Returns the keys that the attempt has both read and written, which the next attempt would

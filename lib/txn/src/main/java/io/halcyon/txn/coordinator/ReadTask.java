@@ -178,7 +178,10 @@ final class ReadTask {
     join = ShardScans.join(scan.join(), scan.limit(), shards.size());
     for (ShardId shard : shards) {
       rest.put(shard, null);
-      unsent.add(shardRead(shard, scan.span(), wanted, scan.reverse()));
+      unsent.add(
+          scan.whole()
+              ? new ShardRead(shard, List.of(scan.span()), wanted, scan.reverse())
+              : shardRead(shard, scan.span(), wanted, scan.reverse()));
     }
     continueScan(step, scan, scan.span(), rest);
   }
@@ -213,7 +216,7 @@ final class ReadTask {
           boolean cut = merge(part, scan);
           boolean enough =
               cut || scanned.size() >= scan.limit() || fitting(scanned, scan) < scanned.size();
-          if (enough || covered.equals(scan.span())) {
+          if (enough || scan.whole() || covered.equals(scan.span())) {
             completeScan(next, scan, covered, scanned, cut);
             return;
           }

@@ -54,7 +54,8 @@ public sealed interface TxnCommand {
   ///
   /// @param validated whether the commit validates the range regardless of the isolation level
   /// @param whole whether the whole range counts as read, because the session reads the rest by
-  ///   other means at the same snapshot; all its shards have recorded the read
+  ///   other means at the same snapshot; all its shards have recorded the read. Each shard is asked
+  ///   only once, so the result may lack rows
   /// @param join as in `Get`
   record Scan(
       Span span,

@@ -203,16 +203,8 @@ final class WriteBuffer {
     return all.hasNext();
   }
 
-  /// Returns the least key of `span` that is written; null if none is.
-  @Nullable Key firstIn(Span span) {
-    if (span.isPoint()) {
-      return contains(span.start()) ? span.start() : null;
-    }
-    Iterator<BufferedWrite> all = within(span, false);
-    return all.hasNext() ? all.next().key() : null;
-  }
-
-  private Iterator<BufferedWrite> within(Span span, boolean reverse) {
+  /// Returns the writes in a range, in scan order.
+  Iterator<BufferedWrite> within(Span span, boolean reverse) {
     if (count == 0 || span.start().equals(span.end())) {
       return Collections.emptyIterator();
     }

@@ -28,6 +28,7 @@ import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
+import io.halcyon.sql.storage.WritePage;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.coordinator.TxnCommand.Lock.Purpose;
@@ -76,6 +77,7 @@ final class DistributedTransaction implements StorageTransaction {
   private final long commandsAtBegin;
   // Whether {@link #restart} has given the coordinator to another transaction.
   private boolean handedOver;
+  private long writeCount;
   private long unspilledBytes;
   private boolean large;
   private long readTimestamp;
@@ -250,16 +252,38 @@ final class DistributedTransaction implements StorageTransaction {
   }
 
   @Override
-  public byte[] firstBufferedKey(byte[] start, byte[] end) {
-    Span span = new Span(new Key(start), new Key(end));
-    return txnClient.callOnStrand(() -> {
-      Key written = coordinator.firstWrittenIn(span);
-      return written == null ? end : written.bytes();
-    });
+  public long writeCount() {
+    return writeCount;
   }
 
   @Override
-  public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment) {
+  public WritePage writesIn(KeyRange range, int countMax, long bytesMax) {
+    if (writeCount == 0 || range.isEmpty()) {
+      return WritePage.EMPTY;
+    }
+    Span span = new Span(new Key(range.start()), new Key(range.toBefore()));
+    return txnClient.callOnStrand(
+        () -> SqlReads.writes(coordinator.writesIn(span), countMax, bytesMax));
+  }
+
+  @Override
+  public boolean hasWritten(byte[] key) {
+    return writeCount > 0 && txnClient.callOnStrand(() -> coordinator.hasWritten(new Key(key)));
+  }
+
+  /// A node of release 0.2.0 would ignore the writes in a request.
+  @Override
+  public boolean canScanAtShards(KeyRange range) {
+    return bulk.clusterVersion() >= ClusterVersions.INTENT_BATCHES
+        || writesIn(range, 1, 0).writes().isEmpty();
+  }
+
+  @Override
+  public ShardScan scanAtShards(
+      List<KeyRange> ranges, byte[] fragment, List<WritePage.Write> writes) {
+    if (!writes.isEmpty() && bulk.clusterVersion() < ClusterVersions.INTENT_BATCHES) {
+      throw new InvariantViolation("shards would ignore what a transaction has buffered");
+    }
     long first;
     // A read may move the snapshot, and all ranges must have been read at the final one.
     do {
@@ -277,9 +301,10 @@ final class DistributedTransaction implements StorageTransaction {
                 readTimestamp,
                 driver.metadata().staleMillis() > 0),
             fragment,
+            writes,
             meter == null ? new TrafficMeter() : meter,
             reservations,
-            this::peek);
+            this::push);
     if (!driver.metadata().readOnly()) {
       // A replay compares rows in their order, and sums of floats depend on it.
       scan.useRepeatableOrder();
@@ -288,13 +313,23 @@ final class DistributedTransaction implements StorageTransaction {
     return scan;
   }
 
-  private void markRead(KeyRange range) {
-    byte[] start = range.start();
-    byte[] end = range.toBefore();
-    if (!Arrays.equals(firstBufferedKey(start, end), end)) {
-      throw new InvariantViolation("shards do not know what a transaction has buffered");
+  /// Pushes the transactions that have intents on keys.
+  private void push(List<byte[]> keys) {
+    var _ = peek(keys);
+    // The write buffer would answer a point read of an own key, but a range read asks the shard.
+    List<KeyRange> own =
+        keys.stream()
+            .filter(this::hasWritten)
+            .sorted(Arrays::compareUnsigned)
+            .map(key -> new KeyRange(key, Arrays.copyOf(key, key.length + 1), StoredKey.part(key)))
+            .toList();
+    if (!own.isEmpty()) {
+      var _ = scanAll(new RangesRequest(own, own.size(), 1, false));
     }
-    Span span = new Span(new Key(start), new Key(end));
+  }
+
+  private void markRead(KeyRange range) {
+    Span span = new Span(new Key(range.start()), new Key(range.toBefore()));
     colocated(span, range.part());
     // Every shard records the range in its timestamp cache, so no later write lands there at or
     // below the snapshot.
@@ -514,6 +549,7 @@ final class DistributedTransaction implements StorageTransaction {
               .formatted(length, StoredKey.VALUE_BYTES_MAX));
     }
     reserve(TransactionDriver.writeBytes(key, value));
+    writeCount++;
     if (command instanceof TxnCommand.Put put) {
       txnClient.write(put);
     } else {

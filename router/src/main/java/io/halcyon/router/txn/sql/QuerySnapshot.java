@@ -26,6 +26,7 @@ import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.storage.ReadOnlySnapshot;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.Traffic;
+import io.halcyon.sql.storage.WritePage.Write;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Effect;
 import io.halcyon.txn.coordinator.Isolation;
@@ -129,8 +130,8 @@ final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
   }
 
   @Override
-  public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment) {
-    return coordinated().scanAtShards(ranges, fragment);
+  public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment, List<Write> writes) {
+    return coordinated().scanAtShards(ranges, fragment, writes);
   }
 
   /// Returns null if the coordinator must perform the read.

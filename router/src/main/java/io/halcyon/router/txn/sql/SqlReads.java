@@ -5,6 +5,7 @@ import io.halcyon.router.txn.TransactionDriver;
 import io.halcyon.sql.storage.StorageTransaction.RowHint;
 import io.halcyon.sql.storage.StorageTransaction.ScanPage;
 import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
+import io.halcyon.sql.storage.WritePage;
 import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.coordinator.TxnResult;
 import io.halcyon.txn.participant.IndexJoin;
@@ -12,7 +13,9 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
+import io.halcyon.txn.spill.BufferedWrite;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,5 +67,15 @@ final class SqlReads {
       }
     }
     return new ScanPage(keys, values, more || rows.truncated());
+  }
+
+  static WritePage writes(Iterator<BufferedWrite> buffered, int countMax, long bytesMax) {
+    return WritePage.of(
+        buffered,
+        write ->
+            new WritePage.Write(
+                write.key().bytes(), write.value() == null ? null : write.value().bytes()),
+        countMax,
+        bytesMax);
   }
 }

@@ -38,8 +38,23 @@ public interface ReadOnlySnapshot extends StorageTransaction {
   default void lockTimeout(LongSupplier millis) {}
 
   @Override
-  default byte[] firstBufferedKey(byte[] start, byte[] end) {
-    return end;
+  default long writeCount() {
+    return 0;
+  }
+
+  @Override
+  default WritePage writesIn(KeyRange range, int countMax, long bytesMax) {
+    return WritePage.EMPTY;
+  }
+
+  @Override
+  default boolean hasWritten(byte[] key) {
+    return false;
+  }
+
+  @Override
+  default boolean canScanAtShards(KeyRange range) {
+    return true;
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.encoding.KeyRange;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -85,28 +84,35 @@ public interface StorageTransaction {
   ///   rest
   List<RangePart> scanAll(RangesRequest request);
 
-  /// Returns the first key of a range with a buffered write, which the shards do not know yet;
-  /// `end` if there is none.
-  byte[] firstBufferedKey(byte[] start, byte[] end);
+  /// Returns an upper bound on the number of buffered writes, at no cost.
+  long writeCount();
+
+  /// Returns the leading buffered writes of a range, which the shards do not know yet; see {@link
+  /// WritePage#of}.
+  WritePage writesIn(KeyRange range, int countMax, long bytesMax);
 
   /// Returns whether the transaction has written or removed a key.
-  default boolean hasWritten(byte[] key) {
-    return Arrays.equals(firstBufferedKey(key, Arrays.copyOf(key, key.length + 1)), key);
-  }
+  boolean hasWritten(byte[] key);
 
-  /// Has the shards evaluate a fragment over their rows of a range, which must have {@linkplain
-  /// #firstBufferedKey no buffered writes}.
+  /// Returns whether {@link #scanAtShards} can read a range. Below cluster version 16 the range
+  /// must have no buffered writes.
+  boolean canScanAtShards(KeyRange range);
+
+  /// Like the other `scanAtShards`, for a range without buffered writes.
   ///
   /// @param part as in {@link ScanRequest}
-  /// @param fragment an encoded {@link io.halcyon.sql.fragment.Fragment}
   default ShardScan scanAtShards(
       byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
-    return scanAtShards(List.of(new KeyRange(start, end, part)), fragment);
+    return scanAtShards(List.of(new KeyRange(start, end, part)), fragment, List.of());
   }
 
   /// Has the shards evaluate a fragment over the first range. The fragment joins it with the other
   /// ranges, and all count as read.
-  ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment);
+  ///
+  /// @param fragment an encoded {@link io.halcyon.sql.fragment.Fragment}
+  /// @param writes all buffered writes in the ranges, in key order. The shards ignore the stored
+  ///   rows of these keys, and evaluate the values that are given
+  ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment, List<WritePage.Write> writes);
 
   /// Locks keys, and returns their values as {@link #get} does.
   ///

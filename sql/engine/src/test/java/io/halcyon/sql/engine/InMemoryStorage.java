@@ -16,6 +16,7 @@ import io.halcyon.sql.fragment.FragmentRun;
 import io.halcyon.sql.fragment.LocalEntries;
 import io.halcyon.sql.fragment.MultiRangeFragment;
 import io.halcyon.sql.fragment.PageCounts;
+import io.halcyon.sql.fragment.SampleRequest;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Savepoints;
@@ -24,6 +25,7 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.WritePage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,6 +54,7 @@ public final class InMemoryStorage implements Storage {
   /// The cluster version.
   public int level = Integer.MAX_VALUE;
 
+  private static final int OWN_WRITES_LEVEL = 16;
   private static final int PAGE = 7;
 
   private static final PSortedMap<byte[], byte[]> NOTHING = TreePMap.empty(Arrays::compareUnsigned);
@@ -63,6 +66,9 @@ public final class InMemoryStorage implements Storage {
 
   /// Whether shards evaluate plan fragments.
   public boolean evaluates = true;
+
+  /// The number of shards that a sample pretends to come from.
+  public int sampledShards = 1;
 
   /// The sizes in bytes of the pages that shards have returned.
   public final List<Integer> evaluatedPages = new CopyOnWriteArrayList<>();
@@ -412,9 +418,36 @@ public final class InMemoryStorage implements Storage {
     }
 
     @Override
-    public byte[] firstBufferedKey(byte[] start, byte[] end) {
-      byte[] first = evaluates ? written.ceiling(start) : start;
-      return first == null || Arrays.compareUnsigned(first, end) > 0 ? end : first;
+    public long writeCount() {
+      return written.size();
+    }
+
+    @Override
+    public WritePage writesIn(KeyRange range, int countMax, long bytesMax) {
+      return WritePage.of(
+          written.subSet(range.start(), range.toBefore()).iterator(),
+          key -> new WritePage.Write(key, now.get(key)),
+          countMax,
+          bytesMax);
+    }
+
+    @Override
+    public boolean hasWritten(byte[] key) {
+      return written.contains(key);
+    }
+
+    @Override
+    public boolean canScanAtShards(KeyRange range) {
+      return evaluates && (level >= OWN_WRITES_LEVEL || writesIn(range, 1, 0).writes().isEmpty());
+    }
+
+    private PSortedMap<byte[], byte[]> overlaid(List<WritePage.Write> writes) {
+      PSortedMap<byte[], byte[]> rows = base;
+      for (WritePage.Write write : writes) {
+        rows =
+            write.value() == null ? rows.minus(write.key()) : rows.plus(write.key(), write.value());
+      }
+      return rows;
     }
 
     private LocalEntries local(NavigableMap<byte[], byte[]> snapshot) {
@@ -438,13 +471,21 @@ public final class InMemoryStorage implements Storage {
     }
 
     @Override
-    public ShardScan scanAtShards(List<KeyRange> ranges, byte[] request) {
+    public ShardScan scanAtShards(
+        List<KeyRange> ranges, byte[] request, List<WritePage.Write> writes) {
+      SampleRequest sample = SampleRequest.of(request);
+      if (sample != null) {
+        KeyRange range = ranges.getFirst();
+        return new InMemorySample(
+            base.subMap(range.start(), range.toBefore()), sample, sampledShards, COUNTS.get());
+      }
+      PSortedMap<byte[], byte[]> rows = overlaid(writes);
       MultiRangeFragment asked =
           MultiRangeFragment.of(request, ranges.getFirst().start(), ranges.getFirst().toBefore());
       byte[] fragment = asked.fragment();
       NavigableMap<byte[], byte[]> left = new TreeMap<>(Arrays::compareUnsigned);
-      asked.ranges().forEach(range -> left.putAll(base.subMap(range.start(), range.toBefore())));
-      LocalEntries local = local(base);
+      asked.ranges().forEach(range -> left.putAll(rows.subMap(range.start(), range.toBefore())));
+      LocalEntries local = local(rows);
       // Joins keep state from batch to batch.
       int batches = Fragment.of(fragment).joins().isEmpty() ? 1 : 20;
       return new ShardScan() {

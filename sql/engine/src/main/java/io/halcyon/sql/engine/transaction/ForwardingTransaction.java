@@ -4,6 +4,7 @@ import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
+import io.halcyon.sql.storage.WritePage;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -35,8 +36,23 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
-  public byte[] firstBufferedKey(byte[] start, byte[] end) {
-    return inner.firstBufferedKey(start, end);
+  public long writeCount() {
+    return inner.writeCount();
+  }
+
+  @Override
+  public WritePage writesIn(KeyRange range, int countMax, long bytesMax) {
+    return inner.writesIn(range, countMax, bytesMax);
+  }
+
+  @Override
+  public boolean hasWritten(byte[] key) {
+    return inner.hasWritten(key);
+  }
+
+  @Override
+  public boolean canScanAtShards(KeyRange range) {
+    return inner.canScanAtShards(range);
   }
 
   @Override

@@ -25,6 +25,7 @@ import io.halcyon.sql.storage.StorageTransaction.RangePart;
 import io.halcyon.sql.storage.StorageTransaction.RangesRequest;
 import io.halcyon.sql.storage.StorageTransaction.ScanPage;
 import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
+import io.halcyon.sql.storage.WritePage.Write;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -338,9 +339,9 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment) {
+  public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment, List<Write> writes) {
     ranges.forEach(range -> scannedTables.record(range.start()));
-    ShardScan scan = inner.scanAtShards(ranges, fragment);
+    ShardScan scan = inner.scanAtShards(ranges, fragment, writes);
     checkCatalogAfterRead();
     return scan;
   }

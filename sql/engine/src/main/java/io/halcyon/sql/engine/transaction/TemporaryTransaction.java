@@ -6,6 +6,7 @@ import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.WritePage.Write;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -77,13 +78,18 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public byte[] firstBufferedKey(byte[] start, byte[] end) {
-    return TemporaryRows.isTemporaryKey(start) ? start : inner.firstBufferedKey(start, end);
+  public boolean hasWritten(byte[] key) {
+    return TemporaryRows.isTemporaryKey(key) || inner.hasWritten(key);
   }
 
   @Override
-  public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment) {
-    return inner.scanAtShards(ranges, fragment);
+  public boolean canScanAtShards(KeyRange range) {
+    return !TemporaryRows.isTemporaryKey(range.start()) && inner.canScanAtShards(range);
+  }
+
+  @Override
+  public ShardScan scanAtShards(List<KeyRange> ranges, byte[] fragment, List<Write> writes) {
+    return inner.scanAtShards(ranges, fragment, writes);
   }
 
   @Override

@@ -14,7 +14,6 @@ import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -72,9 +71,6 @@ public final class EntrySource {
   private int pointsMax = Batch.ROWS;
   // The number of rows read from the first remaining range.
   private int rangeRows;
-  // The key just after the first key of that range's last page, if the page covered only that
-  // range.
-  private byte @Nullable [] lastPage;
   // The number of rows read from all ranges.
   private long rows;
   private long finished;
@@ -136,29 +132,32 @@ public final class EntrySource {
     return null;
   }
 
-  /// Returns the unread part of a long range, up to the transaction's first own write in it. Shards
-  /// can evaluate that part. Returns null if there is no such part.
+  /// Returns the unread part of a long range if shards can evaluate it; otherwise null.
   @Nullable KeyRange pushableRemainder() {
-    if (rangeRows < AccessCosts.LONG_ROWS || options.reverse() || remaining.isEmpty()) {
-      return null;
-    }
-    KeyRange rest = remaining.getFirst();
-    // If the last page contained an own write, the next one is probably too near for pushdown to
-    // pay off.
-    byte[] since = lastPage == null ? rest.start() : lastPage;
-    byte[] end = transaction.firstBufferedKey(since, rest.toBefore());
-    return Arrays.compareUnsigned(end, rest.start()) <= 0
-        ? null
-        : new KeyRange(rest.start(), end, rest.part());
+    KeyRange rest = remaining.peekFirst();
+    return rest != null
+            && rest.end() != null
+            && !options.reverse()
+            && (rangeRows >= AccessCosts.LONG_ROWS || beginsWithManyDeletions(rest))
+            && transaction.canScanAtShards(rest)
+        ? rest
+        : null;
   }
 
-  /// Skips the range that {@link #pushableRemainder} returned, because the caller reads it. The
-  /// remainder must qualify as long again.
-  void skip(KeyRange range) {
-    KeyRange rest = remaining.removeFirst();
-    if (!Arrays.equals(range.end(), rest.end())) {
-      remaining.addFirst(new KeyRange(range.toBefore(), rest.end(), rest.part()));
-    }
+  /// An ordinary read would fetch all the deleted rows before it finds that the range is long.
+  private boolean beginsWithManyDeletions(KeyRange range) {
+    int many = AccessCosts.LONG_ROWS;
+    return options.rowsMax() > many
+        && transaction.writeCount() >= many
+        && transaction.writesIn(range, 2 * many, PushdownScan.SEGMENT_BYTES_MAX).writes().stream()
+                .filter(write -> write.value() == null)
+                .count()
+            >= many;
+  }
+
+  /// Skips the range that {@link #pushableRemainder} returned, because the caller reads it.
+  void skipRemainder() {
+    remaining.removeFirst();
     rangeRows = 0;
   }
 
@@ -252,7 +251,6 @@ public final class EntrySource {
     if (page.more() && page.keys().size() < options.rowsEach()) {
       remaining.addFirst(range.behind(page.keys().getLast(), options.reverse()));
       rangeRows += page.keys().size();
-      lastPage = range.behind(page.keys().getFirst(), false).start();
     } else {
       finished++;
       rangeRows = 0;
@@ -279,7 +277,6 @@ public final class EntrySource {
       }
     }
     rangeRows = rests.isEmpty() ? 0 : rangeRows;
-    lastPage = null;
     finished += ranges.size() - rests.size();
     rests.reversed().forEach(remaining::addFirst);
     return new Page(keys, values, null);

@@ -21,7 +21,6 @@ import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +41,11 @@ record JoinFragments(
     List<RangeScan> scans = scans(access);
     if (scans == null
         || Lists.any(access.joins(), join -> !areEncodable(join.step().expressions()))) {
+      return null;
+    }
+    List<KeyRange> ranges = Lists.map(scans, RangeScan::range);
+    List<List<KeyRange>> segments = JoinSegments.split(transaction, ranges);
+    if (segments == null) {
       return null;
     }
     Iterator<RangeScan> colocated = scans.listIterator(1);
@@ -79,20 +83,56 @@ record JoinFragments(
             Integer.MAX_VALUE,
             joins);
     byte[] bytes = fragment.toBytes();
-    return bytes.length > PushdownScan.FRAGMENT_BYTES_MAX
-        ? null
-        : new ShardJoinSource(
-            start(scans, bytes),
-            scans.getFirst().counter,
-            fragment,
-            access,
-            keys -> rows(access.table().access(), keys),
-            context.expressionMemory());
+    if (bytes.length > PushdownScan.FRAGMENT_BYTES_MAX) {
+      return null;
+    }
+    scans.forEach(scan -> scan.counter.started());
+    return new ShardJoinSource(
+        segments,
+        segment ->
+            start(scans, segment, segment.equals(ranges) ? bytes : clipped(fragment, segment)),
+        scans.getFirst().counter,
+        fragment,
+        access,
+        keys -> rows(access.table().access(), keys),
+        context.expressionMemory());
   }
 
-  private ShardScan start(List<RangeScan> scans, byte[] fragment) {
-    ShardScan running = transaction.scanAtShards(Lists.map(scans, RangeScan::range), fragment);
-    scans.forEach(scan -> scan.counter.started());
+  /// Encodes the fragment with the colocated ranges of a segment. Beyond them, shards would
+  /// evaluate predicates on rows that the transaction may have replaced.
+  private static byte[] clipped(Fragment whole, List<KeyRange> segment) {
+    Iterator<KeyRange> ranges = segment.listIterator(1);
+    List<FragmentJoin> joins = new ArrayList<>();
+    for (FragmentJoin join : whole.joins()) {
+      if (join.right() instanceof FragmentJoin.Colocated right) {
+        KeyRange range = ranges.next();
+        joins.add(
+            new FragmentJoin(
+                join.step(),
+                new FragmentJoin.Colocated(right.scan(), range.start(), range.toBefore())));
+      } else {
+        joins.add(join);
+      }
+    }
+    return new Fragment(
+            whole.table(),
+            whole.index(),
+            whole.conditions(),
+            whole.columns(),
+            whole.groups(),
+            whole.topN(),
+            whole.enough(),
+            joins)
+        .toBytes();
+  }
+
+  /// Own rows are sent with their values, because the rows that they match are at the shards.
+  private ShardScan start(List<RangeScan> scans, List<KeyRange> segment, byte[] fragment) {
+    ShardScan running =
+        transaction.scanAtShards(
+            Lists.filter(segment, range -> !range.isEmpty()),
+            fragment,
+            JoinSegments.writes(transaction, segment));
     running.onPage(page -> {
       scans.getFirst().counter.evaluated(page);
       for (int i = 0; i < page.colocated().size(); i++) {
@@ -133,7 +173,7 @@ record JoinFragments(
       return null;
     }
     KeyRange range = ranges.getFirst();
-    return Arrays.equals(transaction.firstBufferedKey(range.start(), range.toBefore()), range.end())
+    return transaction.canScanAtShards(range)
         ? new RangeScan(
             new Fragment(
                 layout.table(),

@@ -44,13 +44,13 @@ final class PushdownKeySearch {
     if (!shards.residual().isEmpty()) {
       return null;
     }
-    shards.begin(range, counter);
+    shards.begin(List.of(range), counter);
     return new PushdownKeySearch(shards, keysOf);
   }
 
-  /// Returns the next keys as points, or an empty list at the end. The keys are sorted regardless
-  /// of which shard responds first, so that two statements do not lock the same rows in opposite
-  /// orders.
+  /// Returns the next keys as points, or an empty list at the end and when {@linkplain #nextOwnRows
+  /// own rows} are due. The keys are sorted regardless of which shard responds first, so that two
+  /// statements do not lock the same rows in opposite orders.
   ///
   /// @param count the minimum number of keys to return, if that many remain
   List<KeyRange> next(int count) {
@@ -62,6 +62,11 @@ final class PushdownKeySearch {
     keys.addAll(shards.skippedKeys());
     keys.sort(Arrays::compareUnsigned);
     return keys.stream().map(key -> new KeyRange(key, null, null)).toList();
+  }
+
+  /// See {@link PushdownScan#nextOwnRows}.
+  EntrySource.@Nullable Page nextOwnRows() {
+    return shards.nextOwnRows();
   }
 
   void close() {

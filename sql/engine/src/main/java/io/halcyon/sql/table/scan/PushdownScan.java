@@ -1,5 +1,6 @@
 package io.halcyon.sql.table.scan;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.RelationDescriptor;
@@ -21,6 +22,8 @@ import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.plan.logical.Fallibility;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.WritePage;
+import io.halcyon.sql.storage.WritePage.Write;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
@@ -34,10 +37,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Pushes the scan of the remainder of long ranges down to the shards. The shards evaluate the
 /// pushable predicates and the projection. If all predicates are pushed down, they also evaluate
-/// partial aggregates or a top-N. Owned by one thread.
+/// partial aggregates or a top-N.
+///
+/// The shards skip the keys that the transaction has written, and the caller evaluates {@linkplain
+/// #nextOwnRows its own rows}. A range with many such keys is scanned in segments. Owned by one
+/// thread.
 final class PushdownScan implements BatchSource {
   /// Half of the maximum size of an operation.
   static final int FRAGMENT_BYTES_MAX = 2 << 20;
+
+  /// Limit the own writes in one segment of a range, because each request for a page repeats them.
+  static final int SEGMENT_WRITES_MAX = 16 * Batch.ROWS;
+
+  static final int SEGMENT_BYTES_MAX = 1 << 20;
 
   private final StorageTransaction transaction;
   private final ExpressionMemory expressionMemory;
@@ -49,6 +61,13 @@ final class PushdownScan implements BatchSource {
   private final Deque<Batch> ready = new ArrayDeque<>();
   private final List<byte[]> skippedKeys = new ArrayList<>();
   private @Nullable ShardScan scan;
+  private ScanCounter counter = ScanCounter.NONE;
+  private List<KeyRange> ranges = List.of();
+  // The keys after the current segment; null if there are none.
+  private @Nullable KeyRange rest;
+  // Segments start small and grow, because the consumer may stop early.
+  private int segmentWrites = Batch.ROWS;
+  private EntrySource.@Nullable Page ownRows;
 
   private PushdownScan(
       StorageTransaction transaction,
@@ -179,36 +198,77 @@ final class PushdownScan implements BatchSource {
     return new Fragment.Groups(keys, aggregates);
   }
 
-  /// Starts to scan a range in which the transaction has not written.
-  void begin(KeyRange range, ScanCounter counter) {
-    scan = transaction.scanAtShards(range.start(), range.toBefore(), range.part(), bytes);
+  /// Starts to scan ascending ranges. All keys from the first range to the last count as read. Rows
+  /// between the ranges may be returned too.
+  void begin(List<KeyRange> wanted, ScanCounter scanCounter) {
+    ranges = wanted;
+    counter = scanCounter;
+    KeyRange first = wanted.getFirst();
+    beginSegment(
+        wanted.size() == 1 ? first : new KeyRange(first.start(), wanted.getLast().end(), null));
+  }
+
+  private void beginSegment(KeyRange unread) {
+    WritePage page = transaction.writesIn(unread, segmentWrites, SEGMENT_BYTES_MAX);
+    segmentWrites = Math.min(SEGMENT_WRITES_MAX, 4 * segmentWrites);
+    byte[] next = page.next();
+    rest = next == null ? null : new KeyRange(next, unread.end(), unread.part());
+    List<Write> skipped = new ArrayList<>();
+    List<byte[]> keys = new ArrayList<>();
+    List<byte[]> values = new ArrayList<>();
+    for (Write write : page.writes()) {
+      skipped.add(new Write(write.key(), null));
+      if (write.value() != null
+          && (ranges.size() == 1 || Lists.any(ranges, range -> range.contains(write.key())))) {
+        keys.add(write.key());
+        values.add(write.value());
+      }
+    }
+    ownRows = keys.isEmpty() ? null : new EntrySource.Page(keys, values, null);
+    scan =
+        transaction.scanAtShards(
+            List.of(next == null ? unread : new KeyRange(unread.start(), next, unread.part())),
+            ranges.size() == 1 ? bytes : new MultiRangeFragment(ranges, bytes).toBytes(),
+            skipped);
     scan.onPage(counter::evaluated);
   }
 
-  /// Starts to scan ascending ranges. All keys from the first range to the last count as read, and
-  /// the transaction must not have written any of them. Rows between the ranges may be returned
-  /// too.
-  void begin(List<KeyRange> ranges, ScanCounter counter) {
-    scan =
-        transaction.scanAtShards(
-            ranges.getFirst().start(),
-            ranges.getLast().toBefore(),
-            null,
-            new MultiRangeFragment(ranges, bytes).toBytes());
-    scan.onPage(counter::evaluated);
+  /// Returns whether all rows were returned, or no scan has begun.
+  boolean isFinished() {
+    return scan == null && ownRows == null && rest == null;
+  }
+
+  /// Returns a page of the entries that the transaction has written in the segment that the shards
+  /// have just finished; null if none is due. No predicate has been checked on them.
+  EntrySource.@Nullable Page nextOwnRows() {
+    EntrySource.Page all = ownRows;
+    if (all == null || scan != null) {
+      return null;
+    }
+    int count = Math.min(Batch.ROWS, all.keys().size());
+    ownRows = all.after(count);
+    counter.read(count);
+    return all.first(count);
   }
 
   /// Returns full-width rows, on which the {@link #residual} predicates have not been checked.
-  /// Returns null at the end of the range, or if no scan is in progress.
+  /// Returns null if the scan is finished, or {@linkplain #nextOwnRows own rows} are due.
   @Override
   public @Nullable Batch next() {
-    ShardScan running = scan;
-    while (running != null && ready.isEmpty()) {
+    while (ready.isEmpty()) {
+      ShardScan running = scan;
+      if (running == null) {
+        if (ownRows != null || rest == null) {
+          return null;
+        }
+        beginSegment(rest);
+        continue;
+      }
       byte[] output = running.next();
       if (output == null) {
         running.close();
         scan = null;
-        return null;
+        continue;
       }
       expressionMemory.onPageRead(output.length);
       ByteSource evaluated = FragmentOutput.open(output, skippedKeys::add);
@@ -218,7 +278,7 @@ final class PushdownScan implements BatchSource {
         ready.addAll(FragmentOutput.rows(fragment, evaluated));
       }
     }
-    return ready.isEmpty() ? null : widened(ready.remove());
+    return widened(ready.remove());
   }
 
   /// Returns and clears the keys of the rows that the shards skipped because they have out-of-line

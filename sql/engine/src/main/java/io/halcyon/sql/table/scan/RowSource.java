@@ -60,7 +60,6 @@ public final class RowSource implements BatchSource {
   private Conjunction residual = Conjunction.TRUE;
   // An error that is raised after the rows before the failing row have been returned.
   private @Nullable SqlError failure;
-  private boolean atShards;
   private boolean pushesDownSearch;
   private @Nullable PushdownKeySearch search;
   // Reads the rows whose keys the shards returned.
@@ -186,18 +185,15 @@ public final class RowSource implements BatchSource {
   /// Returns the next rows that shards have evaluated, and starts a pushdown for the rest of a long
   /// range if needed. Returns null if there are no such rows.
   private @Nullable Batch fromShards() {
-    if (!atShards) {
+    if (shards == null || shards.isFinished()) {
       KeyRange rest = entries.pushableRemainder();
       if (rest == null) {
         return null;
       }
-      shards().begin(rest, counter);
-      entries.skip(rest);
-      atShards = true;
+      shards().begin(List.of(rest), counter);
+      entries.skipRemainder();
     }
-    Batch batch = shards().next();
-    atShards = batch != null;
-    return batch;
+    return shards().next();
   }
 
   @Override
@@ -296,13 +292,13 @@ public final class RowSource implements BatchSource {
 
   private EntrySource.@Nullable Page nextPage() {
     KeyRange rest = pushesDownSearch && search == null ? entries.pushableRemainder() : null;
-    if (rest != null && passed * SEARCHED_PER_ROW_MIN <= examined) {
+    if (rest != null && examined > 0 && passed * SEARCHED_PER_ROW_MIN <= examined) {
       search =
           PushdownKeySearch.begin(
               transaction, index, access, rest, context, counter, layout::primaryKeys);
       pushesDownSearch = search != null;
       if (pushesDownSearch) {
-        entries.skip(rest);
+        entries.skipRemainder();
       }
     }
     while (true) {
@@ -313,9 +309,7 @@ public final class RowSource implements BatchSource {
       List<KeyRange> keys = keysFromShards();
       if (keys.isEmpty()) {
         found = null;
-        EntrySource.Page read = entries.next();
-        counter.read(read == null ? 0 : read.keys().size());
-        return read;
+        return ownRowsOrEntries();
       }
       found = new EntrySource(transaction, keys, EntrySource.RangeReadOptions.ALL, null);
     }
@@ -326,9 +320,20 @@ public final class RowSource implements BatchSource {
     if (search == null) {
       return shards == null ? List.of() : KeyRange.points(shards.skippedKeys());
     }
-    List<KeyRange> keys = search.next(DmlLockPolicy.SEARCH_ROWS_MAX);
-    search = keys.isEmpty() ? null : search;
-    return keys;
+    return search.next(DmlLockPolicy.SEARCH_ROWS_MAX);
+  }
+
+  /// Returns the own rows that shards have skipped, or else the next page of an ordinary read.
+  private EntrySource.@Nullable Page ownRowsOrEntries() {
+    EntrySource.Page own =
+        search != null ? search.nextOwnRows() : shards == null ? null : shards.nextOwnRows();
+    if (own != null) {
+      return own;
+    }
+    search = null;
+    EntrySource.Page read = entries.next();
+    counter.read(read == null ? 0 : read.keys().size());
+    return read;
   }
 
   private Batch projected(Batch rows) {

@@ -2,6 +2,7 @@ package io.halcyon.sql.table.scan;
 
 import io.halcyon.sql.access.JoinAccess;
 import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.fragment.FragmentOutput;
@@ -14,6 +15,7 @@ import io.halcyon.sql.value.Vector;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads the pages of a fragment with joins. The router joins the rows that the shards returned
 /// unjoined. Owned by one thread.
 final class ShardJoinSource implements BatchSource {
-  private final ShardScan scan;
+  private final Iterator<List<KeyRange>> segments;
+  private final Function<List<KeyRange>, ShardScan> starter;
   private final ScanCounter counter;
   private final Fragment fragment;
   private final JoinAccess access;
@@ -31,18 +34,22 @@ final class ShardJoinSource implements BatchSource {
   private final ExpressionMemory expressionMemory;
   private final Deque<Batch> joined = new ArrayDeque<>();
   private final Deque<Batch> unjoined = new ArrayDeque<>();
+  private @Nullable ShardScan scan;
   // Reads the rows with out-of-line values, for which the shards returned only keys.
   private @Nullable BatchSource skippedRows;
   private @Nullable BatchSource routerJoin;
 
+  /// @param segments see {@link JoinSegments}
   ShardJoinSource(
-      ShardScan scan,
+      List<List<KeyRange>> segments,
+      Function<List<KeyRange>, ShardScan> starter,
       ScanCounter counter,
       Fragment fragment,
       JoinAccess access,
       Function<List<byte[]>, BatchSource> rowsByKey,
       ExpressionMemory expressionMemory) {
-    this.scan = scan;
+    this.segments = segments.iterator();
+    this.starter = starter;
     this.counter = counter;
     this.fragment = fragment;
     this.access = access;
@@ -80,8 +87,22 @@ final class ShardJoinSource implements BatchSource {
     return source;
   }
 
+  private byte @Nullable [] nextPage() {
+    while (scan != null || segments.hasNext()) {
+      ShardScan running = scan == null ? starter.apply(segments.next()) : scan;
+      scan = running;
+      byte[] page = running.next();
+      if (page != null) {
+        return page;
+      }
+      running.close();
+      scan = null;
+    }
+    return null;
+  }
+
   private boolean readPage() {
-    byte[] page = scan.next();
+    byte[] page = nextPage();
     if (page == null) {
       return false;
     }
@@ -112,7 +133,9 @@ final class ShardJoinSource implements BatchSource {
 
   @Override
   public void close() {
-    scan.close();
+    if (scan != null) {
+      scan.close();
+    }
     counter.ended();
     if (skippedRows != null) {
       skippedRows.close();

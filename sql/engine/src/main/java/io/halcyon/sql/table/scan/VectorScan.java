@@ -22,6 +22,7 @@ import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.DenseVector;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -141,27 +142,34 @@ final class VectorScan implements BatchSource {
     PushdownSpec pushdown = new PushdownSpec(null, topN);
     RankedPage first =
         new RankedPage(topN, Lists.map(columns, OutputColumn::type), columns.size(), context);
-    byte[] end = lists.getLast().toBefore();
-    BatchSource source;
-    if (Arrays.equals(transaction.firstBufferedKey(lists.getFirst().start(), end), end)) {
-      PushdownScan shards = PushdownScan.of(transaction, entries, all, pushdown, context);
-      shards.begin(lists, counter);
-      source = shards;
-    } else {
-      // Only ordinary reads see the transaction's own writes.
-      source =
-          BatchSources.widened(
-              new RowSource(transaction, table, entries, read(lists), all, context)
-                  .withPushdown(pushdown),
-              held,
-              columns);
+    if (!transaction.canScanAtShards(
+        new KeyRange(lists.getFirst().start(), lists.getLast().end(), null))) {
+      RowSource rows = new RowSource(transaction, table, entries, read(lists), all, context);
+      try (BatchSource wide = BatchSources.widened(rows.withPushdown(pushdown), held, columns)) {
+        addAll(wide, first);
+      }
+      return first.rows();
     }
-    try (source) {
-      for (Batch rows = source.next(); rows != null; rows = source.next()) {
-        first.add(rows, rows);
+    RowDecoder decoder =
+        new RowDecoder(transaction, table.rows(), Set.copyOf(held), columns.size(), context);
+    try (PushdownScan shards = PushdownScan.of(transaction, entries, all, pushdown, context)) {
+      shards.begin(lists, counter);
+      while (!shards.isFinished()) {
+        addAll(shards, first);
+        EntrySource.Page own = shards.nextOwnRows();
+        if (own != null) {
+          Batch rows = decoder.decoded(entries, own);
+          first.add(rows, rows);
+        }
       }
     }
     return first.rows();
+  }
+
+  private static void addAll(BatchSource source, RankedPage page) {
+    for (Batch rows = source.next(); rows != null; rows = source.next()) {
+      page.add(rows, rows);
+    }
   }
 
   /// Returns the requested columns of the candidates that satisfy the predicates.

@@ -92,8 +92,11 @@ class ShardJoinTest {
   void ownWritesAreJoined(String table) {
     List<String> before = SQL.run(TOTALS);
     SQL.run("begin; delete from " + table + " where id = 4000");
-    assertThat(checked(TOTALS)).contains("Given Up For: Join at Router");
+    assertThat(checked(TOTALS)).contains("Colocated").doesNotContain("at Router");
     assertThat(SQL.run(TOTALS)).anyMatch(row -> !before.contains(row));
+
+    SQL.storage.level = 15;
+    assertThat(checked(TOTALS)).contains("Given Up For: Join at Router");
   }
 
   @Test

@@ -158,7 +158,7 @@ class ManyRowsIT {
     }
   }
 
-  /// Shards read what lies between its own writes; all of that counts as read.
+  /// Shards skip its own writes; the whole range counts as read.
   @Test
   void aTransactionThatHasWrittenSumsUpALongTableAndLosesToAChangeOfIt() throws Exception {
     try (Connection connection = connect();
