@@ -1,5 +1,6 @@
 package io.halcyon.sql.statistics;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.ColumnStatistics;
 import io.halcyon.sql.context.SessionContext;
@@ -11,6 +12,7 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Order;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -20,7 +22,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// A bounded random sample of a table's rows, taken in one pass, from which column statistics are
-/// computed. Owned by one thread.
+/// computed. The rows are offered either all, or as a cluster sample. Owned by one thread.
 ///
 /// Algorithm: R in Vitter, *Random Sampling with a Reservoir*, 1985.
 public final class Sample {
@@ -36,13 +38,28 @@ public final class Sample {
   private static final int VALUE_BYTES_MAX = 2_048;
 
   /// The placeholder for a value larger than {@link #VALUE_BYTES_MAX}.
-  private static final Object WIDE = new Object();
+  public static final Object WIDE = new Object();
 
   /// The sample shrinks to stay within this size, because tables are analyzed automatically.
   private static final long BYTES_MAX = ValueLimit.BYTES_MAX / 2;
 
+  /// A value in several rows of one cluster is common only if this many clusters have it.
+  private static final int COMMON_CLUSTERS_MIN = 5;
+
+  /// The position of a row in a cluster sample. A cluster is a series of rows that follow one
+  /// another at one shard.
+  ///
+  /// @param stride the expected distance in the table from the cluster's previous row; 0 if unknown
+  public record Place(int cluster, double stride) {}
+
+  /// @param number rows are numbered in the order in which they were offered
+  /// @param place null for a row that was drawn on its own
+  private record Row(@Nullable Object[] values, long number, @Nullable Place place) {}
+
+  private record Cell(Object value, Row row) {}
+
   private final RandomGenerator random;
-  private final List<@Nullable Object[]> rows = new ArrayList<>();
+  private final List<Row> rows = new ArrayList<>();
   private int rowsMax = ROWS_MAX;
   private long bytes;
   private long seen;
@@ -54,28 +71,33 @@ public final class Sample {
   /// Offers a batch of rows to the sample.
   public void add(Batch batch) {
     for (int row = 0; row < batch.size(); row++) {
-      seen++;
-      if (rows.size() < rowsMax) {
-        rows.add(kept(batch.row(row)));
-      } else {
-        long slot = random.nextLong(seen);
-        if (slot < rowsMax) {
-          bytes -= SizeEstimator.of(rows.set((int) slot, kept(batch.row(row))));
-        }
-      }
-      while (bytes > BYTES_MAX && rows.size() > 1) {
-        // Evicting a random row leaves a random sample.
-        Collections.swap(rows, random.nextInt(rows.size()), rows.size() - 1);
-        bytes -= SizeEstimator.of(rows.removeLast());
-        rowsMax = rows.size();
-      }
+      add(batch.row(row), null);
     }
   }
 
-  private @Nullable Object[] kept(@Nullable Object[] row) {
+  /// Offers a row. The rows of a cluster must follow one another.
+  public void add(@Nullable Object[] row, @Nullable Place place) {
+    seen++;
+    if (rows.size() < rowsMax) {
+      rows.add(kept(row, place));
+    } else {
+      long slot = random.nextLong(seen);
+      if (slot < rowsMax) {
+        bytes -= SizeEstimator.of(rows.set((int) slot, kept(row, place)).values);
+      }
+    }
+    while (bytes > BYTES_MAX && rows.size() > 1) {
+      // Evicting a random row leaves a random sample.
+      Collections.swap(rows, random.nextInt(rows.size()), rows.size() - 1);
+      bytes -= SizeEstimator.of(rows.removeLast().values);
+      rowsMax = rows.size();
+    }
+  }
+
+  private Row kept(@Nullable Object[] row, @Nullable Place place) {
     Arrays.setAll(row, i -> SizeEstimator.ofValue(row[i]) > VALUE_BYTES_MAX ? WIDE : row[i]);
     bytes += SizeEstimator.of(row);
-    return row;
+    return new Row(row, seen, place);
   }
 
   /// Declares that the added rows were themselves a random sample of `population` rows.
@@ -93,24 +115,25 @@ public final class Sample {
   /// @param index the column's position in the sampled rows
   public ColumnStatistics column(int index, RelationDescriptor.Column column) {
     SqlType type = column.type();
-    List<Object> values = new ArrayList<>();
-    for (@Nullable Object[] row : rows) {
-      Object value = row[index];
+    List<Cell> cells = new ArrayList<>();
+    for (Row row : rows) {
+      Object value = row.values[index];
       if (value != null) {
-        values.add(value);
+        cells.add(new Cell(value, row));
       }
     }
-    double nullFraction = rows.isEmpty() ? 0 : 1 - (double) values.size() / rows.size();
+    double nullFraction = rows.isEmpty() ? 0 : 1 - (double) cells.size() / rows.size();
     if (!Order.exists(type)) {
       return new ColumnStatistics(type, nullFraction, 0, List.of(), List.of(), List.of());
     }
-    int present = values.size();
-    values.removeIf(WIDE::equals);
+    int present = cells.size();
+    cells.removeIf(cell -> WIDE.equals(cell.value));
     // Statistics are stored without a collation, so that they outlive its version.
-    Comparator<Object> order = Order.of(type.collated(null));
-    values.sort(order);
-    List<Run> runs = runs(values, order);
-    double distinct = distinct(runs, present - values.size(), present, seen * (1 - nullFraction));
+    Comparator<Cell> order = Comparator.comparing(Cell::value, Order.of(type.collated(null)));
+    cells.sort(order);
+    List<Run> runs = runs(cells, order);
+    List<Object> values = Lists.map(cells, Cell::value);
+    double distinct = distinct(cells, runs, present, seen * (1 - nullFraction));
     List<Run> common =
         common(runs, values.size(), distinct).stream()
             .filter(run -> isShort(type, values.get(run.start())))
@@ -127,32 +150,68 @@ public final class Sample {
   }
 
   /// A run of equal values in the sorted sample.
-  private record Run(int start, int length) {}
+  ///
+  /// @param clusters how many clusters have the value; a row that was drawn on its own is one
+  private record Run(int start, int length, int clusters) {}
 
-  private static List<Run> runs(List<Object> sorted, Comparator<Object> order) {
+  private static List<Run> runs(List<Cell> sorted, Comparator<Cell> order) {
     List<Run> runs = new ArrayList<>();
     int start = 0;
     for (int i = 1; i <= sorted.size(); i++) {
       if (i == sorted.size() || order.compare(sorted.get(start), sorted.get(i)) != 0) {
-        runs.add(new Run(start, i - start));
+        runs.add(new Run(start, i - start, clusters(sorted.subList(start, i))));
         start = i;
       }
     }
     return runs;
   }
 
+  private static int clusters(List<Cell> cells) {
+    BitSet clusters = new BitSet();
+    int alone = 0;
+    for (Cell cell : cells) {
+      if (cell.row.place == null) {
+        alone++;
+      } else {
+        clusters.set(cell.row.place.cluster);
+      }
+    }
+    return alone + clusters.cardinality();
+  }
+
   /// Estimates the number of distinct values by Duj1 (Haas and Stokes, *Estimating the number of
-  /// classes in a finite population*, 1998).
+  /// classes in a finite population*, 1998). A value counts once in each cluster (Chaudhuri et al.,
+  /// *Effective use of block-level sampling in statistics estimation*, 2004).
   ///
-  /// @param wide how many of the sampled values are in no run
-  private static double distinct(List<Run> runs, int wide, int sampled, double all) {
+  /// @param sampled the number of sampled values, including the wide ones that are in no run
+  private static double distinct(List<Cell> sorted, List<Run> runs, int sampled, double all) {
     if (sampled == 0) {
       return 0;
     }
-    double once = runs.stream().filter(run -> run.length() == 1).count() + wide;
+    int wide = sampled - sorted.size();
+    double once = runs.stream().filter(run -> run.clusters == 1).count() + wide;
+    double counted = runs.stream().mapToLong(Run::clusters).sum() + wide;
     double different = runs.size() + wide;
-    double estimate = sampled * different / (sampled - once + once * sampled / all);
-    return Math.clamp(estimate, different, Math.max(different, all));
+    double estimate = counted * different / (counted - once + once * sampled / all);
+    double wideRows = all * wide / sampled;
+    double most = wideRows + transitions(sorted, runs).distinctMax(all - wideRows);
+    return Math.clamp(estimate, different, Math.max(different, most));
+  }
+
+  private static ClusterTransitions transitions(List<Cell> sorted, List<Run> runs) {
+    record Numbered(long row, Place place, int value) {}
+    List<Numbered> clustered = new ArrayList<>();
+    for (Run run : runs) {
+      for (Cell cell : sorted.subList(run.start, run.start + run.length)) {
+        if (cell.row.place != null) {
+          clustered.add(new Numbered(cell.row.number, cell.row.place, run.start));
+        }
+      }
+    }
+    clustered.sort(Comparator.comparingLong(Numbered::row));
+    ClusterTransitions transitions = new ClusterTransitions();
+    clustered.forEach(each -> transitions.add(each.place, each.value));
+    return transitions;
   }
 
   /// Returns the most common values: all repeated values if there are few, otherwise those more
@@ -162,6 +221,7 @@ public final class Sample {
     double least = all ? 2 : Math.max(2, 1.25 * sampled / Math.max(1, distinct));
     return runs.stream()
         .filter(run -> run.length() >= least)
+        .filter(run -> all || run.clusters() >= Math.min(run.length(), COMMON_CLUSTERS_MIN))
         .sorted(Comparator.comparingInt(Run::length).reversed())
         .limit(VALUES_MAX)
         .toList();

@@ -39,7 +39,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs `ANALYZE`. Reads the tables in a snapshot of committed data and writes the statistics in a
-/// separate transaction. Neither uses the session's transaction, so the full scan causes no
+/// separate transaction. Neither uses the session's transaction, so the reads cause no
 /// serialization failures. Thread-safe.
 public final class AnalyzeRunner {
   private final Storage storage;
@@ -294,8 +294,7 @@ public final class AnalyzeRunner {
       RelationDescriptor relation = table.relation(reader.snapshot().schemaName(table.schema()));
       reader.storage().markBulk();
       Sample sample =
-          new TableSampler(reader.tables(), context, cancelled)
-              .sample(relation, columns, storage.clusterVersion() >= TableSampler.AT_SHARDS_LEVEL);
+          new TableSampler(storage, reader, context, cancelled).sample(table, relation, columns);
       sampledAt = Math.min(sampledAt, reader.storage().readTimestamp());
       Map<Integer, ColumnStatistics> ofColumns = new HashMap<>();
       for (int i = 0; i < columns.size(); i++) {

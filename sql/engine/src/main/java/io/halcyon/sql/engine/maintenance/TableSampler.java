@@ -8,17 +8,21 @@ import io.halcyon.sql.bound.BoundExpression.Call;
 import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.fragment.SampleRequest;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.statistics.Sample;
+import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.scan.TableReader;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -28,25 +32,38 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
-/// Draws the sample of a table for `ANALYZE`. The shards count the rows first, and then send each
-/// with the probability that fills the sample. Owned by one thread.
-
+/// Draws the sample of a table for `ANALYZE`. A small table is read in full, and a large one by a
+/// {@link ClusterSampler}.
+///
+/// Below cluster version 16 the shards count all rows instead, and then send each with the
+/// probability that fills the sample. Owned by one thread.
 final class TableSampler implements ExpressionMemory {
-  /// The cluster version from which all nodes can sample.
-  static final int AT_SHARDS_LEVEL = 13;
+  /// The cluster version from which all nodes can evaluate `random()`.
+  private static final int RANDOM_ROWS_LEVEL = 13;
 
   private static final Position NOWHERE = new Position(0);
 
-  /// A table with at most this many rows is read in full.
-  private static final long WHOLE_ROWS_MAX = 2L * Sample.ROWS_MAX;
+  /// A table within both limits is read in full.
+  private static final long WHOLE_ROWS_MAX = 4L * Sample.ROWS_MAX;
 
+  private static final long WHOLE_BYTES_MAX = 256 << 20;
+
+  private final Storage storage;
+  private final EngineTransaction reader;
   private final TableReader tables;
   private final BooleanSupplier cancelled;
   private final EvaluationContext context;
 
-  TableSampler(TableReader tables, SessionContext session, BooleanSupplier cancelled) {
-    this.tables = tables;
+  TableSampler(
+      Storage storage,
+      EngineTransaction reader,
+      SessionContext session,
+      BooleanSupplier cancelled) {
+    this.storage = storage;
+    this.reader = reader;
+    this.tables = reader.tables();
     this.cancelled = cancelled;
     // The session's own random numbers must not depend on ANALYZE.
     this.context =
@@ -58,11 +75,25 @@ final class TableSampler implements ExpressionMemory {
             this);
   }
 
-  /// @param atShards whether all nodes can sample; otherwise every row is sent to the router
-  Sample sample(RelationDescriptor table, List<Integer> columns, boolean atShards) {
-    long count = atShards ? count(table) : 0;
+  Sample sample(TableDescriptor table, RelationDescriptor relation, List<Integer> columns) {
+    int level = storage.clusterVersion();
+    if (level < SampleRequest.LEVEL) {
+      return scan(relation, columns, level < RANDOM_ROWS_LEVEL ? 0 : count(relation));
+    }
+    ClusterSampler clusters = ClusterSampler.draw(storage, reader, table, context);
+    if (clusters.rows() <= WHOLE_ROWS_MAX && clusters.bytes(storage) <= WHOLE_BYTES_MAX) {
+      return scan(relation, columns, 0);
+    }
+    RandomGenerator random = Randomness.seeded(table.id());
+    Sample sample = new Sample(random);
+    clusters.read(columns, sample, random);
+    return sample;
+  }
+
+  /// @param count the number of rows, for the shards to choose among them; 0 to read all
+  private Sample scan(RelationDescriptor table, List<Integer> columns, long count) {
     List<BoundExpression> chosen = new ArrayList<>();
-    if (count > WHOLE_ROWS_MAX) {
+    if (count > 2L * Sample.ROWS_MAX) {
       Call random = new Call(NOWHERE, function("random"), Types.FLOAT8, -1, List.of(), false);
       Comparisons.compare(
           random,
