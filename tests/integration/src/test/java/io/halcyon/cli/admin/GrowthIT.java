@@ -45,7 +45,7 @@ class GrowthIT {
   /// Over 1 MiB after compression, which a bulk load writes as table files.
   private static final String FILL =
       "CREATE TABLE filler AS SELECT (SELECT string_agg(md5(i || '/' || j), '') FROM"
-          + " generate_series(1, 10) j) FROM generate_series(1, 6000) i";
+          + " generate_series(1, 10) j) FROM generate_series(1, 8000) i";
 
   private static ShardingConfig eager(long splitBytes) {
     return new ShardingConfig(splitBytes, 1_000_000, Duration.ofSeconds(1), Duration.ofSeconds(1));
