@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -173,6 +174,7 @@ public final class BulkAccess {
   ///
   /// @param writes the transaction's own, in key order; each is sent to the shard of its key
   /// @param reservations supplies, on the scan's thread, the memory reservation for the next page
+  /// @param isBulk tells for each page whether the shard should leave it out of its load
   /// @param pusher reads keys in the transaction, which pushes or resolves the intents on them
   public RunningScan scan(
       Range range,
@@ -180,6 +182,7 @@ public final class BulkAccess {
       List<WritePage.Write> writes,
       TrafficMeter meter,
       Supplier<@Nullable MessageReservation> reservations,
+      BooleanSupplier isBulk,
       Consumer<List<byte[]>> pusher) {
     ShardMap map = calls.map();
     byte[] part = range.part();
@@ -188,7 +191,17 @@ public final class BulkAccess {
             ? map.shardsOf(range.start(), range.end())
             : List.of(map.ownerOf(StoredKey.partToken(range.start(), part)));
     return new RunningScan(
-        calls, map, shards, range, fragment, writes, meter, prefetchMemory, reservations, pusher);
+        calls,
+        map,
+        shards,
+        range,
+        fragment,
+        writes,
+        meter,
+        prefetchMemory,
+        reservations,
+        isBulk,
+        pusher);
   }
 
   /// Removes all keys of a range within one storage id.

@@ -46,6 +46,7 @@ import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +81,7 @@ public final class RunningScan implements ShardScan {
   private final TrafficMeter meter;
   private final BlockingQueue<ShardResponse> responses = new LinkedBlockingQueue<>();
   private final MemoryReservation prefetched;
+  private final BooleanSupplier isBulk;
   private final Consumer<List<byte[]>> pusher;
   private final Supplier<@Nullable MessageReservation> reservations;
   private final Deque<Part> unrequested = new ArrayDeque<>();
@@ -142,7 +144,9 @@ public final class RunningScan implements ShardScan {
       TrafficMeter meter,
       MemoryPool prefetchMemory,
       Supplier<@Nullable MessageReservation> reservations,
+      BooleanSupplier isBulk,
       Consumer<List<byte[]>> pusher) {
+    this.isBulk = isBulk;
     this.pusher = pusher;
     this.reservations = reservations;
     this.prefetched = prefetchMemory.newReservation();
@@ -195,6 +199,7 @@ public final class RunningScan implements ShardScan {
             .setEnd(end)
             .setReadTimestamp(readAt)
             .setFollowerRead(followerRead)
+            .setBulk(isBulk.getAsBoolean())
             .addAllWrites(part.writes)
             .setShards(shardCount)
             .setFragment(fragment);

@@ -52,6 +52,7 @@ class RunningScanTest {
             List.of(),
             new TrafficMeter(),
             () -> null,
+            () -> false,
             _ -> {});
   }
 
@@ -124,6 +125,7 @@ class RunningScanTest {
               List.of(),
               new TrafficMeter(),
               () -> null,
+              () -> false,
               _ -> {})) {
         assertThatThrownBy(scan::next)
             .asInstanceOf(InstanceOfAssertFactories.type(SqlError.class))

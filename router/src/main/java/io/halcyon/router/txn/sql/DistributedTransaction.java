@@ -304,6 +304,7 @@ final class DistributedTransaction implements StorageTransaction {
             writes,
             meter == null ? new TrafficMeter() : meter,
             reservations,
+            driver::isBulk,
             this::push);
     if (!driver.metadata().readOnly()) {
       // A replay compares rows in their order, and sums of floats depend on it.
@@ -587,6 +588,11 @@ final class DistributedTransaction implements StorageTransaction {
       throw new HalcyonException(
           new Failure.TxnTooLarge(config.ofSession(0).describeWriteLimits()));
     }
+  }
+
+  @Override
+  public void markBulk() {
+    driver.markBulk();
   }
 
   @Override
