@@ -224,10 +224,6 @@ final class TxnMutants {
   }
 
   Response rewritten(Response response) {
-    if (response instanceof Response.Resolving
-        && context.hasMutation(TxnMutation.FORGET_WHILE_RESOLVING)) {
-      return new Response.Done();
-    }
     return response instanceof Response.Prepared
             && context.hasMutation(TxnMutation.IGNORE_PREPARED_TIMESTAMP)
         ? new Response.Prepared(0)

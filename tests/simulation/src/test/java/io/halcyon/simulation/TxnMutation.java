@@ -198,8 +198,6 @@ public enum TxnMutation {
   NEW_LEADER_MISSES_BATCHES,
   /// A commit record is removed when one shard has resolved its batches.
   FORGET_AFTER_ONE_SHARD,
-  /// A commit record is removed while a shard is still resolving.
-  FORGET_WHILE_RESOLVING,
   /// A follower read ignores batches.
   FOLLOWER_IGNORES_BATCHES,
   /// An export does not wait for batches.

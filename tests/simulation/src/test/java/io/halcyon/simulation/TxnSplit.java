@@ -19,6 +19,7 @@ final class TxnSplit {
   private @Nullable LogEntry first;
   // Whether the split waits until a coordinator is about to resolve a commit's batches.
   private boolean awaitsResolution;
+  private long publishFromNanos;
   private boolean finished;
 
   /// @param ring the ring after the split
@@ -44,6 +45,8 @@ final class TxnSplit {
     boolean begins = awaitsResolution;
     awaitsResolution = false;
     if (begins) {
+      // The routers keep the old ring for long enough that the parent can answer them.
+      publishFromNanos = cluster.scheduler().now() + cluster.scheduler().between(1, 600);
       round();
     }
     return begins;
@@ -76,7 +79,7 @@ final class TxnSplit {
       if (!(awaitsResolution && cluster.faultsActive()) && !awaitsBatch(parent)) {
         parent.handover().split(ring);
       }
-    } else if (parent.leads()) {
+    } else if (parent.leads() && cluster.scheduler().now() >= publishFromNanos) {
       cluster
           .network()
           .send(
