@@ -63,7 +63,7 @@ final class TxnClient {
     if (!stopped) {
       RandomGenerator random = cluster.scheduler().random();
       if (context.writingMany() && random.nextBoolean()) {
-        run(TxnProgram.large(nextRequest(), random));
+        run(TxnProgram.large(nextRequest(), context.keysOfLarge(), random));
       } else if (context.replaying() && random.nextInt(4) > 0) {
         run(TxnReplay.program(nextRequest(), context.locking(), random));
       } else if (context.lockingKeys() && random.nextInt(5) > 0) {

@@ -125,8 +125,9 @@ record TxnProgram(
     return new TxnProgram(request, keys.getFirst(), isolation, steps);
   }
 
-  /// Returns a program that writes or deletes most keys, possibly after a scan or a lock.
-  static TxnProgram large(RequestId request, RandomGenerator random) {
+  /// Returns a program that writes or deletes most of the given keys, possibly after a scan or a
+  /// lock.
+  static TxnProgram large(RequestId request, List<Key> keys, RandomGenerator random) {
     List<Step> steps = new ArrayList<>();
     switch (random.nextInt(4)) {
       case 0 -> steps.add(scan(random));
@@ -136,7 +137,7 @@ record TxnProgram(
                   new TxnCommand.Lock(List.of(any(random)), LockMode.EXCLUSIVE, WaitPolicy.WAIT)));
       default -> {}
     }
-    for (Key key : TxnSimulationContext.KEYS) {
+    for (Key key : keys) {
       int dice = random.nextInt(8);
       if (dice == 0) {
         steps.add(new Step.Say(new TxnCommand.Put(key, null)));

@@ -190,6 +190,14 @@ final class TxnSimulationContext {
     writingMany = true;
   }
 
+  /// Returns the keys that such transactions choose from. A mutation of the keys between those of a
+  /// batch needs gaps, which are otherwise rare.
+  List<Key> keysOfLarge() {
+    return hasMutation(TxnMutation.BATCH_LOCKS_ITS_SPAN)
+        ? List.of(KEYS.get(0), KEYS.get(1), KEYS.get(4))
+        : KEYS;
+  }
+
   boolean writingMany() {
     return writingMany;
   }
