@@ -167,7 +167,7 @@ final class ReadSet {
       }
     });
     locks.forEach((key, from) -> {
-      if (!held.test(key) && verified.mode(key) == null) {
+      if (verified.mode(key) == null && !held.test(key)) {
         add(byShard, routing, new Check(Span.point(key), from), timestamp);
       }
     });
