@@ -50,11 +50,14 @@ final class ShardSampler {
   private void add(KeyBlock block, KeySample.Builder sample) {
     going.run();
     blocksRead++;
-    keysRead += block.keys().size();
+    keysRead += block.keys().size() + block.following().size();
     List<byte[]> owned = Lists.filter(block.keys(), owns);
     if (!owned.isEmpty()) {
       sample.add(
-          owned, (double) block.bytes() * owned.size() / block.keys().size(), block.weight());
+          owned,
+          Lists.filter(block.following(), owns),
+          (double) block.bytes() * owned.size() / block.keys().size(),
+          block.weight());
     }
   }
 

@@ -44,6 +44,9 @@ public final class BlockSampler {
 
   private static final int TOMBSTONES_MAX = 16_384;
 
+  private static final int FOLLOWING_MAX = 32;
+  private static final int FOLLOWING_TOMBSTONES_MAX = 256;
+
   private static final byte[] NO_BYTES = new byte[0];
 
   private record Bounds(byte[] low, byte[] high) {}
@@ -71,7 +74,7 @@ public final class BlockSampler {
     while (!pending.isEmpty()) {
       Stratum stratum = pending.pop();
       if (!trySplit(stratum)) {
-        consumer.accept(read(stratum));
+        consumer.accept(read(stratum, end));
       }
     }
   }
@@ -144,7 +147,7 @@ public final class BlockSampler {
 
   /// Returns the first and the last key within bounds, as far as tombstones do not hide them.
   private Bounds tightened(Bounds bounds) {
-    try (BoundedIterator iterator = open(bounds)) {
+    try (BoundedIterator iterator = open(bounds, TOMBSTONES_MAX)) {
       if (!iterator.seekToFirst()) {
         return iterator.hasGivenUp() ? bounds : new Bounds(bounds.low, bounds.low);
       }
@@ -153,10 +156,10 @@ public final class BlockSampler {
     }
   }
 
-  private KeyBlock read(Stratum block) {
+  private KeyBlock read(Stratum block, byte[] end) {
     List<byte[]> keys = new ArrayList<>();
     long bytes = 0;
-    try (BoundedIterator iterator = open(block.keys)) {
+    try (BoundedIterator iterator = open(block.keys, TOMBSTONES_MAX)) {
       for (boolean found = iterator.seekToFirst();
           found && keys.size() < KEYS_MAX;
           found = iterator.next()) {
@@ -164,12 +167,25 @@ public final class BlockSampler {
         bytes += iterator.keyLength() + iterator.value(NO_BYTES) - Layout.NEWEST_HEADER;
       }
     }
-    return new KeyBlock(keys, bytes, block.weight);
+    int wanted = Math.min(keys.size() - 1, FOLLOWING_MAX);
+    List<byte[]> following =
+        wanted > 0 ? leading(new Bounds(block.keys.high, end), wanted) : List.of();
+    return new KeyBlock(keys, following, bytes, block.weight);
   }
 
-  private BoundedIterator open(Bounds bounds) {
+  private List<byte[]> leading(Bounds bounds, int count) {
+    List<byte[]> keys = new ArrayList<>();
+    try (BoundedIterator iterator = open(bounds, FOLLOWING_TOMBSTONES_MAX)) {
+      while (keys.size() < count && (keys.isEmpty() ? iterator.seekToFirst() : iterator.next())) {
+        keys.add(iterator.key());
+      }
+    }
+    return keys;
+  }
+
+  private BoundedIterator open(Bounds bounds, int tombstonesMax) {
     return BoundedIterator.skippingAtMost(
-        TOMBSTONES_MAX, database, ColumnFamily.NEWEST, bounds.low, bounds.high);
+        tombstonesMax, database, ColumnFamily.NEWEST, bounds.low, bounds.high);
   }
 
   /// Returns the key halfway between two others, which are read as binary fractions; null if there

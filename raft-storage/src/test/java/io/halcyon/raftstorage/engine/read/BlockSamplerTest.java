@@ -169,6 +169,8 @@ class BlockSamplerTest {
     List<KeyBlock> blocks = sample(DRAWS);
 
     assertThat(blocks).allMatch(block -> block.weight() == 1);
+    assertThat(blocks.getFirst().following().getFirst()).isEqualTo(blocks.get(1).keys().getFirst());
+    assertThat(blocks.getLast().following()).isEmpty();
     assertThat(blocks.stream().flatMap(block -> block.keys().stream()).map(StoreFixture::text))
         .containsExactlyElementsOf(IntStream.range(0, 2_000).mapToObj(Keys.DENSE::of).toList());
   }

@@ -38,7 +38,10 @@ final class InMemorySample implements ShardScan {
         int from = random.nextInt(first, end) * BLOCK_KEYS;
         List<byte[]> block = keys.subList(from, Math.min(keys.size(), from + BLOCK_KEYS));
         counts.rowsEvaluated += block.size();
-        sample.add(block, block.stream().mapToInt(key -> key.length).sum(), end - first);
+        int after = from + block.size();
+        List<byte[]> following =
+            keys.subList(after, Math.min(keys.size(), after + block.size() - 1));
+        sample.add(block, following, block.stream().mapToInt(key -> key.length).sum(), end - first);
       }
       pages.add(sample.build(own.keys()).toBytes());
     }

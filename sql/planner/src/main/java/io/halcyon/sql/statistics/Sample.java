@@ -167,6 +167,9 @@ public final class Sample {
   }
 
   private static int clusters(List<Cell> cells) {
+    if (cells.size() == 1) {
+      return 1;
+    }
     BitSet clusters = new BitSet();
     int alone = 0;
     for (Cell cell : cells) {

@@ -94,15 +94,20 @@ public record KeySample(double rows, double bytes, double rate, List<List<byte[]
     }
 
     /// @param keys all keys of a short range, ascending; at least one
-    /// @param size of the keys and their values
+    /// @param following some keys directly after the range
+    /// @param size of the range's keys and their values
     /// @param weight the inverse of the probability with which the range was drawn
-    public void add(List<byte[]> keys, double size, double weight) {
-      // Blocks begin at round values, so their first keys are not typical.
+    public void add(List<byte[]> keys, List<byte[]> following, double size, double weight) {
+      // Blocks tend to begin where a key column changes. Their first keys are therefore not
+      // typical, and a cluster that stayed within its block would never show such a change.
       int first = random.nextInt(keys.size());
+      List<byte[]> order = new ArrayList<>(keys.subList(first, keys.size()));
+      order.addAll(following);
+      order.addAll(keys.subList(0, first));
       List<byte[]> kept = new ArrayList<>();
       int keptBytes = 0;
       while (kept.size() < Math.min(keys.size(), BLOCK_KEYS_MAX) && keptBytes < BLOCK_BYTES_MAX) {
-        kept.add(keys.get((first + kept.size()) % keys.size()));
+        kept.add(order.get(kept.size()));
         keptBytes += kept.getLast().length;
       }
       Block block = new Block(kept, weight * keys.size());

@@ -115,7 +115,7 @@ final class ClusterSampler {
         for (List<byte[]> keys : shard.thinned(rate, random).clusters()) {
           for (int i = 0; i < keys.size(); i++) {
             double stride = i == 0 ? 0 : stride(keys.get(i - 1), keys.get(i), rows / shard.rows());
-            places.put(new Bytes(keys.get(i)), new Sample.Place(clusters, stride));
+            places.putIfAbsent(new Bytes(keys.get(i)), new Sample.Place(clusters, stride));
           }
           clusters++;
         }

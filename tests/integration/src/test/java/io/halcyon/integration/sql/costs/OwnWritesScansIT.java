@@ -130,7 +130,7 @@ class OwnWritesScansIT {
 
     write("DELETE FROM $t WHERE id % 6 > 0");
     write("DELETE FROM $u WHERE id % 12 = 0");
-    checkTraffic(2_000);
+    checkTraffic(4_000);
   }
 
   /// @param otherBytes what a query may receive apart from the rows of its pages
