@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Applies a transaction's uncommitted writes to the rows of one page, on their way from the store
-/// to a visitor. A write hides the stored row of its key. If it has a value, the visitor gets that
+/// Applies a transaction's uncommitted writes to the rows of one page, between the store and a
+/// visitor. A write hides the stored row of its key. If it has a value, the visitor gets that
 /// instead, in key order.
 ///
 /// Cached batches have no keys, so a batch that includes a written key bypasses the scan cache.
