@@ -11,7 +11,7 @@ import io.halcyon.raftstorage.engine.rocks.RocksSettings;
 ///   with the largest is flushed
 /// @param shardWriteBufferBytes memtable of one column family before it is flushed, at most; each
 ///   replica takes up to a third less, so that those of a shard do not flush at the same time. SST
-///   files have twice this size, from 16 to 64 MiB
+///   files have this size, from 16 to 64 MiB
 /// @param recentRowsBytes heap for the row cache, shared by all stores; a power of two of at least
 ///   64 KiB, or 0 for none
 /// @param scanCacheBytes heap for the scan cache, which holds columns of long SQL range scans,
@@ -34,8 +34,21 @@ public record StorageConfig(
     implements RocksSettings {
   private static final long MIB = 1024 * 1024;
 
+  /// Every fourth flush rewrites the files that its keys span, which in a small store are all. That
+  /// cost for each write is inversely proportional to this size.
+  private static final long SHARD_WRITE_BUFFER_BYTES = 16 * MIB;
+
   public static final StorageConfig DEFAULT =
-      new StorageConfig(128 * MIB, 48 * MIB, 8 * MIB, 32 * MIB, 16 * MIB, 256 * MIB, 2, 2048, true);
+      new StorageConfig(
+          128 * MIB,
+          48 * MIB,
+          SHARD_WRITE_BUFFER_BYTES,
+          32 * MIB,
+          16 * MIB,
+          256 * MIB,
+          2,
+          2048,
+          true);
 
   public StorageConfig {
     atLeast("node.storage.cache-bytes", cacheBytes, MIB);
@@ -54,7 +67,8 @@ public record StorageConfig(
     atLeast("node.storage.compaction-bytes-per-second", compactionBytesPerSecond, 0);
     atLeast("node.storage.background-jobs", backgroundJobs, 1);
     atLeast("node.storage.open-files-max", openFilesMax, 16);
-    if (shardWriteBufferBytes > writeBufferBytesMax) {
+    // Lowering only the shared limit is no error; that limit then causes the flushes.
+    if (shardWriteBufferBytes > Math.max(writeBufferBytesMax, SHARD_WRITE_BUFFER_BYTES)) {
       throw new IllegalArgumentException(
           "node.storage.shard-write-buffer-bytes = "
               + shardWriteBufferBytes

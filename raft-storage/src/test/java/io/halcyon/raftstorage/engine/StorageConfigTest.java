@@ -16,8 +16,16 @@ class StorageConfigTest {
   }
 
   @Test
+  void theBudgetAloneCanBeLowered() {
+    long shardBytes = StorageConfig.DEFAULT.shardWriteBufferBytes();
+    var config = new StorageConfig(8 << 20, 8 << 20, shardBytes, 0, 0, 0, 1, 64, false);
+
+    assertThat(config.writeBufferBytesMax()).isLessThan(config.shardWriteBufferBytes());
+  }
+
+  @Test
   void aShardsBufferMustFitTheBudget() {
-    assertThatThrownBy(() -> new StorageConfig(8 << 20, 8 << 20, 16 << 20, 0, 0, 0, 1, 64, false))
+    assertThatThrownBy(() -> new StorageConfig(8 << 20, 8 << 20, 32 << 20, 0, 0, 0, 1, 64, false))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("node.storage.shard-write-buffer-bytes");
   }

@@ -153,8 +153,8 @@ public final class StoreOptions implements AutoCloseable {
         .setMaxWriteBufferNumber(MEMTABLES_MAX)
         .setLevel0SlowdownWritesTrigger(LEVEL_0_DELAY_FILES)
         .setLevel0StopWritesTrigger(LEVEL_0_STOP_FILES)
-        .setTargetFileSizeBase(Math.clamp(2 * memtableBytes, 16 * MIB, 64 * MIB))
-        .setMaxBytesForLevelBase(Math.max(8 * memtableBytes, 64 * MIB))
+        .setTargetFileSizeBase(Math.clamp(memtableBytes, 16 * MIB, 64 * MIB))
+        .setMaxBytesForLevelBase(Math.max(4 * memtableBytes, 64 * MIB))
         .setLevelCompactionDynamicLevelBytes(true)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setTableFormatConfig(table(family, resources));

@@ -65,6 +65,6 @@ final class MachineDefaults {
     long memtables =
         loader.derive(
             "node.storage.write-buffer-bytes-max", Math.max(share, loader.integer(shardBuffer)));
-    loader.derive(shardBuffer, Math.clamp(memtables / 6, SMALL.shardWriteBufferBytes(), 64 * MIB));
+    loader.derive(shardBuffer, Math.clamp(memtables / 3, SMALL.shardWriteBufferBytes(), 64 * MIB));
   }
 }

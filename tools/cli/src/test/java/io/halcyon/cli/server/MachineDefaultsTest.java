@@ -69,9 +69,8 @@ class MachineDefaultsTest {
     assertThat(load(LARGE, "--node.storage.cache-bytes=256MiB").toString())
         .contains("node.storage.cache-bytes=268435456 (--node.storage.cache-bytes)")
         .contains("node.storage.write-buffer-bytes-max=67108864 (machine)");
-    assertThat(
-            storage(LARGE, "--node.storage.write-buffer-bytes-max=16MiB").shardWriteBufferBytes())
-        .isEqualTo(8 * MIB);
+    assertThat(storage(LARGE, "--node.storage.write-buffer-bytes-max=8MiB").shardWriteBufferBytes())
+        .isEqualTo(16 * MIB);
     assertThat(
             storage(Machine.SMALL, "--node.storage.shard-write-buffer-bytes=64MiB")
                 .writeBufferBytesMax())
