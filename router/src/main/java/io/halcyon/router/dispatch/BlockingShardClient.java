@@ -105,6 +105,7 @@ public final class BlockingShardClient {
             .extendDeadlineForMemory()
             .bypassWriteWindow()
             .tracedIn(CurrentSpan.get(), call.getKindCase().name());
+    operation.pageSnapshot = call.getShardFragment().getReadTimestamp();
     // The leader gets at least half of the time, in case the follower is stuck.
     dispatcher.sendToShard(
         call.getShardFragment().getFollowerRead()

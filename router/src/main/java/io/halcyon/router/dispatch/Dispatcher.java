@@ -327,7 +327,11 @@ public final class Dispatcher {
       overdue =
           new OverdueAttempt(
               clock,
-              probes.of(operation.targetNode, operation.shard, operation.wasSentToAnyReplica()),
+              probes.of(
+                  operation.targetNode,
+                  operation.shard,
+                  operation.wasSentToAnyReplica(),
+                  operation.pageSnapshot),
               doublings(operation));
       operation.overdue = overdue;
     }

@@ -17,6 +17,9 @@ import java.util.concurrent.TimeUnit;
 /// confirms nothing. All overdue requests to one replica share one probe. For a request that any
 /// replica can serve, `NotLeader` is a confirmation too.
 ///
+/// The pushed-down pages of one snapshot have probes of their own. These carry its timestamp in
+/// place of an epoch, which tells the node that the pages are still awaited.
+///
 /// Thread-safe; never blocks. Requests that are answered in time never get here.
 final class LeaderProbes {
   private static final byte[] EMPTY = {};
@@ -24,7 +27,7 @@ final class LeaderProbes {
   /// Beyond this many replicas, those without a probe in flight are forgotten.
   private static final int REPLICAS_MAX = 10_000;
 
-  private record Replica(long node, int shard, boolean mayFollow) {}
+  private record Replica(long node, int shard, boolean mayFollow, long snapshot) {}
 
   private final PhysicalClock clock;
   private final long floorNanos;
@@ -36,24 +39,26 @@ final class LeaderProbes {
     this.floorNanos = floorNanos;
   }
 
-  synchronized Prober of(long node, int shard, boolean mayFollow) {
+  synchronized Prober of(long node, int shard, boolean mayFollow, long snapshot) {
     if (probers.size() > REPLICAS_MAX) {
       probers.values().removeIf(prober -> !prober.inFlight);
     }
     return probers.computeIfAbsent(
-        new Replica(node, shard, mayFollow), _ -> new Prober(shard, mayFollow));
+        new Replica(node, shard, mayFollow, snapshot), _ -> new Prober(shard, mayFollow, snapshot));
   }
 
   /// The probes of one replica.
   final class Prober implements FrameConnection.ReplyHandler {
     private final int shard;
     private final boolean mayFollow;
+    private final long snapshot;
     private final AdaptiveTimeout timeout = new AdaptiveTimeout(floorNanos);
     private volatile boolean inFlight;
     private volatile long sentNanos;
     private volatile long confirmations;
 
-    private Prober(int shard, boolean mayFollow) {
+    private Prober(int shard, boolean mayFollow, long snapshot) {
+      this.snapshot = snapshot;
       this.shard = shard;
       this.mayFollow = mayFollow;
     }
@@ -80,7 +85,14 @@ final class LeaderProbes {
       }
       long millis = TimeUnit.NANOSECONDS.toMillis(floorNanos) * AdaptiveTimeout.FACTOR_MAX;
       link.send(
-          OpKind.TXN_CALL, shard, 0, Math.clamp(millis, 1, Integer.MAX_VALUE), EMPTY, 0, 0, this);
+          OpKind.TXN_CALL,
+          shard,
+          snapshot,
+          Math.clamp(millis, 1, Integer.MAX_VALUE),
+          EMPTY,
+          0,
+          0,
+          this);
     }
 
     @Override

@@ -49,6 +49,9 @@ public final class Operation implements FrameConnection.ReplyHandler {
 
   long followerUntilNanos;
 
+  /// The timestamp of a pushed-down page; 0 for other operations.
+  long pageSnapshot;
+
   /// The parent of the attempts' spans, and the name used for them.
   TraceSpan span;
 

@@ -413,7 +413,7 @@ public final class Replica implements ReplicaMetrics.Source {
   /// #startEvaluation} to start its evaluation.
   public void transact(OpRequest request, Reply reply) {
     if (request.bodyLength() == 0) {
-      reads.onProbe();
+      reads.onProbe(request.epoch());
     }
     callQueue.transact(request, reply);
   }

@@ -104,8 +104,8 @@ public final class Fragments {
     this.running = new RunningPages(clock.physical());
   }
 
-  void onProbe() {
-    running.onProbe();
+  void onProbe(long readAt) {
+    running.onProbe(readAt);
   }
 
   /// @param epoch the epoch of the shard's last ownership change, as the caller knows it

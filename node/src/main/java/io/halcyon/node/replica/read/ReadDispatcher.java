@@ -35,9 +35,9 @@ public final class ReadDispatcher {
     this.fragments = fragments;
   }
 
-  /// Records that a router still waits for a response of this replica.
-  public void onProbe() {
-    fragments.onProbe();
+  /// Records that a router still waits for the pushed-down pages of a snapshot.
+  public void onProbe(long readAt) {
+    fragments.onProbe(readAt);
   }
 
   public void read(OpRequest request, Reply reply, long deadlineNanos) {

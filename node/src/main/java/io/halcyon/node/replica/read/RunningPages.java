@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 ///
 /// - A repeated request joins the evaluation in progress. The snapshot is immutable, so equal
 ///   requests have the same response.
-/// - A request's timeout starts again with each probe of the replica, because a router probes only
-///   while it waits for a response.
+/// - A request's timeout starts again with each probe that names its snapshot, because a router
+///   probes only while it waits for a response.
 ///
 /// Thread-safe.
 final class RunningPages {
@@ -25,17 +25,19 @@ final class RunningPages {
 
   private final PhysicalClock clock;
   private final List<Page> running = new ArrayList<>(); // guarded by this
-  private volatile long probedNanos;
 
   private record Caller(Reply reply, long arrivedNanos, long timeoutNanos) {}
 
   RunningPages(PhysicalClock clock) {
     this.clock = clock;
-    this.probedNanos = clock.monotonicNanos();
   }
 
-  void onProbe() {
-    probedNanos = clock.monotonicNanos();
+  synchronized void onProbe(long readAt) {
+    for (Page page : running) {
+      if (page.request.getReadTimestamp() == readAt) {
+        page.probedNanos = clock.monotonicNanos();
+      }
+    }
   }
 
   /// Evaluates a request on the calling thread, unless an equal one is being evaluated.
@@ -77,10 +79,12 @@ final class RunningPages {
     private final ShardFragmentRequest request;
     private final long epoch;
     private final List<Caller> callers = new CopyOnWriteArrayList<>();
+    private volatile long probedNanos;
 
     private Page(ShardFragmentRequest request, long epoch, Caller first) {
       this.request = request;
       this.epoch = epoch;
+      this.probedNanos = first.arrivedNanos;
       callers.add(first);
     }
 

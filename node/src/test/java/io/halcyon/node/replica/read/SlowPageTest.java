@@ -94,8 +94,12 @@ class SlowPageTest {
     caller.sending = false;
   }
 
-  private void probe() {
-    shard.replica(1).transact(Requests.request(OpKind.TXN_CALL, new byte[0]), new Answer());
+  private void probe(long snapshot) {
+    shard
+        .replica(1)
+        .transact(
+            new OpRequest(1, OpKind.TXN_CALL, 1, snapshot, TIMEOUT_MILLIS, new byte[0], 0, 0),
+            new Answer());
   }
 
   private long evaluations() {
@@ -135,7 +139,7 @@ class SlowPageTest {
         () -> {
           for (int i = 0; i < 6; i++) {
             shard.pass(TIMEOUT_MILLIS / 2);
-            probe();
+            probe(readAt);
           }
         });
 
@@ -144,12 +148,14 @@ class SlowPageTest {
   }
 
   @Test
-  void anEvaluationEndsOneTimeoutAfterTheLastProbe() {
+  void anEvaluationEndsOneTimeoutAfterTheLastProbeOfItsSnapshot() {
     send(
         "b",
         () -> {
-          probe();
+          probe(readAt);
           shard.pass(TIMEOUT_MILLIS + 1);
+          probe(0);
+          probe(readAt + 1);
         });
 
     assertThat(callers.getFirst().answer.failure()).isInstanceOf(Failure.DeadlineExceeded.class);
