@@ -124,7 +124,7 @@ public final class ExecutorState {
     return (V) entry.value;
   }
 
-  /// Like {@link #find}, but derives the value anew if the key is not admitted.
+  /// Like {@link #find}, but derives the value again if the key is not admitted.
   public <K, V> V get(Kind<K, V> kind, K source, Function<K, V> derive) {
     V kept = find(kind, source, derive);
     return kept == null ? derive.apply(source) : kept;
