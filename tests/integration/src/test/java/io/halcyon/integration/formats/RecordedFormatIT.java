@@ -139,9 +139,14 @@ class RecordedFormatIT {
     return Halcyon.cluster(1).shards(2).directory(directory).readyWithin(PATIENCE).start();
   }
 
-  /// The last cluster versions of the releases 0.1.0 and 0.2.0.
+  /// The last cluster versions of the releases 0.1.0 and 0.2.0, and of this build.
   @ParameterizedTest
-  @ValueSource(ints = {ClusterVersions.OWNERS_PRIVILEGES, ClusterVersions.PLACEMENT})
+  @ValueSource(
+      ints = {
+        ClusterVersions.OWNERS_PRIVILEGES,
+        ClusterVersions.PLACEMENT,
+        ClusterVersions.INTENT_BATCHES
+      })
   void dataOfAReleaseIsReadAndWritten(int level) throws IOException {
     readAndWrite(level);
   }
@@ -239,9 +244,13 @@ class RecordedFormatIT {
       if (level < ClusterVersions.PLACEMENT) {
         refusedUntilFinalized(sql, LevelFifteen.DEFINITIONS.toArray(String[]::new));
         LevelFifteen.historyIsRefused(cluster);
+      }
+      if (level < ClusterVersions.INTENT_BATCHES) {
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
+        LevelSixteen.write(sql);
       }
+      LevelSixteen.read(sql);
       if (level < ClusterVersions.PARTITIONS) {
         LevelFourteen.write(sql);
       }
@@ -574,6 +583,7 @@ class RecordedFormatIT {
     LevelFourteen.write(sql);
     writeLevelThirteen(cluster);
     LevelFifteen.write(cluster);
+    LevelSixteen.write(sql);
   }
 
   private void pack(Path archive) throws IOException {
