@@ -233,6 +233,24 @@ class StoredBatchesTest {
     assertThat(checksum()).isEqualTo(empty);
   }
 
+  @Test
+  void theChecksumFindsABatchWithAnotherValue() {
+    assertThat(checksumWith("one")).isEqualTo(checksumWith("one"));
+    assertThat(checksumWith("one")).isNotEqualTo(checksumWith("two"));
+  }
+
+  private List<StoreHash.Part> checksumWith(String value) {
+    var batch =
+        new IntentBatch(
+            TXN, 10, List.of(new Write(key(0), StateFixture.value(value), Write.BLIND)));
+    db.apply(new Change.PutBatch(batch));
+    List<StoreHash.Part> parts = checksum();
+    db.apply(
+        new Change.ResolveBatch(
+            batch.header(), new TxnOutcome.Aborted(TxnOutcome.Cause.OPERATOR), false));
+    return parts;
+  }
+
   private List<StoreHash.Part> checksum() {
     try (StoreHasher hasher = db.store().hasher(() -> 0)) {
       var _ = hasher.step(Long.MAX_VALUE);

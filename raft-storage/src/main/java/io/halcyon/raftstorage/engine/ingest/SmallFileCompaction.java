@@ -36,8 +36,8 @@ public final class SmallFileCompaction {
     if (family.fileCount() <= filesMax) {
       return false;
     }
-    // Two kinds of merges wait until they are urgent. Files above the last level are merged on
-    // their way down anyway. A file of two indexes keeps rows appended to the first out of its
+    // Two kinds of merges wait until they are urgent. Files above the last level are merged
+    // when they move down anyway. A file of two indexes keeps rows appended to the first out of its
     // level.
     boolean urgent = family.fileCount() > filesMax * 3L / 2;
     for (LevelMetaData level : family.levels().reversed()) {

@@ -121,8 +121,9 @@ class StoreHasherTest {
     assertThat(differing(finish(hasher, 1), hash(other))).isEmpty();
   }
 
+  /// Batches cannot be written as plain records, so `StoredBatchesTest` covers their family.
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "BATCHES")
   void aRecordOfAnyFamilyThatDiffersIsFound(ColumnFamily family) {
     byte[] key = new byte[32];
     Arrays.fill(key, (byte) 1);
