@@ -57,7 +57,7 @@ class UpgradeCommandIT {
             .containsPattern("n1 +active +" + Build.CURRENT.release())
             .containsPattern(cluster.routerAddress() + " +active +" + Build.CURRENT.release())
             .containsPattern("first:7400 +cannot serve +0.1.0 +746411f9 +1 to 10")
-            .containsPattern("second:7400 +active +0.2.0 +2bc8f801 +1 to 15");
+            .containsPattern("second:7400 +cannot serve +0.2.0 +2bc8f801 +1 to 15");
         Run doctor = run(cluster, "doctor");
         assertThat(doctor.code()).isEqualTo(1);
         assertThat(doctor.out()).contains("router first:7400: cannot serve cluster version");
