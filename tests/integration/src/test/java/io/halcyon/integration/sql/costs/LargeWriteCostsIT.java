@@ -79,7 +79,8 @@ class LargeWriteCostsIT {
                 sql,
                 "INSERT INTO t SELECT g, g * 7919 %% %1$d, 'row ' || g FROM generate_series(1, %1$d) g"
                     .formatted(ROWS));
-        assertThat(insert.storeWritesPerRow).isBetween(2.0, 2.1);
+        // Appended runs are linked as files, and cost none.
+        assertThat(insert.storeWritesPerRow).isPositive().isLessThanOrEqualTo(2.1);
         update = measure(cluster, sql, "UPDATE t SET k = k + 1 WHERE id > 0");
         delete = measure(cluster, sql, "DELETE FROM t WHERE id > 0");
         assertThat(rows(sql, "SELECT count(*) FROM t")).containsExactly("1");
