@@ -28,8 +28,8 @@
 /// ```
 ///
 /// The key length of a record includes its family byte. Only the first effect may be an `INGEST`. A
-/// `BATCH_RESOLVE` with the timestamp 0 writes no versions, and one without tokens writes all.
-/// From cluster version 16, a `PURGE` without a last key reaches to the end of its family.
+/// `BATCH_RESOLVE` with the timestamp 0 writes no versions, and one without tokens writes all. From
+/// cluster version 16, a `PURGE` without a last key reaches to the end of its family.
 ///
 /// Codes are never reused. A reader that does not know a code rejects the whole entry, because it
 /// cannot determine the effect's length and must not apply part of an entry.
