@@ -2,6 +2,7 @@ package io.halcyon.txn.record;
 
 import io.halcyon.core.id.RequestId;
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /// Identifies one coordinator's transaction across all its attempts. Locks and timestamp cache
 /// entries belong to an owner.
@@ -17,6 +18,19 @@ public record Owner(RequestId request, long coordinator) implements Comparable<O
           .thenComparingLong(owner -> owner.request.session())
           .thenComparingLong(owner -> owner.request.sequence())
           .thenComparingLong(owner -> owner.coordinator);
+
+  // Written out for the same reason as those of `RequestId`.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Owner owner
+        && coordinator == owner.coordinator
+        && request.equals(owner.request);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * request.hashCode() + Long.hashCode(coordinator);
+  }
 
   @Override
   public int compareTo(Owner other) {
