@@ -146,13 +146,14 @@ final class Prefetched {
   void fetch(
       ParticipantStep step, IntentIndex intents, long after, Consumer<ParticipantStep> then) {
     List<Write> writes = RequestKeys.writesOf(request);
+    boolean reads = !(request instanceof Request.Apply apply) || apply.operation().readsValues();
     List<KeyRecords.Lookup> missing = new ArrayList<>();
     for (int i = 0; i < requestKeys.size(); i++) {
       Key key = requestKeys.get(i);
       if (!keys.containsKey(key)) {
         long basis = writes.isEmpty() ? Write.BLIND : writes.get(i).basis();
         long from = basis == Write.BLIND ? after : Math.min(after, basis);
-        boolean value = writes.isEmpty() || writes.get(i).kind() != Write.Kind.PUT;
+        boolean value = writes.isEmpty() ? reads : writes.get(i).kind() != Write.Kind.PUT;
         missing.add(new KeyRecords.Lookup(key, intents.mayHold(key), from, value));
       }
     }

@@ -247,6 +247,12 @@ public sealed interface Request {
     /// Evaluates the operation at `at`, which is above every version of the keys. It must have no
     /// side effects, because it may be called again.
     Evaluated evaluate(ShardState state, long at);
+
+    /// Returns whether the evaluation may read the keys' values, so that they are worth
+    /// prefetching.
+    default boolean readsValues() {
+      return true;
+    }
   }
 
   /// The result of evaluating an operation.

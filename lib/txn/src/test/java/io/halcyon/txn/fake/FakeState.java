@@ -34,6 +34,7 @@ public final class FakeState implements ShardState {
   private final Map<TxnId, TxnOutcome> ended = new HashMap<>();
   private long forgottenBefore;
   private PageLimits limits = PageLimits.DEFAULT;
+  private int newestReads;
 
   public void apply(Change change) {
     switch (change) {
@@ -117,7 +118,13 @@ public final class FakeState implements ShardState {
 
   @Override
   public Version newest(Key key) {
+    newestReads++;
     return at(key, Long.MAX_VALUE);
+  }
+
+  /// Returns how often a newest version has been read.
+  public int newestReads() {
+    return newestReads;
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Write;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -473,6 +474,29 @@ class ParticipantTest {
     assertThat(answer(putIfAbsent(txn(1)))).as("repeated").isEqualTo(first);
     assertThat(answer(putIfAbsent(txn(2)))).as("a refusal, repeated").isEqualTo(second);
     assertThat(shard.state().lastWriteAfter(KEY, at)).isZero();
+  }
+
+  @Test
+  void aBlindOperationOfManyKeysPrefetchesNoValue() {
+    List<Key> keys = IntStream.range(0, 1000).mapToObj(i -> Key.of("k" + i)).toList();
+    var putAll =
+        new Request.Operation() {
+          @Override
+          public Request.Evaluated evaluate(ShardState state, long at) {
+            return new Request.Evaluated(
+                keys.stream().map(key -> new Write(key, VALUE, Write.BLIND)).toList(), Value.EMPTY);
+          }
+
+          @Override
+          public boolean readsValues() {
+            return false;
+          }
+        };
+
+    assertThat(answer(new Request.Apply(txn(1), keys, putAll))).isInstanceOf(Response.Ended.class);
+
+    assertThat(shard.state().newestReads()).isZero();
+    assertThat(shard.state().newest(keys.getLast()).value()).isEqualTo(VALUE);
   }
 
   @Test

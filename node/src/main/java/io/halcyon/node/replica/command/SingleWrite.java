@@ -59,6 +59,11 @@ public record SingleWrite(Command command, @Nullable RequestFingerprint fingerpr
         sink.load);
   }
 
+  @Override
+  public boolean readsValues() {
+    return command.reads();
+  }
+
   private static @Nullable Version newest(ShardState state, byte[] key) {
     var version = state.newest(new Key(key));
     Value value = version.value();
