@@ -43,7 +43,7 @@ public final class SstIngester {
   public static int apply(
       Database database, Ingestion ingestion, boolean mayLink, Runnable flush, BatchBuffer batch) {
     Path path = StagedFiles.path(StagedFiles.directoryOf(database.directory()), ingestion.file());
-    var _ = StagedFiles.read(database.shard(), path, ingestion.file());
+    StagedFiles.verify(database.shard(), path, ingestion.file());
     try {
       if (!mayLink || level0Files(database) >= LEVEL_0_FILES_MAX) {
         return copy(database, path, batch);

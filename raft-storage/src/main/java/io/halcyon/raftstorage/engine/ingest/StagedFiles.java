@@ -22,6 +22,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
 
 /// The SST files that a replica's log entries reference, in a directory next to its store
 /// (docs/internals/ingestion.md). A file gets its final name only when it is complete and synced.
@@ -32,6 +33,8 @@ public final class StagedFiles implements AutoCloseable {
   public static final String SUFFIX = ".staged";
 
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{32})\\.sst");
+
+  private static final int CHECKSUM_BUFFER_BYTES = 64 << 10;
 
   private final ShardId shard;
   private final Path directory;
@@ -110,7 +113,7 @@ public final class StagedFiles implements AutoCloseable {
     Path partial = newPartial();
     try {
       writer.writeSst(sorted, timestamp, partial);
-      SstFile file = SstFile.of(Randomness.identity(), ByteBuffer.wrap(readAll(partial)));
+      SstFile file = describe(Randomness.identity(), partial);
       publish(partial, file);
       return new Ingestion(file, timestamp, sorted.first(), sorted.last());
     } finally {
@@ -173,17 +176,29 @@ public final class StagedFiles implements AutoCloseable {
   /// @throws HalcyonException with `Corrupted` if it is missing, damaged or unreadable, and with
   ///   `Unavailable` for other I/O errors
   public byte[] read(SstFile file) {
-    return read(shard, path(directory, file), file);
+    Path path = path(directory, file);
+    byte[] content = reading(shard, path, () -> readAll(path));
+    if (!file.matches(ByteBuffer.wrap(content))) {
+      throw damaged(shard, path);
+    }
+    return content;
   }
 
-  static byte[] read(ShardId shard, Path path, SstFile file) {
+  /// Like {@link #read}, without holding the content in memory.
+  static void verify(ShardId shard, Path path, SstFile file) {
+    if (!reading(shard, path, () -> describe(file.id(), path)).equals(file)) {
+      throw damaged(shard, path);
+    }
+  }
+
+  private static HalcyonException damaged(ShardId shard, Path path) {
+    return new HalcyonException(
+        new Failure.Corrupted(shard, "staged file " + path + " does not match its checksum"));
+  }
+
+  private static <T> T reading(ShardId shard, Path path, ReadErrors.Read<T> read) {
     try {
-      byte[] content = ReadErrors.reading(path, () -> readAll(path));
-      if (!file.matches(ByteBuffer.wrap(content))) {
-        throw new HalcyonException(
-            new Failure.Corrupted(shard, "staged file " + path + " does not match its checksum"));
-      }
-      return content;
+      return ReadErrors.reading(path, read);
     } catch (ReadErrors.UnreadableFileException e) {
       throw new HalcyonException(e.failure(shard), e);
     } catch (IOException e) {
@@ -209,6 +224,19 @@ public final class StagedFiles implements AutoCloseable {
     try (var in = new FileInputStream(path.toFile())) {
       return in.readAllBytes();
     }
+  }
+
+  private static SstFile describe(long id, Path path) throws IOException {
+    CRC32C crc = new CRC32C();
+    byte[] buffer = new byte[CHECKSUM_BUFFER_BYTES];
+    long bytes = 0;
+    try (var in = new FileInputStream(path.toFile())) {
+      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+        crc.update(buffer, 0, read);
+        bytes += read;
+      }
+    }
+    return new SstFile(id, Math.clamp(bytes, 0, Integer.MAX_VALUE), (int) crc.getValue());
   }
 
   /// Deletes the files that {@link FileRetention#sweep} releases.
