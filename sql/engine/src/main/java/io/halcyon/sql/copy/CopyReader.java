@@ -119,7 +119,7 @@ public final class CopyReader {
 
   private void take() {
     int start = 0;
-    while (scanned < length) {
+    while (skipOrdinaryBytes()) {
       byte b = buffer[scanned];
       if (format.csv() && b == format.quote()) {
         // A doubled quote closes and reopens the field, which leaves the state unchanged.
@@ -143,6 +143,21 @@ public final class CopyReader {
     scanned -= start;
   }
 
+  /// Advances to the next byte that may quote, escape or end a line; returns whether there is one.
+  private boolean skipOrdinaryBytes() {
+    int quote = format.csv() ? format.quote() : '\\';
+    int escape = format.csv() ? format.escape() : '\\';
+    int at = scanned;
+    for (; at < length; at++) {
+      byte b = buffer[at];
+      if (b == '\n' || b == '\r' || b == quote || b == escape) {
+        break;
+      }
+    }
+    scanned = at;
+    return at < length;
+  }
+
   /// Returns whether the current byte ends a line.
   private boolean endsLine(byte b) {
     if (lineEnd == 0 && (b == '\n' || (b == '\r' && buffer[scanned + 1] != '\n'))) {
@@ -162,10 +177,14 @@ public final class CopyReader {
     } else if (ignoredFrom == 0 && end > from) {
       ignoredFrom = line;
     }
-    line++;
+    int newline = lineEnd == 0 ? '\n' : lineEnd;
+    int lines = 1;
     for (int i = from; i < end; i++) {
-      line += buffer[i] == (lineEnd == 0 ? '\n' : lineEnd) ? 1 : 0;
+      if (buffer[i] == newline) {
+        lines++;
+      }
     }
+    line += lines;
   }
 
   private String decode(int from, int to) {
@@ -210,16 +229,26 @@ public final class CopyReader {
   private List<@Nullable String> plain(String text) {
     List<@Nullable String> fields = new ArrayList<>();
     int start = 0;
-    for (int i = 0; i <= text.length(); i++) {
-      if (i < text.length() && text.charAt(i) == '\\') {
-        i++;
-      } else if (i == text.length() || text.charAt(i) == format.delimiter()) {
-        String raw = text.substring(start, i);
+    int delimiter = -1;
+    int backslash = -1;
+    for (int from = 0; from <= text.length(); ) {
+      delimiter = delimiter < from ? indexOrEnd(text, format.delimiter(), from) : delimiter;
+      backslash = backslash < from ? indexOrEnd(text, '\\', from) : backslash;
+      if (backslash < delimiter) {
+        from = backslash + 2;
+      } else {
+        String raw = text.substring(start, delimiter);
         fields.add(raw.equals(format.nullText()) ? null : unescaped(raw));
-        start = i + 1;
+        start = delimiter + 1;
+        from = start;
       }
     }
     return fields;
+  }
+
+  private static int indexOrEnd(String text, char wanted, int from) {
+    int index = text.indexOf(wanted, from);
+    return index < 0 ? text.length() : index;
   }
 
   /// @throws SqlError 22021 if escaped bytes are zero or not UTF-8
