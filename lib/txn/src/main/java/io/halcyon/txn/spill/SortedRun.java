@@ -8,11 +8,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// An immutable file of writes in key order. A Bloom filter, the first key of each block and the
-/// block that was read last are in memory.
+/// An append-only file of writes in key order. A Bloom filter for each append, the first key of
+/// each block and the block that was read last are in memory.
 final class SortedRun implements AutoCloseable {
   private static final int INDEX_ENTRY_BYTES = 80;
 
@@ -22,10 +23,14 @@ final class SortedRun implements AutoCloseable {
 
   private record Block(Key first, long offset, int length) {}
 
+  /// The keys of one append.
+  private record Part(Key last, KeyFilter filter) {}
+
   private final SpillStore.File file;
-  private final KeyFilter filter;
+  private final List<Part> parts = new ArrayList<>();
   private final List<Block> blocks = new ArrayList<>();
   private int keys;
+  private long fileBytes;
   private long indexBytes;
   private int blockBytesMax;
   private long oldestGeneration = Long.MAX_VALUE;
@@ -33,9 +38,8 @@ final class SortedRun implements AutoCloseable {
   private int cachedBlock = -1;
   private List<BufferedWrite> cached = List.of();
 
-  private SortedRun(SpillStore.File file, int keysMax) {
+  private SortedRun(SpillStore.File file) {
     this.file = file;
-    this.filter = new KeyFilter(keysMax);
   }
 
   /// Writes a run; leaves no file if it fails.
@@ -48,9 +52,9 @@ final class SortedRun implements AutoCloseable {
       Iterator<BufferedWrite> writes,
       int keysMax,
       NavigableSet<Long> savepoints) {
-    SortedRun run = new SortedRun(store.create(), keysMax);
+    SortedRun run = new SortedRun(store.create());
     try {
-      run.fill(blockBytes, writes, savepoints);
+      run.append(blockBytes, writes, keysMax, savepoints);
       return run;
     } catch (RuntimeException e) {
       run.close();
@@ -58,27 +62,49 @@ final class SortedRun implements AutoCloseable {
     }
   }
 
-  private void fill(int blockBytes, Iterator<BufferedWrite> writes, NavigableSet<Long> savepoints) {
+  /// Returns whether writes from this key on can be appended. After a savepoint they go to another
+  /// run, whose file a rollback can delete.
+  boolean canAppend(Key first, NavigableSet<Long> savepoints) {
+    return rolledBackFrom == Long.MAX_VALUE
+        && savepoints.higher(oldestGeneration) == null
+        && parts.getLast().last.compareTo(first) < 0;
+  }
+
+  /// Appends writes; adds none if it fails. See {@link #write} and {@link #canAppend}.
+  void append(
+      int blockBytes, Iterator<BufferedWrite> writes, int keysMax, NavigableSet<Long> savepoints) {
     BlockCodec codec = new BlockCodec();
-    long offset = 0;
+    KeyFilter filter = new KeyFilter(keysMax);
+    List<Block> added = new ArrayList<>();
+    int count = 0;
+    long oldest = oldestGeneration;
     Key first = null;
+    Key last = null;
     while (writes.hasNext()) {
       BufferedWrite write = writes.next();
-      first = first == null ? write.key() : first;
+      last = write.key();
+      first = first == null ? last : first;
       codec.add(write, savepoints);
-      filter.add(write.key());
-      keys++;
-      oldestGeneration = Math.min(oldestGeneration, write.history().getLast().generation());
+      filter.add(last);
+      count++;
+      oldest = Math.min(oldest, write.history().getLast().generation());
       if (codec.bytes() >= blockBytes * (1L + first.bytes().length / LONG_KEY_BYTES)
           || !writes.hasNext()) {
         byte[] bytes = codec.finish();
         file.append(bytes);
-        blocks.add(new Block(first, offset, bytes.length));
-        offset += bytes.length;
-        indexBytes += INDEX_ENTRY_BYTES + first.bytes().length;
-        blockBytesMax = Math.max(blockBytesMax, bytes.length);
+        added.add(new Block(first, fileBytes, bytes.length));
+        fileBytes += bytes.length;
         first = null;
       }
+    }
+    parts.add(new Part(Objects.requireNonNull(last), filter));
+    blocks.addAll(added);
+    keys += count;
+    oldestGeneration = oldest;
+    indexBytes += filter.bytes();
+    for (Block block : added) {
+      indexBytes += INDEX_ENTRY_BYTES + block.first.bytes().length;
+      blockBytesMax = Math.max(blockBytesMax, block.length);
     }
   }
 
@@ -86,8 +112,13 @@ final class SortedRun implements AutoCloseable {
     return keys;
   }
 
+  /// Returns how many appends the run has had.
+  int parts() {
+    return parts.size();
+  }
+
   long memoryBytes() {
-    return filter.bytes() + indexBytes + blockBytesMax;
+    return indexBytes + blockBytesMax;
   }
 
   /// Hides the writes of a generation and all later ones, and returns whether any writes remain.
@@ -97,7 +128,8 @@ final class SortedRun implements AutoCloseable {
   }
 
   @Nullable BufferedWrite get(Key key) {
-    if (!filter.mayContain(key)) {
+    int part = parts.size() == 1 ? 0 : countBelow(parts, Part::last, key);
+    if (part == parts.size() || !parts.get(part).filter.mayContain(key)) {
       return null;
     }
     Iterator<BufferedWrite> found = within(Span.point(key), false);

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The writes that a transaction has moved to disk: a log-structured merge tree of two tiers.
 ///
-/// Merged runs are not merged again, which bounds the work of one call. A rollback to a savepoint
-/// reads and writes nothing: it deletes whole runs, and hides the later generations in the others.
+/// Merged runs are not merged again, which bounds the work of one call. Writes that follow the last
+/// run in key order are appended to it, so rows in key order are written once. A rollback to a
+/// savepoint reads and writes nothing: it deletes whole runs, and hides the later generations in
+/// the others.
 ///
 /// Owned by the coordinator's thread.
 public final class SpilledWrites {
@@ -20,7 +22,7 @@ public final class SpilledWrites {
 
   private final SpillStore store;
   private final SpillConfig config;
-  // Oldest first; the first `merged` are results of merges.
+  // Oldest first; the first `merged` are results of merges, or as large.
   private final List<SortedRun> runs = new ArrayList<>();
   private int merged;
 
@@ -38,7 +40,15 @@ public final class SpilledWrites {
   /// @param writes at least one, in key order
   /// @param savepoints the generations that the transaction can roll back to
   public void add(Collection<BufferedWrite> writes, NavigableSet<Long> savepoints) {
-    boolean merges = runs.size() - merged + 1 >= config.mergedRuns();
+    int parts = 1 + runs.subList(merged, runs.size()).stream().mapToInt(SortedRun::parts).sum();
+    boolean merges = parts >= config.mergedRuns();
+    if (!runs.isEmpty()
+        && runs.size() - merged <= 1
+        && runs.getLast().canAppend(writes.iterator().next().key(), savepoints)) {
+      runs.getLast().append(config.blockBytes(), writes.iterator(), writes.size(), savepoints);
+      merged = merges ? runs.size() : merged;
+      return;
+    }
     List<SortedRun> replaced = runs.subList(merges ? merged : runs.size(), runs.size());
     int keys = writes.size() + replaced.stream().mapToInt(SortedRun::keys).sum();
     Iterator<BufferedWrite> all = merge(replaced, writes.iterator(), ALL_KEYS, false);

@@ -122,6 +122,23 @@ class SpilledBufferPropertyTest {
     assertThat(memory).isLessThan(4 * 32_000);
   }
 
+  @Test
+  void ascendingWritesAreSpilledOnceIntoOneFile() {
+    buffer.savepoint("statement");
+    for (int i = 0; i < 20_000; i++) {
+      buffer.put(key(2 * i), Value.EMPTY, 0, false);
+      if (i % 1_000 == 999) {
+        var _ = buffer.spill(store, SpillConfig.DEFAULT);
+      }
+    }
+
+    assertThat(store.reads()).as("a merge reads").isZero();
+    assertThat(store.openFiles()).isOne();
+    for (int i = 0; i < 40_100; i++) {
+      assertThat(buffer.contains(key(i))).as("key %d", i).isEqualTo(i % 2 == 0 && i < 40_000);
+    }
+  }
+
   private static Key key(int number) {
     return Key.of("k" + (100_000 + number));
   }
