@@ -27,22 +27,25 @@ public final class SmallFileCompaction {
   /// small. Otherwise one file would be rewritten again and again with a few tiny ones.
   private static final int GROWTH_MIN = 3;
 
+  /// Linking a file takes time in proportion to the number of files. For files below this size that
+  /// soon costs more than merging them, so they do not wait for the limit.
+  private static final long TINY_BYTES = 1 << 20;
+
   private SmallFileCompaction() {}
 
-  /// Merges one run if there are more than `filesMax` files; returns whether there are fewer now.
+  /// Merges one run if there are more than `filesMax` files, or a full run of tiny files; returns
+  /// whether there are fewer files now.
   public static boolean step(Database database, int filesMax) {
     ColumnFamilyMetaData family =
         database.rocks().getColumnFamilyMetaData(database.handle(ColumnFamily.NEWEST));
-    if (family.fileCount() <= filesMax) {
-      return false;
-    }
+    boolean early = family.fileCount() <= filesMax;
     // Two kinds of merges wait until they are urgent. Files above the last level are merged
     // when they move down anyway. A file of two indexes keeps rows appended to the first out of its
     // level.
     boolean urgent = family.fileCount() > filesMax * 3L / 2;
     for (LevelMetaData level : family.levels().reversed()) {
       if (level.level() == StoreProperties.LEVELS - 1 || (urgent && level.level() > 0)) {
-        List<SstFileMetaData> run = firstRun(level.files(), urgent);
+        List<SstFileMetaData> run = firstRun(level.files(), early, urgent);
         if (!run.isEmpty()) {
           return merge(database, Lists.map(run, SstFileMetaData::fileName), level.level());
         }
@@ -53,7 +56,8 @@ public final class SmallFileCompaction {
 
   /// Returns the first adjacent small files that are worth merging; none if there are no such.
   private static List<SstFileMetaData> firstRun(
-      List<SstFileMetaData> files, boolean acrossIndexes) {
+      List<SstFileMetaData> files, boolean early, boolean acrossIndexes) {
+    long fileBytesMax = early ? TINY_BYTES : SMALL_BYTES;
     for (int from = 0; from < files.size(); from++) {
       long bytes = 0;
       long largest = 0;
@@ -61,14 +65,15 @@ public final class SmallFileCompaction {
       while (to < files.size()
           && to - from < RUN_FILES_MAX
           && bytes < RUN_BYTES_MAX
-          && files.get(to).size() < SMALL_BYTES
+          && files.get(to).size() < fileBytesMax
           && !files.get(to).beingCompacted()
           && (acrossIndexes || !separates(files.get(from), files.get(to)))) {
         bytes += files.get(to).size();
         largest = Math.max(largest, files.get(to).size());
         to++;
       }
-      if (to - from >= RUN_FILES_MIN && bytes >= Math.min(SMALL_BYTES, GROWTH_MIN * largest)) {
+      long bytesMin = early ? RUN_BYTES_MAX : Math.min(SMALL_BYTES, GROWTH_MIN * largest);
+      if (to - from >= RUN_FILES_MIN && bytes >= bytesMin) {
         return files.subList(from, to);
       }
     }

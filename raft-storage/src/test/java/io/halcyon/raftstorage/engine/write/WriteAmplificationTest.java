@@ -87,6 +87,19 @@ class WriteAmplificationTest {
   }
 
   @Test
+  void tinyFilesAreMergedBeforeTheStoreHasManyFiles() {
+    close();
+    environment =
+        StorageEnvironment.open(
+            new StorageConfig(32 << 20, 16 << 20, 2 << 20, 0, 0, 0, 2, 2048, true));
+    store = ShardStore.open(StoreFixture.SHARD, directory.resolve("roomy"), environment);
+
+    resolve(prepare(List.of(TABLE), 40, false), false);
+
+    assertThat(store.filesAtLevel(6)).isBetween(2L, 10L);
+  }
+
+  @Test
   void theBatchesOfConcurrentTransactionsAreFlushedOnceAndDeletedWithoutARewrite() {
     List<BatchHeader> batches = prepare(List.of(TABLE, TABLE + 1), 24, false);
     for (BatchHeader batch : batches) {
