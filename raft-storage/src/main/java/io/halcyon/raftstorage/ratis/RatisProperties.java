@@ -24,8 +24,7 @@ final class RatisProperties {
   private static final int WRITE_BUFFER_MARGIN = 64 * 1024;
 
   /// Ratis preallocates this much of a log file with zeros, so that most syncs need not write the
-  /// file's length. The zeros are written to disk too, unless an entry overwrites them immediately.
-  /// A larger value would make large entries be written twice.
+  /// file's length. The zeros are written to disk too, so a sync of large entries drops most.
   private static final long PREALLOCATED_BYTES = 128 * 1024;
 
   private static final int FORCE_SYNC_ENTRIES = 4096;

@@ -19,10 +19,13 @@ import io.halcyon.raftstorage.ratis.files.SegmentDirectorySync;
 import io.halcyon.raftstorage.ratis.files.SyncMark;
 import io.halcyon.raftstorage.ratis.files.TermFile;
 import io.halcyon.raftstorage.ratis.internal.ApplyThread;
+import io.halcyon.raftstorage.ratis.internal.LogWriter;
 import io.halcyon.raftstorage.ratis.internal.PendingLimit;
+import io.halcyon.raftstorage.ratis.internal.PreallocationTrim;
 import io.halcyon.raftstorage.ratis.rpc.ElectionEligibility;
 import io.halcyon.raftstorage.ratis.rpc.LogReadListener;
 import io.halcyon.raftstorage.ratis.rpc.StagedFileOwner;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -88,6 +91,8 @@ final class ShardStateMachine extends BaseStateMachine
   private volatile RaftServer.@Nullable Division division;
   private volatile @Nullable RaftStorage storage;
   private volatile @Nullable SegmentDirectorySync directorySync;
+  // Used by the log writer thread.
+  private @Nullable LogWriter logWriter;
   private volatile @Nullable MembersFile membersFile;
   private volatile @Nullable SyncMark syncMark;
 
@@ -134,7 +139,7 @@ final class ShardStateMachine extends BaseStateMachine
       replayStart = ReplayStart.ofEmptyStore(current);
       setApplied(replayStart);
     }
-    directorySync = new SegmentDirectorySync(current, this::division);
+    directorySync = new SegmentDirectorySync(current);
     membersFile = new MembersFile(current);
     syncMark = new SyncMark(current);
     TermFile.install(
@@ -230,11 +235,27 @@ final class ShardStateMachine extends BaseStateMachine
   @Override
   public CompletableFuture<Void> flush(long index) {
     try {
-      Objects.requireNonNull(directorySync).force();
+      Closeable segment = openSegment();
+      Objects.requireNonNull(directorySync).force(segment);
+      if (segment != null) {
+        PreallocationTrim.beforeSync(segment);
+      }
       return CompletableFuture.completedFuture(null);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /// Returns the stream that the log writer thread is about to sync; null until the division runs.
+  private @Nullable Closeable openSegment() {
+    if (logWriter == null) {
+      RaftServer.Division own = division();
+      if (own == null) {
+        return null;
+      }
+      logWriter = new LogWriter(own.getRaftLog());
+    }
+    return logWriter.currentStream();
   }
 
   /// Begins to record how far the log is synced; called once the division runs.

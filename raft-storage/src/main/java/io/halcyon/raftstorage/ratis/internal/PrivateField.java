@@ -42,6 +42,9 @@ enum PrivateField {
   WORKER_STREAM(LOG + "SegmentedRaftLogWorker", "out", LOG + "SegmentedRaftLogOutputStream"),
   WORKER_FLUSH_CALLBACK(
       LOG + "SegmentedRaftLogWorker", "submitUpdateCommitEvent", "java.lang.Runnable"),
+  STREAM_CHANNEL(LOG + "SegmentedRaftLogOutputStream", "out", LOG + "BufferedWriteChannel"),
+  CHANNEL_FILE(LOG + "BufferedWriteChannel", "fileChannel", "java.nio.channels.FileChannel"),
+  CHANNEL_BUFFER(LOG + "BufferedWriteChannel", "writeBuffer", "java.nio.ByteBuffer"),
   STORAGE_META_FILE(STORAGE + "RaftStorageImpl", "metaFile", STORAGE + "RaftStorageImpl$MetaFile"),
   META_FILE_REFERENCE(
       STORAGE + "RaftStorageImpl$MetaFile",
