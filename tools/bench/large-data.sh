@@ -107,11 +107,11 @@ step() { # name command...
   [ "$failed" = 0 ] || figure "$1: failed updates of another table" "$failed"
 }
 
-# Prints the bytes that the servers have written to disk. A process that has ended counts for its parent.
+# Prints the bytes written to the block device. The counters of processes would be too high: they include a whole
+# folio, of up to 2 MiB, for each small write to a synced file.
 written_bytes() {
-  local pid
-  for pid in ${pids//,/ } $(pgrep -P "$pids" || true); do cat "/proc/$pid/io" 2>/dev/null || true; done |
-    awk '$1 == "write_bytes:" { sum += $2 } END { printf "%.0f", sum }'
+  sync -f "$work"
+  awk '{ printf "%.0f", $7 * 512 }' "$device_counters"
 }
 
 # Waits until compactions and checkpoints have ended, and prints written_bytes.
@@ -307,6 +307,8 @@ measure_postgres() {
   finish
 }
 
+device_counters=/sys/dev/block/$(stat -c %Hd:%Ld "$work")/stat
+[ -r "$device_counters" ] || fail "$work is not on a single block device: set BENCH_WORK to a directory on ext4 or XFS"
 remove_data
 check_disk
 rm -f "$work"/{figures.tsv,disk.*}
