@@ -91,8 +91,12 @@ public record ClusterVersions(int oldest, int newest) {
   /// Each replica purges its own files after a split, and checksums skip the discarded tokens.
   public static final int DISCARDED_TOKENS = 16;
 
+  /// The catalog may have publications, replication slots and subscriptions, and the types,
+  /// extensions and objects that came with them.
+  public static final int LOGICAL_REPLICATION = 17;
+
   /// The cluster versions that this build supports.
-  public static final ClusterVersions BUILD = new ClusterVersions(1, INTENT_BATCHES);
+  public static final ClusterVersions BUILD = new ClusterVersions(1, LOGICAL_REPLICATION);
 
   public ClusterVersions {
     if (oldest < 1 || newest < oldest) {

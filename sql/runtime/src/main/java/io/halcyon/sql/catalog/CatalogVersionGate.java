@@ -18,7 +18,11 @@ import java.util.stream.Stream;
 /// them. Stateless.
 public final class CatalogVersionGate {
   /// The newest cluster version that added anything to descriptors.
-  static final int NEWEST = 15;
+  static final int NEWEST = 17;
+
+  /// The first cluster version with logical replication, and with the types, extensions and objects
+  /// that came with it.
+  public static final int LOGICAL_REPLICATION = 17;
 
   /// The first cluster version in which every router's transactions notice that their roles lose
   /// privileges. Earlier routers notice only changes of their tables.
