@@ -73,7 +73,7 @@
     <!-- Indexes store its sort keys: see docs/reference/collations.md before changing it. -->
     <icu4j.version>79.1</icu4j.version>
     <commons-codec.version>1.23.0</commons-codec.version>
-    <postgresql.version>42.7.14</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <tpch.version>1.4</tpch.version>
     <!-- gRPC's version, in the JRE flavour that the TPC-H generator needs. -->
     <guava-jre.version>33.6.0-jre</guava-jre.version>
@@ -263,7 +263,7 @@
       <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>${commons-codec.version}</version></dependency>
       <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu4j.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
-      <!-- The peer of `bench transfer`, and a client in tests; BSD-2-Clause. -->
+      <!-- Reads the sources of subscriptions; also the peer of `bench transfer`, and a client in tests. BSD-2-Clause. -->
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
       <!-- The data generator and queries of `bench tpch`. Apache-2.0. -->
       <dependency>

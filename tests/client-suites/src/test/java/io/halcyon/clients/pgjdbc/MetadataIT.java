@@ -50,7 +50,7 @@ class MetadataIT {
   @AfterAll
   static void say() {
     Covered.say(
-        "pgjdbc 42.7.14",
+        "pgjdbc 42.7.15",
         "metadata: tables, columns, keys, indexes, types, schemas, catalogs, functions; of results"
             + " and parameters; updated results");
   }

@@ -81,18 +81,10 @@ class PackagedJarsCheck {
   @Test
   void benchmarksAndTheirLibrariesAreNotOnTheServersClassPath() throws IOException {
     List<String> benchOnly =
-        List.of(
-            "bench",
-            "checker-qual",
-            "commons-math3",
-            "jmh-core",
-            "jopt-simple",
-            "postgresql",
-            "ratis-grpc",
-            "tpch");
+        List.of("bench", "commons-math3", "jmh-core", "jopt-simple", "ratis-grpc", "tpch");
 
     assertThat(artifacts(classPath()))
-        .contains("node", "router")
+        .contains("node", "router", "postgresql")
         .doesNotContainAnyElementsOf(benchOnly)
         .doesNotContain("kafka-clients");
     assertThat(artifacts(benchJars())).containsExactlyInAnyOrderElementsOf(benchOnly);
