@@ -35,6 +35,7 @@ import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.ddl.edit.TableRewritePlan;
 import io.halcyon.sql.ddl.edit.UniqueNames;
 import io.halcyon.sql.ddl.index.CreateIndexExecutor;
+import io.halcyon.sql.ddl.publication.PublicationDdlExecutor;
 import io.halcyon.sql.ddl.relation.CreateTableExecutor;
 import io.halcyon.sql.ddl.relation.CreateViewExecutor;
 import io.halcyon.sql.ddl.relation.PartitionInheritance;
@@ -157,6 +158,10 @@ public final class DdlExecutor {
       case ObjectStatement.CreateTablespace create ->
           new TablespaceDdlExecutor(editor).create(create, autocommit);
       case ObjectStatement.AlterTablespace alter -> new TablespaceDdlExecutor(editor).alter(alter);
+      case ObjectStatement.CreatePublication create ->
+          new PublicationDdlExecutor(editor).create(create);
+      case ObjectStatement.AlterPublication alter ->
+          new PublicationDdlExecutor(editor).alter(alter);
       case ObjectStatement.CreateSchema create -> new SchemaDdlExecutor(editor).create(create);
       case ObjectStatement.CreateDomain create -> new DomainDdlExecutor(editor).create(create);
       case ObjectStatement.CreateType(_, var name, ObjectStatement.CompositeType body) ->
@@ -210,6 +215,7 @@ public final class DdlExecutor {
       case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> new FunctionRemover(editor).drop(drop);
       case TRIGGER -> new TriggerDdlExecutor(editor).drop(drop);
       case POLICY -> new PolicyDdlExecutor(editor).drop(drop);
+      case PUBLICATION -> new PublicationDdlExecutor(editor).drop(drop);
       case COLLATION -> new CollationRemover(editor).drop(drop);
       case TYPE, DOMAIN -> new TypeRemover(editor).drop(drop);
       default -> new DropExecutor(editor).drop(drop);
@@ -223,6 +229,7 @@ public final class DdlExecutor {
           new FunctionEditor(editor).move(rename.object(), null, rename.newName());
       case TRIGGER -> new TriggerDdlExecutor(editor).rename(rename);
       case POLICY -> new PolicyDdlExecutor(editor).rename(rename);
+      case PUBLICATION -> new PublicationDdlExecutor(editor).rename(rename);
       case COLLATION ->
           new CollationDdlExecutor(editor).move(rename.object(), null, rename.newName());
       default -> new Renamer(editor).rename(rename);
@@ -237,6 +244,7 @@ public final class DdlExecutor {
       case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> new FunctionEditor(editor).comment(comment);
       case TRIGGER -> new TriggerDdlExecutor(editor).comment(comment);
       case POLICY -> new PolicyDdlExecutor(editor).comment(comment);
+      case PUBLICATION -> new PublicationDdlExecutor(editor).comment(comment);
       case COLLATION -> new CollationDdlExecutor(editor).comment(comment);
       default -> new Renamer(editor).comment(comment);
     };

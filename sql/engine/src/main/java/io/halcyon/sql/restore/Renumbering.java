@@ -17,6 +17,7 @@ import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Materialized;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RowTypes;
@@ -78,6 +79,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
               number(old.reservation()),
               old.options(),
               old.comment());
+      case PublicationDescriptor publication -> publication.renumbered(this::id);
       case EnumDescriptor listed -> enumOf(listed);
       case DomainDescriptor domain -> domain(domain);
       case SequenceDescriptor sequence -> sequence(sequence);
@@ -265,7 +267,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         old.constraintComments().entrySet().stream()
             .collect(Collectors.toMap(each -> id(each.getKey()), Map.Entry::getValue)),
         old.partitionKey() == null ? null : old.partitionKey().renumbered(this::id),
-        old.partition() == null ? null : old.partition().renumbered(this::id));
+        old.partition() == null ? null : old.partition().renumbered(this::id),
+        old.replication().renumbered(this::id, old.indexes()));
   }
 
   private ColumnDescriptor column(ColumnDescriptor old) {

@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.Policy;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
@@ -78,7 +79,7 @@ final class TableSelection {
   }
 
   /// A partitioned table includes its partitions. A partition without its parent is restored
-  /// detached.
+  /// detached. No publication lists a restored table, because subscribers would lack its rows.
   private List<TableDescriptor> withPartitions(List<String> names) {
     Map<Integer, TableDescriptor> tables = new LinkedHashMap<>();
     for (String name : names) {
@@ -86,6 +87,7 @@ final class TableSelection {
     }
     return tables.values().stream()
         .map(table -> tables.containsKey(table.parent()) ? table : table.withPartition(null))
+        .map(table -> table.withReplication(table.replication().withoutMemberships()))
         .toList();
   }
 
@@ -430,6 +432,9 @@ final class TableSelection {
       ids.add(enumType.arrayId());
       ids.addAll(enumType.labels().stream().map(Label::id).toList());
     }
+    if (object instanceof PublicationDescriptor publication) {
+      publication.schemas().forEach(each -> ids.add(each.id()));
+    }
     if (object instanceof CompositeDescriptor composite) {
       ids.addAll(List.of(composite.arrayId(), composite.relationId()));
     }
@@ -443,6 +448,7 @@ final class TableSelection {
       ids.addAll(table.indexes().stream().map(IndexDescriptor::id).toList());
       ids.addAll(table.checks().stream().map(CheckDescriptor::id).toList());
       ids.addAll(table.security().policies().stream().map(Policy::id).toList());
+      table.replication().memberships().forEach(each -> ids.add(each.id()));
       ids.addAll(table.foreignKeys().stream().map(ForeignKeyDescriptor::id).toList());
     }
     return ids;

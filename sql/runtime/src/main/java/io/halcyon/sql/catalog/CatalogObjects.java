@@ -96,6 +96,7 @@ final class CatalogObjects {
   int databaseOf(Descriptor object) {
     return switch (object) {
       case SchemaDescriptor schema -> schema.database();
+      case PublicationDescriptor publication -> publication.database();
       case Relation relation -> databaseOfSchema(relation.schema());
       case UserDefinedType type -> databaseOfSchema(type.schema());
       case CollationDescriptor collation -> databaseOfSchema(collation.schema());

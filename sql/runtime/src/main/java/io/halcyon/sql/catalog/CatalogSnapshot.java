@@ -48,6 +48,7 @@ public final class CatalogSnapshot {
   private final Map<Integer, RelationDescriptor> bound = new HashMap<>();
   private final Routines routines;
   private final PartitionTrees partitions;
+  private final Publications publications;
   // Caches this version's snapshots for other scopes. All of them share the map.
   private final Map<Integer, CatalogSnapshot> scopes;
 
@@ -75,6 +76,7 @@ public final class CatalogSnapshot {
     this.scopes = scopes;
     this.routines = new Routines(this);
     this.partitions = new PartitionTrees(this);
+    this.publications = new Publications(this);
   }
 
   /// Returns the id of the database that an object is in; {@link #CLUSTER} for roles and databases.
@@ -291,6 +293,10 @@ public final class CatalogSnapshot {
 
   public Tablespaces tablespaces() {
     return new Tablespaces(this);
+  }
+
+  public Publications publications() {
+    return publications;
   }
 
   public PartitionTrees partitions() {

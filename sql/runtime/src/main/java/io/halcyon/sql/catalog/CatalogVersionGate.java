@@ -155,6 +155,9 @@ public final class CatalogVersionGate {
   /// Returns the minimum cluster version that is stored with an object; 0 if it needs none.
   static int requiredVersion(Descriptor object) {
     return switch (object) {
+      case PublicationDescriptor _ -> LOGICAL_REPLICATION;
+      case TableDescriptor table when !table.replication().equals(TableReplication.DEFAULT) ->
+          LOGICAL_REPLICATION;
       case TablespaceDescriptor _ -> TABLESPACES;
       case TableDescriptor table when table.group() != 0 -> TABLESPACES;
       case DatabaseDescriptor database when database.tablespace() != 0 -> TABLESPACES;

@@ -211,6 +211,13 @@ public final class Dependencies {
     if (object instanceof SchemaDescriptor schema && !SchemaDescriptor.isTemporary(schema)) {
       ids.add(schema.database());
     }
+    if (object instanceof PublicationDescriptor publication) {
+      ids.add(publication.database());
+      publication.schemas().forEach(each -> ids.add(each.schema()));
+    }
+    if (object instanceof TableDescriptor table) {
+      table.replication().memberships().forEach(each -> ids.add(each.publication()));
+    }
     if (object instanceof CollationDescriptor collation) {
       ids.add(collation.schema());
     }

@@ -5,8 +5,8 @@ import java.util.List;
 
 /// A name in its namespace.
 ///
-/// @param within the id of a schema or a database; the negated id of a schema for functions; or
-///   {@link #ROLES}, {@link #DATABASES} or {@link #TABLESPACES}
+/// @param within the id of a schema or a database; the negated id of a schema for functions, or of
+///   a database for publications; or {@link #ROLES}, {@link #DATABASES} or {@link #TABLESPACES}
 public record ObjectName(int within, String name) {
   static final int ROLES = -1;
   static final int DATABASES = -2;
@@ -22,6 +22,7 @@ public record ObjectName(int within, String name) {
       case DatabaseDescriptor _ -> DATABASES;
       case TablespaceDescriptor _ -> TABLESPACES;
       case SchemaDescriptor schema -> schema.database();
+      case PublicationDescriptor publication -> -publication.database();
     };
   }
 

@@ -54,7 +54,11 @@ public record TableDescriptor(
         RowSecurity security,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, String> constraintComments,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PartitionKey partitionKey,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Partition partition)
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Partition partition,
+    @JsonInclude(
+            value = JsonInclude.Include.CUSTOM,
+            valueFilter = TableReplication.OmitDefault.class)
+        TableReplication replication)
     implements Descriptor, Relation {
   public TableDescriptor {
     // System columns stay last, so that the others usually have the same ordinals in partitions.
@@ -66,6 +70,7 @@ public record TableDescriptor(
     checks = List.copyOf(checks);
     foreignKeys = List.copyOf(foreignKeys);
     security = Objects.requireNonNullElse(security, RowSecurity.NONE);
+    replication = Objects.requireNonNullElse(replication, TableReplication.DEFAULT);
     constraintComments =
         constraintComments == null || constraintComments.isEmpty()
             ? Map.of()
@@ -105,7 +110,8 @@ public record TableDescriptor(
         RowSecurity.NONE,
         Map.of(),
         null,
-        null);
+        null,
+        TableReplication.DEFAULT);
   }
 
   private static Map<Integer, String> ofThose(
@@ -174,6 +180,30 @@ public record TableDescriptor(
   @JsonIgnore
   public boolean hasPrimaryKey() {
     return primary().constraint();
+  }
+
+  /// Returns the index that is its replica identity; null if there is none.
+  public @Nullable IndexDescriptor identityIndex() {
+    return switch (replication.identity()) {
+      case DEFAULT -> hasPrimaryKey() ? primary() : null;
+      case INDEX ->
+          indexes.stream()
+              .filter(index -> index.id() == replication.index())
+              .findFirst()
+              .orElse(null);
+      case FULL, NOTHING -> null;
+    };
+  }
+
+  /// Returns the columns of its replica identity, in the table's order.
+  public List<ColumnDescriptor> identityColumns() {
+    if (replication.identity() == ReplicaIdentity.FULL) {
+      return Lists.filter(columns, column -> !column.hidden());
+    }
+    IndexDescriptor index = identityIndex();
+    return index == null
+        ? List.of()
+        : Lists.filter(columns, column -> index.columns().contains(column.id()));
   }
 
   /// Returns the visible column with this name, or null.
@@ -276,7 +306,8 @@ public record TableDescriptor(
     return withIndexes(changed, nextIndex);
   }
 
-  /// Returns a copy with the SQL of its checks, indexes, triggers and partition key rewritten.
+  /// Returns a copy with the SQL of its checks, indexes, triggers, partition key and row filters
+  /// rewritten.
   ///
   /// @param ofTriggers rewrites trigger conditions, which reference `old` and `new`
   public TableDescriptor respelled(
@@ -287,6 +318,7 @@ public record TableDescriptor(
     builder.indexes = indexes.stream().map(index -> index.respelled(respelled)).toList();
     builder.triggers = triggers.stream().map(trigger -> trigger.respelled(ofTriggers)).toList();
     builder.partitionKey = partitionKey == null ? null : partitionKey.respelled(respelled);
+    builder.replication = replication.respelled(respelled);
     return builder.build();
   }
 
@@ -303,6 +335,12 @@ public record TableDescriptor(
   public TableDescriptor secured(RowSecurity newSecurity) {
     Builder builder = new Builder(this);
     builder.security = newSecurity;
+    return builder.build();
+  }
+
+  public TableDescriptor withReplication(TableReplication other) {
+    Builder builder = new Builder(this);
+    builder.replication = other;
     return builder.build();
   }
 
@@ -435,6 +473,7 @@ public record TableDescriptor(
     private Map<Integer, String> constraintComments;
     private @Nullable PartitionKey partitionKey;
     private @Nullable Partition partition;
+    private TableReplication replication;
 
     Builder(TableDescriptor from) {
       id = from.id;
@@ -455,6 +494,7 @@ public record TableDescriptor(
       constraintComments = from.constraintComments;
       partitionKey = from.partitionKey;
       partition = from.partition;
+      replication = from.replication;
     }
 
     TableDescriptor build() {
@@ -476,7 +516,8 @@ public record TableDescriptor(
           security,
           constraintComments,
           partitionKey,
-          partition);
+          partition,
+          replication);
     }
   }
 }

@@ -12,6 +12,8 @@ public enum CatalogFunction {
   INDEX_POSITION("_pg_index_position"),
   METHOD_PROPERTY("pg_indexam_has_property"),
   REPLICA_IDENTITY("pg_get_replica_identity_index"),
+  PUBLISHABLE("pg_relation_is_publishable"),
+  PUBLICATION_TABLES("pg_get_publication_tables"),
   TEMPORARY_SCHEMA("pg_my_temp_schema"),
   SERIAL_SEQUENCE("pg_get_serial_sequence"),
   SEQUENCE_LAST_VALUE("pg_sequence_last_value"),

@@ -203,6 +203,7 @@ final class CatalogFunctions {
                     "pg_constraint",
                     "pg_trigger",
                     "pg_policy",
+                    "pg_publication",
                     "pg_extension")
                 .flatMap(catalog ->
                     Stream.ofNullable(session.services().comment((Long) of(a[0]), catalog, 0)))

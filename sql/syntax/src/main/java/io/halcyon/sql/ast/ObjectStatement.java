@@ -39,6 +39,36 @@ public sealed interface ObjectStatement extends Statement {
   record AlterTablespace(Position at, String name, boolean reset, List<Option> options)
       implements ObjectStatement {}
 
+  /// `CREATE PUBLICATION`.
+  record CreatePublication(
+      Position at, String name, boolean allTables, List<Published> objects, List<Option> options)
+      implements ObjectStatement {}
+
+  /// `ALTER PUBLICATION` with objects, or with `SET` and options.
+  record AlterPublication(
+      Position at, String name, Action action, List<Published> objects, List<Option> options)
+      implements ObjectStatement {
+    /// What happens to the objects.
+    public enum Action {
+      ADD,
+      SET,
+      DROP
+    }
+  }
+
+  /// A table or a schema in the list of a publication.
+  sealed interface Published {}
+
+  /// `TABLE name (columns) WHERE (filter)`.
+  record PublishedRelation(
+      QualifiedName name, boolean only, List<String> columns, @Nullable Expression filter)
+      implements Published {}
+
+  /// `TABLES IN SCHEMA name`.
+  ///
+  /// @param name null for `CURRENT_SCHEMA`
+  record PublishedSchema(@Nullable String name) implements Published {}
+
   /// `CREATE EXTENSION`.
   record CreateExtension(Position at, boolean ifNotExists, String name, List<Option> options)
       implements ObjectStatement {}

@@ -89,6 +89,9 @@ final class AlterParser {
     if (common == null && kind == ObjectKind.TABLESPACE) {
       return new TablespaceParser(grammar).alter(at, ((ObjectRef.Named) object).name().last());
     }
+    if (common == null && kind == ObjectKind.PUBLICATION) {
+      return new PublicationDdlParser(grammar).alter(at, ((ObjectRef.Named) object).name().last());
+    }
     if (common == null && kind == ObjectKind.COLLATION) {
       cursor.expect("refresh", "version");
       return new ObjectStatement.RefreshCollation(at, (ObjectRef.Named) object);

@@ -32,6 +32,9 @@ final class DefinitionParser {
     if (word.equals("aggregate")) {
       return aggregate(at, orReplace);
     }
+    if (word.equals("publication") && !orReplace) {
+      return new PublicationDdlParser(grammar).create(at);
+    }
     String command =
         switch (word) {
           case "trusted", "procedural", "language" -> language();
@@ -54,7 +57,7 @@ final class DefinitionParser {
       case "default", "conversion" -> conversion();
       case "event" -> eventTrigger();
       case "operator" -> operator();
-      case "publication" -> new PublicationParser(grammar).createPublication();
+
       case "subscription" -> new PublicationParser(grammar).createSubscription();
       case "statistics" -> statistics();
       case "text" -> textSearch();

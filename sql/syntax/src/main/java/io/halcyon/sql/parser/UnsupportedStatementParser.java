@@ -64,7 +64,7 @@ final class UnsupportedStatementParser {
         options.definition();
       }
       case OPERATOR_FAMILY -> new DefinitionParser(grammar).alterOperatorFamily();
-      case PUBLICATION -> new PublicationParser(grammar).alterPublication();
+
       case SUBSCRIPTION -> new PublicationParser(grammar).alterSubscription();
       case STATISTICS -> {
         cursor.expect("set", "statistics");

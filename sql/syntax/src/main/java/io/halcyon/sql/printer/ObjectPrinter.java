@@ -47,6 +47,16 @@ final class ObjectPrinter {
         out.name("ALTER TABLESPACE ", alter.name());
         options.assigned(alter.reset() ? " RESET (" : " SET (", alter.options());
       }
+      case ObjectStatement.CreatePublication create -> {
+        out.name("CREATE PUBLICATION ", create.name()).when(create.allTables(), " FOR ALL TABLES");
+        out.when(!create.objects().isEmpty(), " FOR ").list(create.objects(), this::published);
+        options.assigned(" WITH (", create.options());
+      }
+      case ObjectStatement.AlterPublication alter -> {
+        out.name("ALTER PUBLICATION ", alter.name()).raw(" " + alter.action().name() + " ");
+        out.list(alter.objects(), this::published);
+        options.assigned("(", alter.options());
+      }
       case ObjectStatement.CreateExtension extension -> {
         out.raw("CREATE EXTENSION ").when(extension.ifNotExists(), "IF NOT EXISTS ");
         out.name(extension.name());
@@ -123,6 +133,21 @@ final class ObjectPrinter {
     }
     out.raw(" LOCATION ").string(tablespace.location());
     options.assigned(" WITH (", tablespace.options());
+  }
+
+  private void published(ObjectStatement.Published object) {
+    switch (object) {
+      case ObjectStatement.PublishedSchema schema -> {
+        out.raw("TABLES IN SCHEMA").name(" ", schema.name());
+        out.when(schema.name() == null, " CURRENT_SCHEMA");
+      }
+      case ObjectStatement.PublishedRelation table -> {
+        out.raw("TABLE ").when(table.only(), "ONLY ").name(table.name());
+        out.names(" (", table.columns());
+        expressions.optional(" WHERE (", table.filter());
+        out.when(table.filter() != null, ")");
+      }
+    }
   }
 
   private void textOrNull(@Nullable String text) {

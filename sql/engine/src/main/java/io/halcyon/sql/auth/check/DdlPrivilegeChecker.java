@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
@@ -165,7 +166,12 @@ public final class DdlPrivilegeChecker {
       throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "the session's role has been dropped");
     }
     // A schema created by the same statement belongs to the user.
-    int place = created instanceof SchemaDescriptor schema ? schema.database() : schemaOf(created);
+    int place =
+        switch (created) {
+          case SchemaDescriptor schema -> schema.database();
+          case PublicationDescriptor publication -> publication.database();
+          default -> schemaOf(created);
+        };
     if (!others.contains(place)) {
       privilegeChecker.require(Privilege.CREATE, place);
     }

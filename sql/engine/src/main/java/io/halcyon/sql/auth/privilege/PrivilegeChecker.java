@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
@@ -296,6 +297,7 @@ public final class PrivilegeChecker {
       case DatabaseDescriptor database -> "database " + database.name();
       case TablespaceDescriptor tablespace -> "tablespace " + tablespace.name();
       case SchemaDescriptor schema -> "schema " + schema.name();
+      case PublicationDescriptor publication -> "publication " + publication.name();
       case UserDefinedType type -> "type " + type.name();
       case CollationDescriptor collation -> "collation " + collation.name();
       case FunctionDescriptor function -> function.kind() + " " + function.name();

@@ -20,6 +20,7 @@ import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Grant;
 import io.halcyon.sql.catalog.ObjectName;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -150,6 +151,7 @@ public final class Footprints {
       case FunctionDescriptor function ->
           function.with(function.volatility(), function.strict(), function.settings(), null);
       case TablespaceDescriptor tablespace -> tablespace.commented(null);
+      case PublicationDescriptor publication -> publication.commented(null);
       case SchemaDescriptor schema ->
           new SchemaDescriptor(schema.id(), schema.database(), schema.name(), null);
       case DatabaseDescriptor database ->

@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
@@ -116,7 +117,7 @@ final class Revocations {
     return switch (after.find(id)) {
       case null -> List.of(id);
       case TableDescriptor _, RoleDescriptor _ -> List.of(id);
-      case DatabaseDescriptor _, TablespaceDescriptor _ -> List.of();
+      case DatabaseDescriptor _, TablespaceDescriptor _, PublicationDescriptor _ -> List.of();
       case ViewDescriptor view -> {
         List<Descriptor> sources = sources(view);
         boolean local = keepsAccess(access) || sources.stream().allMatch(this::usesOnlyRelations);

@@ -23,6 +23,7 @@ import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.ddl.expression.ReferencedColumnFinder;
 import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.index.IndexHints;
+import io.halcyon.sql.ddl.publication.ReplicaIdentityChanger;
 import io.halcyon.sql.ddl.relation.ConstraintBuilder;
 import io.halcyon.sql.ddl.relation.CreateTableExecutor;
 import io.halcyon.sql.ddl.relation.CreateViewExecutor;
@@ -123,6 +124,12 @@ public final class AlterTableExecutor {
       case AlterAction.Simple simple when simple.action().equals("SET TABLESPACE") ->
           new TablePlacement(editor)
               .move(table, Objects.requireNonNull(simple.name()).last(), alter.only());
+      case AlterAction.Simple simple
+          when simple.action().startsWith(ReplicaIdentityChanger.ACTION) ->
+          new ReplicaIdentityChanger(editor, table).change(simple);
+      case AlterAction.Simple simple when simple.action().equals("SET WITHOUT OIDS") -> {
+        // No table has OIDs.
+      }
       case AlterAction.AddColumn add ->
           actionQueue.addConstraintsOf(add, new ColumnAdder(editor, table).add(add));
       case AlterAction.DropColumn drop ->
@@ -341,6 +348,7 @@ public final class AlterTableExecutor {
               SqlState.INVALID_TABLE_DEFINITION,
               "column \"%s\" is in a primary key".formatted(column.name()));
         }
+        new ReplicaIdentityChanger(editor, table).requireNullable(column);
         editor.put(table.changing(column.id(), known -> known.withNotNull(false)));
       }
       case "DROP IDENTITY", "DROP IDENTITY IF EXISTS" -> {

@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.ddl.database.DatabaseDdlExecutor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
+import io.halcyon.sql.ddl.publication.PublicationDdlExecutor;
 import io.halcyon.sql.ddl.routine.FunctionEditor;
 import io.halcyon.sql.ddl.storage.TablespaceDdlExecutor;
 import io.halcyon.sql.ddl.type.CollationDdlExecutor;
@@ -31,6 +32,9 @@ public final class OwnerChanger {
     ObjectKind kind = set.object().kind();
     if (kind == ObjectKind.DATABASE) {
       return new DatabaseDdlExecutor(editor).changeOwner(set);
+    }
+    if (kind == ObjectKind.PUBLICATION) {
+      return new PublicationDdlExecutor(editor).changeOwner(set);
     }
     switch (set.object()) {
       case ObjectRef.Named(_, ObjectKind named, QualifiedName name)

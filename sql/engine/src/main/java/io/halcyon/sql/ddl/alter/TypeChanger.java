@@ -27,6 +27,7 @@ import io.halcyon.sql.ddl.expression.ResolvedLiterals;
 import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.index.CreateIndexExecutor;
+import io.halcyon.sql.ddl.publication.PublishedColumns;
 import io.halcyon.sql.ddl.relation.ConstraintBuilder;
 import io.halcyon.sql.ddl.relation.CreateTableExecutor;
 import io.halcyon.sql.ddl.relation.SequenceDdlExecutor;
@@ -190,7 +191,7 @@ final class TypeChanger {
     return value;
   }
 
-  /// Requires that no generated column, policy or view depends on the column.
+  /// Requires that no generated column, publication, policy or view depends on the column.
   private void requireUnused() {
     for (ColumnDescriptor other : table.columns()) {
       String text = other.defaultText();
@@ -207,6 +208,7 @@ final class TypeChanger {
                     .formatted(column.name(), other.name()));
       }
     }
+    new PublishedColumns(editor, table).requireRetypable(column);
     List<DependentPolicies.TablePolicy> policies =
         new DependentPolicies(editor).reading(table, column);
     if (!policies.isEmpty()) {

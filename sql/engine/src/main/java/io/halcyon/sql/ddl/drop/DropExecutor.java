@@ -18,6 +18,7 @@ import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.PartitionTrees;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -29,6 +30,8 @@ import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.ddl.dependency.DependentPolicies;
 import io.halcyon.sql.ddl.dependency.DependentViews;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.ddl.publication.PublicationDdlExecutor;
+import io.halcyon.sql.ddl.publication.PublishedColumns;
 import io.halcyon.sql.ddl.routine.PolicyDdlExecutor;
 import io.halcyon.sql.ddl.routine.TriggerDdlExecutor;
 import io.halcyon.sql.error.Position;
@@ -52,7 +55,6 @@ public final class DropExecutor {
           ObjectKind.EVENT_TRIGGER,
           ObjectKind.FOREIGN_DATA_WRAPPER,
           ObjectKind.FOREIGN_TABLE,
-          ObjectKind.PUBLICATION,
           ObjectKind.RULE,
           ObjectKind.SERVER,
           ObjectKind.STATISTICS,
@@ -125,6 +127,11 @@ public final class DropExecutor {
   }
 
   private void removeOwned(List<Descriptor> owned, RoleStatement.DropOwned drop) {
+    for (Descriptor object : owned) {
+      if (object instanceof PublicationDescriptor publication) {
+        new PublicationDdlExecutor(editor).remove(publication);
+      }
+    }
     removeAll(owned, drop.cascade());
     for (Descriptor object : owned) {
       if (object instanceof SchemaDescriptor place) {
@@ -332,7 +339,7 @@ public final class DropExecutor {
   }
 
   /// Removes the dependents of a column that is being dropped: referencing foreign keys, views,
-  /// triggers and policies.
+  /// triggers, policies and entries in publications.
   ///
   /// @throws SqlError 2BP01 if there are any and `cascade` is false
   public void removeDependentsOf(TableDescriptor table, ColumnDescriptor column, boolean cascade) {
@@ -345,6 +352,8 @@ public final class DropExecutor {
     dependents.addAll(
         new DependentPolicies(editor)
             .removeDependentsOf(editor.snapshot().table(table.id()), column, part, cascade));
+    dependents.addAll(
+        new PublishedColumns(editor, table).removeDependentsOf(column, part, cascade));
     for (Relation view : new DependentViews(editor, table).reading(column)) {
       if (!cascade) {
         dependents.add(view.described() + " depends on " + part);
@@ -446,6 +455,7 @@ public final class DropExecutor {
       }
     }
     removeAll(inside, true);
+    new PublicationDdlExecutor(editor).removeSchema(found);
     if (found.id() == SchemaDescriptor.PUBLIC.id()) {
       editor.transaction().edit().put(editor.snapshot().database().withoutImpliedPublic());
     }

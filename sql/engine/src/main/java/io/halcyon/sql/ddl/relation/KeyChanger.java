@@ -5,6 +5,7 @@ import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.ReplicaIdentity;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.drop.DropExecutor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
@@ -112,6 +113,12 @@ public final class KeyChanger {
         editor.snapshot().table(table.id()),
         new Constraint(constraint.at(), name, spelled, constraint.attributes()),
         List.of());
+    if (table.replication().index() == index.id()) {
+      TableDescriptor keyed = editor.snapshot().table(table.id());
+      editor.put(
+          keyed.withReplication(
+              keyed.replication().identifiedBy(ReplicaIdentity.INDEX, keyed.primary().id())));
+    }
   }
 
   private boolean isReferredTo(TableDescriptor table, IndexDescriptor index) {

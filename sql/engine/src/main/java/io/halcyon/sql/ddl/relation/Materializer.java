@@ -26,6 +26,7 @@ import io.halcyon.sql.ddl.edit.RelationSchemas;
 import io.halcyon.sql.ddl.expression.ResolvedLiterals;
 import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.ddl.expression.ViewQuery;
+import io.halcyon.sql.ddl.publication.ReplicaIdentityChanger;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -232,7 +233,8 @@ public final class Materializer {
   public static void requireAlterable(TableDescriptor table, AlterAction action) {
     if (table.materialized() == null
         || (action instanceof AlterAction.Simple simple
-            && simple.action().equals("SET TABLESPACE"))) {
+            && (simple.action().equals("SET TABLESPACE")
+                || simple.action().startsWith(ReplicaIdentityChanger.ACTION)))) {
       return;
     }
     String words =

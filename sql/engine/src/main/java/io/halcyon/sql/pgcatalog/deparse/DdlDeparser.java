@@ -18,6 +18,7 @@ import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -250,6 +251,7 @@ public final class DdlDeparser {
           case "pg_class" -> found == null || found instanceof Relation;
           case "pg_database" -> found instanceof DatabaseDescriptor;
           case "pg_tablespace" -> found instanceof TablespaceDescriptor;
+          case "pg_publication" -> found instanceof PublicationDescriptor;
           case "pg_proc" -> found instanceof FunctionDescriptor;
           case "pg_collation" -> found instanceof CollationDescriptor;
           case "pg_type" -> found instanceof UserDefinedType;

@@ -20,6 +20,7 @@ import io.halcyon.sql.pgcatalog.deparse.DefaultValueDeparser;
 import io.halcyon.sql.pgcatalog.deparse.ViewDeparser;
 import io.halcyon.sql.pgcatalog.monitoring.PgStatStatements;
 import io.halcyon.sql.pgcatalog.schema.PgDependencies;
+import io.halcyon.sql.pgcatalog.schema.PgPublications;
 import io.halcyon.sql.pgcatalog.schema.RelationArgument;
 import io.halcyon.sql.pgcatalog.schema.SequenceInspector;
 import java.util.List;
@@ -73,10 +74,10 @@ public record CatalogFunctionEvaluator(CatalogView reader, SessionContext sessio
       case INDEX_POSITION ->
           index(oid).map(index -> position(index, (Integer) arguments.get(1))).orElse(null);
       case METHOD_PROPERTY -> methodProperty(oid, arguments);
-      case REPLICA_IDENTITY ->
-          catalog().find((int) oid) instanceof TableDescriptor table && table.hasPrimaryKey()
-              ? (Object) (long) table.primary().id()
-              : null;
+      case REPLICA_IDENTITY -> identityIndex(oid);
+      case PUBLISHABLE -> PgPublications.isPublishable(oid, catalog());
+      case PUBLICATION_TABLES ->
+          PgPublications.tablesOf((String) arguments.getFirst(), catalog(), session);
       case TEMPORARY_SCHEMA -> SystemOids.schemaId(SchemaDescriptor.TEMPORARY.name(), catalog());
       case SERIAL_SEQUENCE ->
           DdlDeparser.sequenceOf(
@@ -143,6 +144,12 @@ public record CatalogFunctionEvaluator(CatalogView reader, SessionContext sessio
                 QuotedName.joined(List.of(catalog().schemaName(view.schema()), view.name())),
                 ViewDeparser.of(view, catalog(), session))
         : null;
+  }
+
+  private @Nullable Long identityIndex(long oid) {
+    IndexDescriptor index =
+        catalog().find((int) oid) instanceof TableDescriptor table ? table.identityIndex() : null;
+    return index == null ? null : Long.valueOf(index.id());
   }
 
   private Optional<IndexDescriptor> index(long oid) {

@@ -70,6 +70,10 @@ record ObjectDescriptions(CatalogView reader, SessionContext session) {
               .formatted(
                   DEFAULT_ACL_KINDS.get(entry.name()), role(entry.parent()), inSchema(entry));
       case ROLE -> noun + role(address.id());
+      case PUBLICATION -> noun + entry.name();
+      case PUBLICATION_RELATION, PUBLICATION_NAMESPACE ->
+          "publication of %s in %s"
+              .formatted(describe(published(address)), describe(publication(entry)));
       case SCHEMA, EXTENSION, LANGUAGE, ACCESS_METHOD, TABLESPACE, DATABASE -> noun + entry.name();
     };
   }
@@ -116,6 +120,9 @@ record ObjectDescriptions(CatalogView reader, SessionContext session) {
                   inSchema(entry),
                   entry.name().equals("r") ? "tables" : DEFAULT_ACL_KINDS.get(entry.name()));
       case ROLE -> alias("regrole", address.id());
+      case PUBLICATION -> name;
+      case PUBLICATION_RELATION, PUBLICATION_NAMESPACE ->
+          identity(published(address)) + " in " + describe(publication(entry));
       case COLLATION, SCHEMA, EXTENSION, LANGUAGE, ACCESS_METHOD, TABLESPACE, DATABASE -> qualified;
     };
   }
@@ -143,6 +150,16 @@ record ObjectDescriptions(CatalogView reader, SessionContext session) {
   private ObjectAddress parent(ObjectDirectory.Entry entry) {
     boolean domain = reader.snapshot().find((int) entry.parent()) instanceof DomainDescriptor;
     return (domain ? ObjectClass.TYPE : ObjectClass.RELATION).at(entry.parent());
+  }
+
+  /// Returns the table or schema of an entry in a publication.
+  private ObjectAddress published(ObjectAddress entry) {
+    boolean table = entry.kind() == ObjectClass.PUBLICATION_RELATION;
+    return (table ? ObjectClass.RELATION : ObjectClass.SCHEMA).at(directory().get(entry).parent());
+  }
+
+  private static ObjectAddress publication(ObjectDirectory.Entry entry) {
+    return ObjectClass.PUBLICATION.at(Long.parseLong(entry.name()));
   }
 
   private static ObjectAddress defaultedColumn(ObjectDirectory.Entry entry) {

@@ -20,6 +20,7 @@ import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -132,6 +133,13 @@ public final class DependencyGraph {
               RELATION.at(sequence.id()),
               ObjectAddress.ofColumn(sequence.ownerTable(), sequence.ownerColumn()),
               isIdentity(sequence, catalog) ? INTERNAL : AUTOMATIC);
+      case PublicationDescriptor publication -> {
+        for (PublicationDescriptor.Schema entry : publication.schemas()) {
+          ObjectAddress own = ObjectClass.PUBLICATION_NAMESPACE.at(entry.id());
+          add(own, ObjectClass.PUBLICATION.at(publication.id()), AUTOMATIC);
+          add(own, SCHEMA.at(entry.schema()), AUTOMATIC);
+        }
+      }
       case DomainDescriptor domain -> domain(domain);
       case CompositeDescriptor type -> {
         add(RELATION.at(type.relationId()), TYPE.at(type.id()), INTERNAL);

@@ -91,7 +91,8 @@ final class PgConstraints {
             .set("indimmediate", !index.deferrable())
             .all(true, "indisready", "indislive")
             .set("indisexclusion", index.excludes())
-            .all(false, "indisclustered", "indcheckxmin", "indisreplident");
+            .set("indisreplident", index.id() == table.replication().index())
+            .all(false, "indisclustered", "indcheckxmin");
   }
 
   static long collation(TableDescriptor table, IndexDescriptor.Part part) {

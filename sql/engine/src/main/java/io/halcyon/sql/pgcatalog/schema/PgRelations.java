@@ -132,6 +132,7 @@ final class PgRelations {
             .set("reltablespace", PgTablespaces.oid(table, catalog))
             .set("reltuples", known == null ? -1.0 : (double) (float) known.rows())
             .set("relispopulated", view == null || view.populated())
+            .set("relreplident", String.valueOf(table.replication().identity().code()))
             .set("relrowsecurity", table.security().enabled())
             .set("relforcerowsecurity", table.security().forced())
             .set("relchecks", table.checks().size())

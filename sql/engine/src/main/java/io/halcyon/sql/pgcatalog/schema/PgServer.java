@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Policy;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -108,6 +109,7 @@ final class PgServer {
   static long catalogOf(Descriptor descriptor) {
     return switch (descriptor) {
       case SchemaDescriptor _ -> 2615;
+      case PublicationDescriptor _ -> PgPublications.CATALOG;
       case DatabaseDescriptor _ -> 1262;
       case TablespaceDescriptor _ -> PgTablespaces.CATALOG;
       case FunctionDescriptor _ -> 1255;

@@ -12,6 +12,7 @@ import static io.halcyon.sql.pgcatalog.ObjectClass.TYPE;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Policy;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.ObjectAddress;
@@ -43,6 +44,9 @@ record PgSharedDependencies(CatalogSnapshot catalog, SessionContext session, Sys
     objects(DEFAULT_ACL, "defaclrole", "defaclacl");
     for (SystemRow collation : SystemRow.of(COLLATION.table, catalog, session)) {
       add(COLLATION.at(collation.number("oid")), collation.number("collowner"), "o");
+    }
+    for (PublicationDescriptor each : catalog.publications().all()) {
+      add(ObjectClass.PUBLICATION.at(each.id()), catalog.owner(each.id()).id(), "o");
     }
     for (SystemRow column : SystemRow.of("pg_attribute", catalog, session)) {
       if (column.get("attacl") != null) {

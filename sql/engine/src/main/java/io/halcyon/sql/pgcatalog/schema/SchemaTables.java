@@ -28,6 +28,7 @@ public final class SchemaTables implements SystemTableProvider {
             PgTriggers.tables(),
             PgPartitions.tables(),
             PgPolicies.tables(),
+            PgPublications.tables(),
             PgSession.tables())
         .flatMap(List::stream)
         .toList();

@@ -20,9 +20,11 @@ import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableReplication;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.ObjectAddress;
+import io.halcyon.sql.pgcatalog.ObjectClass;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import java.util.List;
 import java.util.Set;
@@ -38,6 +40,7 @@ record TableDependencies(DependencyGraph graph, TableDescriptor table, CatalogSn
     table.foreignKeys().forEach(this::foreignKey);
     table.triggers().forEach(this::trigger);
     table.security().policies().forEach(this::policy);
+    table.replication().memberships().forEach(this::membership);
     if (table.partition() != null) {
       graph.add(RELATION.at(table.id()), RELATION.at(table.parent()), AUTOMATIC);
     }
@@ -127,6 +130,14 @@ record TableDependencies(DependencyGraph graph, TableDescriptor table, CatalogSn
       partOf(CONSTRAINT.at(trigger.id()), List.of());
       graph.add(CONSTRAINT.at(trigger.id()), own, INTERNAL);
     }
+  }
+
+  private void membership(TableReplication.Membership entry) {
+    ObjectAddress own = ObjectClass.PUBLICATION_RELATION.at(entry.id());
+    graph.add(own, ObjectClass.PUBLICATION.at(entry.publication()), AUTOMATIC);
+    partOf(own, List.of());
+    Stream.concat(entry.filterColumns().stream(), entry.columns().stream())
+        .forEach(id -> graph.needs(own, ObjectAddress.ofColumn(table.id(), id)));
   }
 
   private void policy(Policy policy) {

@@ -10,6 +10,7 @@ import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
@@ -461,6 +462,7 @@ public final class TableModifier {
   ///
   /// @param table neither partitioned nor a partition
   public PatchResult patchRow(BoundDml dml, TableDescriptor table) {
+    requireReplicaIdentity(table, dml instanceof BoundDml.Delete);
     PatchResult result =
         blindWrites().patchRow(dml, layouts.apply(table.id()), catalog.get(), context());
     if (result instanceof PatchResult.Patched) {
@@ -471,6 +473,19 @@ public final class TableModifier {
           .wrote(table, dml instanceof BoundDml.Delete ? Counter.DELETED : Counter.UPDATED, 1);
     }
     return result;
+  }
+
+  /// Fails if the table's updates or deletes are published, but subscribers could not identify the
+  /// rows. A statement checks the table that it names at once, and a partition with its first row.
+  void requireReplicaIdentity(TableDescriptor table, boolean deletes) {
+    catalog
+        .get()
+        .publications()
+        .requireIdentity(
+            table,
+            deletes
+                ? PublicationDescriptor.Operation.DELETE
+                : PublicationDescriptor.Operation.UPDATE);
   }
 
   /// Declares that the statement writes to a table, even if it then matches no row. The commit
@@ -512,6 +527,7 @@ public final class TableModifier {
   /// @param before the old rows, with their stored values
   void update(TableDescriptor table, Batch before, Batch after) {
     if (before.size() > 0) {
+      requireReplicaIdentity(table, false);
       tables.router().requireAccepted(table, after, context());
       beforeWrite(table, before);
       writer(table).update(before, after, () -> onKeysChanging(table, before, after));
@@ -567,6 +583,7 @@ public final class TableModifier {
   /// @param rows the rows with their stored values
   void delete(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
+      requireReplicaIdentity(table, true);
       remove(table, rows);
       onParentsChanged(table, rows, null);
     }
@@ -575,6 +592,7 @@ public final class TableModifier {
   /// Deletes rows that move to another partition. The caller handles foreign keys that reference
   /// them.
   void moveOut(TableDescriptor table, Batch rows) {
+    requireReplicaIdentity(table, false);
     remove(table, rows);
     moved.record(
         table, layout(table.id()).primaryKeys(rows), Collections.nCopies(rows.size(), new byte[0]));

@@ -66,6 +66,9 @@ public final class Triggers {
   ///
   /// @param assigned the ordinals of the columns that an update assigns
   public void fireBeforeStatement(TableDescriptor table, Event event, Set<Integer> assigned) {
+    if (event != Event.INSERT) {
+      tableModifier.requireReplicaIdentity(table, event == Event.DELETE);
+    }
     if (table.partitioned()) {
       // Rows are routed by this version of the table, so the commit must validate it.
       var _ = tableModifier.layout(table.id());

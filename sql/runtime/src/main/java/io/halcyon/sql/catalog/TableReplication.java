@@ -1,0 +1,112 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A table's replica identity, and its entries in the publications that list it.
+///
+/// @param index the id of the index of {@link ReplicaIdentity#INDEX}, which may have been dropped;
+///   otherwise 0
+public record TableReplication(ReplicaIdentity identity, int index, List<Membership> memberships) {
+  public static final TableReplication DEFAULT =
+      new TableReplication(ReplicaIdentity.DEFAULT, 0, List.of());
+
+  /// A row of `pg_publication_rel`.
+  ///
+  /// @param id the row's OID
+  /// @param columns the ascending ids of the published columns; empty for all
+  /// @param filter the row filter, as SQL; null for all rows
+  /// @param filterColumns the ids of the columns that the filter reads
+  public record Membership(
+      int id,
+      int publication,
+      List<Integer> columns,
+      @Nullable String filter,
+      List<Integer> filterColumns) {
+    public Membership {
+      columns = List.copyOf(columns);
+      filterColumns = List.copyOf(filterColumns);
+    }
+
+    public boolean uses(int column) {
+      return columns.contains(column) || filterColumns.contains(column);
+    }
+
+    private Membership respelled(UnaryOperator<String> respelled) {
+      return filter == null
+          ? this
+          : new Membership(id, publication, columns, respelled.apply(filter), filterColumns);
+    }
+  }
+
+  public TableReplication {
+    memberships = List.copyOf(memberships);
+  }
+
+  /// Returns the entry in a publication; null if that does not list the table.
+  public @Nullable Membership in(int publication) {
+    return memberships.stream()
+        .filter(each -> each.publication() == publication)
+        .findAny()
+        .orElse(null);
+  }
+
+  /// Returns a copy with another entry in a publication.
+  ///
+  /// @param now null removes the entry
+  public TableReplication with(int publication, @Nullable Membership now) {
+    Stream<Membership> others =
+        memberships.stream().filter(each -> each.publication() != publication);
+    return new TableReplication(
+        identity, index, Stream.concat(others, Stream.ofNullable(now)).toList());
+  }
+
+  public TableReplication identifiedBy(ReplicaIdentity newIdentity, int newIndex) {
+    return new TableReplication(newIdentity, newIndex, memberships);
+  }
+
+  public TableReplication withoutMemberships() {
+    return new TableReplication(identity, index, List.of());
+  }
+
+  TableReplication respelled(UnaryOperator<String> respelled) {
+    return new TableReplication(
+        identity, index, Lists.map(memberships, each -> each.respelled(respelled)));
+  }
+
+  /// Returns a copy with other ids for its index, its entries and their publications.
+  ///
+  /// @param indexes the table's indexes, with their old ids
+  public TableReplication renumbered(IntUnaryOperator ids, List<IndexDescriptor> indexes) {
+    return new TableReplication(
+        identity,
+        // The id of a dropped index could become that of another.
+        Lists.any(indexes, each -> each.id() == index) ? ids.applyAsInt(index) : 0,
+        Lists.map(
+            memberships,
+            each ->
+                new Membership(
+                    ids.applyAsInt(each.id()),
+                    ids.applyAsInt(each.publication()),
+                    each.columns(),
+                    each.filter(),
+                    each.filterColumns())));
+  }
+
+  /// Keeps {@link #DEFAULT} out of the stored descriptors, which earlier releases read.
+  static final class OmitDefault {
+    @Override
+    public boolean equals(@Nullable Object replication) {
+      return DEFAULT.equals(replication);
+    }
+
+    @Override
+    public int hashCode() {
+      return DEFAULT.hashCode();
+    }
+  }
+}
