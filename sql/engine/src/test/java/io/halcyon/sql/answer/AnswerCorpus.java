@@ -102,6 +102,7 @@ public final class AnswerCorpus {
           "inverted",
           "acting",
           "policies",
+          "publications",
           "through",
           "partitions",
           "shared",
