@@ -113,7 +113,6 @@ final class SessionFunctions {
             "pg_get_statisticsobjdef_expressions")) {
       table.any(definition, (_, _) -> null);
     }
-    table.any("pg_relation_is_publishable", (_, _) -> false);
     table.any(
         "PG_encoding_to_char", (a, _) -> Objects.toString(Encoding.find((Integer) of(a[0])), ""));
     table.any(
