@@ -69,8 +69,9 @@ select name, coalesce(boot_val, ''), unit, category, context, vartype, min_val, 
   from pg_settings
  where (context in ('user', 'superuser', 'backend', 'superuser-backend')
      or category ~ '^(Autovacuum|Resource Usage|Lock Management|Write-Ahead Log / (Settings|Checkpoints))'
-     or name ~ '^(server_|lc_|max_(identifier_length|index_keys|connections)$|block_size|in_hot_standby|integer_datetimes)')
-   and name not in ('restrict_nonsystem_relation_kind', 'extension_destdir', 'wal_level')
+     or name ~ '^(server_|lc_|max_(identifier_length|index_keys|connections)$|block_size|in_hot_standby|integer_datetimes)'
+     or name in ('data_directory_mode', 'max_replication_slots', 'max_wal_senders'))
+   and name not in ('restrict_nonsystem_relation_kind', 'extension_destdir')
  order by name collate "C";
 \o support-functions.tsv
 -- Functions that catalogs refer to, and that SQL cannot call here.

@@ -49,6 +49,9 @@ import io.halcyon.router.peers.PeerRequestHandler;
 import io.halcyon.router.peers.PeerRouters;
 import io.halcyon.router.peers.SharedSettings;
 import io.halcyon.router.pgwire.PostgresServer;
+import io.halcyon.router.replication.SlotProtections;
+import io.halcyon.router.replication.Slots;
+import io.halcyon.router.replication.WalSenders;
 import io.halcyon.router.rpc.ClusterLink;
 import io.halcyon.router.rpc.RouterServer;
 import io.halcyon.router.shardmap.ClusterView;
@@ -278,8 +281,10 @@ public final class Router implements AutoCloseable {
     AtomicInteger sessions = new AtomicInteger((int) (Randomness.identity() >>> 34));
     StatementLog statements =
         new StatementLog(clock, config.console().slowStatement(), metrics::statement);
+    Slots slots = startSlots(engine, storage, operators, timeouts);
     OpenSessions open =
-        new OpenSessions(clock, timeouts, pool, statements, tracing, this::shownAddress);
+        new OpenSessions(
+            clock, timeouts, pool, statements, tracing, this::shownAddress, slots::onSessionEnd);
     KeyNames keyNames = new KeyNames(engine, clock);
     TransactionAdmin transactionAdmin =
         new TransactionAdmin(
@@ -306,7 +311,7 @@ public final class Router implements AutoCloseable {
             settings,
             access,
             open,
-            new ClusterSessions(localHandler, peers),
+            new ClusterSessions(localHandler, peers, slots),
             PreparedMemory.ofHeap(),
             failures);
     sqlServices = services;
@@ -358,7 +363,12 @@ public final class Router implements AutoCloseable {
     closers.push(expiry::close);
     startProtectedTimestampUpdater(transactions.protectedTimestamps(), operators, metrics, clock);
     if (config.postgres().enabled()) {
-      servePostgres(new PostgresServer.Services(services, tls, metrics.sql()::error), metrics);
+      WalSenders senders =
+          new WalSenders(
+              new WalSenders.Services(slots, engine, storage, watches, timeouts, clock),
+              () -> view.current().state().getClusterId());
+      servePostgres(
+          new PostgresServer.Services(services, senders, tls, metrics.sql()::error), metrics);
     }
     serveHttp(
         metrics,
@@ -377,6 +387,23 @@ public final class Router implements AutoCloseable {
     engine.jobs().start();
     closers.push(engine.jobs()::close);
     closers.push(engine::releaseCatalogLease);
+  }
+
+  private Slots startSlots(
+      DistributedSqlEngine engine,
+      TransactionStorage storage,
+      ClusterAdmin operators,
+      EventLoopTimeouts timeouts) {
+    SlotProtections protections =
+        new SlotProtections(
+            () -> view.current().state().getHistory(),
+            change ->
+                operators.changeHistory(change, config.transactions().callTimeout()).getHistory(),
+            clock);
+    Slots slots = new Slots(engine, storage, protections, timeouts);
+    slots.start();
+    closers.push(slots::close);
+    return slots;
   }
 
   private void startProtectedTimestampUpdater(
@@ -473,6 +500,7 @@ public final class Router implements AutoCloseable {
             new InetSocketAddress(config.listen().host(), config.listen().postgresPort()),
             services);
     closers.push(() -> server.close(config.closeGrace()));
+    closers.push(services.senders()::close);
     postgresPort = server.port();
     metrics
         .sql()

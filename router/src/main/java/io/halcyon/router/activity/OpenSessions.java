@@ -8,6 +8,7 @@ import io.halcyon.sql.session.Timeouts;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -19,16 +20,20 @@ public final class OpenSessions {
   final StatementLog statements;
   final Tracing tracing;
   final Supplier<String> router;
+  private final IntConsumer onClosed;
   private final Map<Integer, OpenSession> open = new ConcurrentHashMap<>();
 
   /// @param router supplies this router's `host:port`
+  /// @param onClosed called on a session's thread with its process id, before it is unlisted
   public OpenSessions(
       PhysicalClock clock,
       Timeouts timeouts,
       MessageMemoryPool pool,
       StatementLog statements,
       Tracing tracing,
-      Supplier<String> router) {
+      Supplier<String> router,
+      IntConsumer onClosed) {
+    this.onClosed = onClosed;
     this.pool = pool;
     this.tracing = tracing;
     this.clock = clock;
@@ -53,7 +58,11 @@ public final class OpenSessions {
   }
 
   void closed(int processId) {
-    open.remove(processId);
+    try {
+      onClosed.accept(processId);
+    } finally {
+      open.remove(processId);
+    }
   }
 
   public Optional<OpenSession> find(int processId) {

@@ -7,8 +7,11 @@ import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.WatchSink;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.memory.MessageReservation;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// The queue of messages from a watch to its change feed. It is bounded, because the watch checks
 /// {@link #ready} before it sends. Thread-safe.
@@ -89,8 +92,21 @@ final class ChangefeedQueue implements WatchSink {
     try {
       return items.take();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new HalcyonException(new Failure.Unavailable("interrupted"), e);
+      throw interrupted(e);
     }
+  }
+
+  /// Like {@link #next}; returns null after the timeout.
+  @Nullable Item poll(Duration timeout) {
+    try {
+      return items.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
+  }
+
+  private static HalcyonException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new HalcyonException(new Failure.Unavailable("interrupted"), cause);
   }
 }

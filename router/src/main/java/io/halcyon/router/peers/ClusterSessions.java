@@ -10,6 +10,7 @@ import io.halcyon.proto.internal.v1.TxnLocks;
 import io.halcyon.router.txn.admin.TransactionLists;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.context.ClusterLocks;
+import io.halcyon.sql.context.ReplicationSlots;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -35,8 +36,11 @@ public final class ClusterSessions implements Sessions {
   private final PeerRouters routers;
   private final PeerRouters limitedRouters;
   private final ClusterStatistics statistics;
+  private final ReplicationSlots slots;
 
-  public ClusterSessions(PeerRequestHandler localHandler, PeerRouters peers) {
+  public ClusterSessions(
+      PeerRequestHandler localHandler, PeerRouters peers, ReplicationSlots slots) {
+    this.slots = slots;
     this.routers = peers.withLocal(localHandler);
     this.limitedRouters = limited(peers).withLocal(localHandler);
     this.statistics = localHandler.statistics();
@@ -45,6 +49,11 @@ public final class ClusterSessions implements Sessions {
   @Override
   public StatisticsSource statistics() {
     return statistics;
+  }
+
+  @Override
+  public ReplicationSlots replicationSlots() {
+    return slots;
   }
 
   private static PeerRouters limited(PeerRouters peers) {

@@ -56,6 +56,11 @@ final class Message {
     return bytes.getInt();
   }
 
+  long int64() {
+    need(8);
+    return bytes.getLong();
+  }
+
   /// Reads text up to a zero byte.
   @SuppressWarnings("ByteBufferBackingArray") // it wraps a whole array
   String text() {

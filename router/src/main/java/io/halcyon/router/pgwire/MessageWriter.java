@@ -58,6 +58,10 @@ final class MessageWriter {
     return this;
   }
 
+  MessageWriter int64(long value) {
+    return int32((int) (value >>> 32)).int32((int) value);
+  }
+
   /// @throws io.halcyon.sql.error.SqlError if the client's encoding lacks a character
   MessageWriter text(String text) {
     return bytes(encoding.encode(text)).int8(0);

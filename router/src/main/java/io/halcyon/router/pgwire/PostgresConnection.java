@@ -253,6 +253,7 @@ final class PostgresConnection implements OpenSession.Control {
 
   private void serve(StartupParameters parameters, boolean authenticated) throws IOException {
     SqlServices sql = server.services().sql();
+    boolean replicates = parameters.replicates();
     Caller caller =
         new Caller(parameters.user(), authenticated, accepted.getInetAddress().getHostAddress());
     try (var _ = sql.access().acquireSessionSlot(caller);
@@ -269,6 +270,14 @@ final class PostgresConnection implements OpenSession.Control {
               opened::context,
               opened.settings()::clientEncoding,
               server.services().errors());
+      ReplicationSession replication =
+          replicates
+              ? new ReplicationSession(
+                  server.services().senders(),
+                  open,
+                  client,
+                  () -> new CopyBoth(reader, writer, client, sql.clock(), this::disconnect))
+              : null;
       sendStartupResponse(client, opened.settings());
       NotificationSender notificationSender =
           new NotificationSender(
@@ -277,7 +286,7 @@ final class PostgresConnection implements OpenSession.Control {
               server.config().notificationBytesMax(),
               this::disconnect);
       opened.engine().notifications().deliverTo(notificationSender.listener());
-      new MessageLoop(opened, open, client, notificationSender).run();
+      new MessageLoop(opened, open, client, notificationSender, replication).run();
     } finally {
       session = null;
     }
@@ -307,12 +316,15 @@ final class PostgresConnection implements OpenSession.Control {
     private final ExtendedQuery extended;
     private final OpenSession openSession;
     private final NotificationSender notificationSender;
+    private final @Nullable ReplicationSession replication;
 
     MessageLoop(
         SqlSession session,
         OpenSession openSession,
         WireClient client,
-        NotificationSender notificationSender) {
+        NotificationSender notificationSender,
+        @Nullable ReplicationSession replication) {
+      this.replication = replication;
       this.openSession = openSession;
       this.notificationSender = notificationSender;
       this.session = session;
@@ -370,6 +382,9 @@ final class PostgresConnection implements OpenSession.Control {
             timedOut.set(true);
             stopReading();
           })) {
+        if (replication != null) {
+          replication.awaitInput();
+        }
         message = reader.next();
       } finally {
         notificationSender.markBusy();
@@ -472,7 +487,9 @@ final class PostgresConnection implements OpenSession.Control {
           "",
           () -> {
             openSession.memory().awaitParsing(sql);
-            session.query(sql, client);
+            if (replication == null || !replication.run(sql)) {
+              session.query(sql, client);
+            }
           });
       if (session.state() == SessionState.IDLE) {
         extended.onTransactionEnd();

@@ -1,6 +1,7 @@
 package io.halcyon.router.pgwire;
 
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.router.replication.WalSenders;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.sql.error.SqlError;
@@ -32,7 +33,8 @@ public final class PostgresServer implements AutoCloseable {
   ///
   /// @param tls null for plaintext connections; otherwise plaintext connections are refused
   /// @param errors receives the SQLSTATE of each error that is sent to a client
-  public record Services(SqlServices sql, @Nullable Tls tls, Consumer<String> errors) {}
+  public record Services(
+      SqlServices sql, WalSenders senders, @Nullable Tls tls, Consumer<String> errors) {}
 
   private final PostgresConfig config;
   private final Services services;

@@ -1,5 +1,6 @@
 package io.halcyon.router.pgwire;
 
+import io.halcyon.router.replication.ReplicationCommandParser;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.settings.SettingValues;
@@ -64,14 +65,20 @@ record StartupParameters(Map<String, String> values) {
     return values.getOrDefault("database", user());
   }
 
+  /// Returns whether the client asks for a connection of logical replication.
+  ///
+  /// @throws SqlError if it asks for physical replication
+  boolean replicates() {
+    String kind = values.getOrDefault("replication", "off");
+    if (!kind.equals("database") && !NO.matcher(kind).matches()) {
+      throw ReplicationCommandParser.physical();
+    }
+    return kind.equals("database");
+  }
+
   /// Returns the session's initial settings. As in PostgreSQL, those in `options` are applied
   /// first, so that a named parameter takes precedence.
-  ///
-  /// @throws SqlError if a replication connection is requested
   Map<String, String> settings() {
-    if (!NO.matcher(values.getOrDefault("replication", "off")).matches()) {
-      throw SqlError.unsupported("the replication protocol");
-    }
     Map<String, String> wanted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     BiConsumer<String, String> set =
         (name, value) ->

@@ -25,7 +25,7 @@ public enum SessionState {
   FAILED;
 
   /// Returns whether the client has begun a transaction that it must end.
-  boolean isInTransactionBlock() {
+  public boolean isInTransactionBlock() {
     return this == EXPLICIT || this == FAILED;
   }
 

@@ -230,6 +230,16 @@ final class SqlSessionServices implements DeparsingServices {
     return locks;
   }
 
+  /// Layout: `start in milliseconds since 2000 (41 bits) | process id (18) | transaction count
+  /// (4)`.
+  @Override
+  public long transactionId() {
+    SessionTransaction transaction = session.transaction();
+    return ((transaction.transactionMicros() / 1_000) << 22)
+        | ((identity.processId() & 0x3FFFFL) << 4)
+        | (transaction.endedCount() & 0xF);
+  }
+
   @Override
   public int processId() {
     return identity.processId();

@@ -14,7 +14,7 @@ public final class SettingDescriptions {
     }
     return switch (name.toLowerCase(Locale.ROOT)) {
       case "application_name" -> "Names the client in pg_stat_activity.";
-      case "backslash_quote", "block_size", "default_table_access_method" ->
+      case "backslash_quote", "block_size", "data_directory_mode", "default_table_access_method" ->
           "Kept for compatibility with PostgreSQL.";
       case "bytea_output" -> "Text format of bytea values.";
       case "check_function_bodies" -> "Whether CREATE FUNCTION validates the body.";
@@ -38,6 +38,10 @@ public final class SettingDescriptions {
       case "lc_messages" -> "Any locale is accepted and acts as C.";
       case "lc_monetary", "lc_numeric", "lc_time" ->
           "Format templates that need a locale other than C are refused.";
+      case "max_replication_slots", "max_wal_senders" ->
+          "Replication slots of the cluster, at most.";
+      case "wal_level" -> "Always logical: changes are decoded from the MVCC history.";
+      case "wal_sender_timeout" -> "Ends a replication stream whose client is silent this long.";
       case "lock_timeout" -> "Fails a statement that waits this long for a lock.";
       case "max_connections" -> "Limit of connections to this router over this protocol.";
       case "max_identifier_length" -> "Longest name, in bytes.";

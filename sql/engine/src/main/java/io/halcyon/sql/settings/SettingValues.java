@@ -1,6 +1,7 @@
 package io.halcyon.sql.settings;
 
 import io.halcyon.sql.auth.privilege.ReplicationRole;
+import io.halcyon.sql.context.ReplicationSlots;
 import io.halcyon.sql.context.VectorSettings;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -44,7 +45,11 @@ public final class SettingValues {
           "lc_ctype",
           "block_size",
           "max_index_keys",
-          "max_prepared_transactions");
+          "max_prepared_transactions",
+          "data_directory_mode",
+          "max_replication_slots",
+          "max_wal_senders",
+          "wal_level");
 
   /// Any other value would change results or behaviour, and is refused.
   private static final Set<String> DEFAULT_ONLY =
@@ -176,6 +181,11 @@ public final class SettingValues {
       DEFAULTS.put(defaults[i], defaults[i + 1]);
     }
     DEFAULTS.put(MAX_STALENESS, "0");
+    DEFAULTS.put("data_directory_mode", "0700");
+    DEFAULTS.put("max_replication_slots", Integer.toString(ReplicationSlots.SLOTS_MAX));
+    DEFAULTS.put("max_wal_senders", Integer.toString(ReplicationSlots.SLOTS_MAX));
+    DEFAULTS.put("wal_level", "logical");
+    DEFAULTS.put("wal_sender_timeout", "60000");
     DEFAULTS.putAll(VectorSettings.defaults());
     DEFAULTS.put(Trigrams.THRESHOLD, Trigrams.USUAL_THRESHOLD);
   }

@@ -156,6 +156,8 @@ public final class CatalogVersionGate {
   static int requiredVersion(Descriptor object) {
     return switch (object) {
       case PublicationDescriptor _ -> LOGICAL_REPLICATION;
+      case RoleDescriptor role when role.is(RoleDescriptor.Attribute.REPLICATION) ->
+          LOGICAL_REPLICATION;
       case TableDescriptor table when !table.replication().equals(TableReplication.DEFAULT) ->
           LOGICAL_REPLICATION;
       case TablespaceDescriptor _ -> TABLESPACES;

@@ -118,7 +118,9 @@ public record RoleDescriptor(
     CREATE_DATABASE,
     BYPASS_ROW_SECURITY,
     /// The role has the privileges of the roles that it is a member of only after `SET ROLE`.
-    NO_INHERIT
+    NO_INHERIT,
+    /// The role may use replication slots, and so read all published changes.
+    REPLICATION
   }
 
   /// A privilege on an object, in PostgreSQL's order.

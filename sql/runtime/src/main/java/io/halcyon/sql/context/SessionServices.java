@@ -494,6 +494,11 @@ public interface SessionServices {
     return sessions().locks();
   }
 
+  /// Returns a label of the current transaction, for `pg_current_xact_id()`.
+  default long transactionId() {
+    throw SqlError.unsupported("a transaction outside of a session");
+  }
+
   /// Returns the process id that a client needs to cancel the session's statement.
   default int processId() {
     return 0;

@@ -93,6 +93,11 @@ public interface Sessions {
     return Map.of();
   }
 
+  /// Returns the replication slots, which sessions hold.
+  default ReplicationSlots replicationSlots() {
+    return ReplicationSlots.NONE;
+  }
+
   /// Returns the statistics that the sessions have collected.
   default StatisticsSource statistics() {
     return new LocalStatistics(SystemClock.INSTANCE);

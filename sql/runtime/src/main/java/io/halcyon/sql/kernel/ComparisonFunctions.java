@@ -48,6 +48,7 @@ final class ComparisonFunctions {
           Map.entry("bpchar", Types.BPCHAR),
           Map.entry("bytea", Types.BYTEA),
           Map.entry("network_", Types.INET),
+          Map.entry("pg_lsn_", Types.LSN),
           Map.entry("uuid_", Types.UUID),
           Map.entry("vector_", Types.VECTOR),
           Map.entry("numeric_", Types.NUMERIC),

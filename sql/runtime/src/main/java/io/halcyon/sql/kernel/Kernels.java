@@ -57,6 +57,7 @@ public final class Kernels {
     BitFunctions.define(TABLE);
     VectorFunctions.define(TABLE);
     FormatFunctions.define(TABLE);
+    ReplicationFunctions.define(TABLE);
     RegexFunctions.define(TABLE);
     TrigramFunctions.define(TABLE);
     SearchFunctions.define(TABLE);

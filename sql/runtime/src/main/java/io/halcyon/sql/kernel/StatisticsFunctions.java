@@ -8,7 +8,6 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.monitor.StatementKey;
 import io.halcyon.sql.monitor.StatisticsSource;
 import io.halcyon.sql.text.scalar.Calendar;
-import io.halcyon.sql.value.Lsn;
 import java.util.List;
 
 /// The functions that reset statistics, and others that monitoring tools call.
@@ -45,16 +44,6 @@ final class StatisticsFunctions {
             "pg_last_xact_replay_timestamp", "pg_last_wal_receive_lsn", "pg_last_wal_replay_lsn")) {
       table.any(name, (_, _) -> null);
     }
-    table.any(
-        "pg_wal_lsn_diff",
-        (a, _) -> ((Lsn) requireNonNull(a[0])).minus((Lsn) requireNonNull(a[1])));
-    // It fails only when evaluated, which never happens over the empty replication views.
-    table.any(
-        "pg_current_wal_lsn",
-        (_, _) -> {
-          throw SqlError.unsupported("function pg_current_wal_lsn()")
-              .withDetail("Each shard has its own Raft log.");
-        });
   }
 
   private static String resetStatements(

@@ -19,6 +19,7 @@ import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.Lsn;
 import io.halcyon.sql.value.Network;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.Ranges;
@@ -60,6 +61,7 @@ public final class BinaryFormats {
               ? ByteBuffer.allocate(2).putShort(number.shortValue()).array()
               : ByteBuffer.allocate(4).putInt(number).array();
       case Long number -> ofLong(type, number);
+      case Lsn(long position) -> ofLong(Types.INT8, position);
       case Double place when type.kind() == SqlType.Kind.ENUM ->
           write(type, type.labels().text(place), encoding);
       case Double number ->
@@ -100,7 +102,7 @@ public final class BinaryFormats {
     boolean wide =
         switch (type.oid()) {
           case Types.INT8_OID, Types.TIME_OID, Types.TIMESTAMP_OID, Types.TIMESTAMPTZ_OID -> true;
-          default -> false;
+          default -> type.equals(Types.XID8);
         };
     return wide
         ? ByteBuffer.allocate(8).putLong(value).array()
@@ -234,7 +236,8 @@ public final class BinaryFormats {
       case "bool" -> in.get() != 0;
       case "int2" -> (int) in.getShort();
       case "int4" -> in.getInt();
-      case "int8" -> in.getLong();
+      case "int8", "xid8" -> in.getLong();
+      case "pg_lsn" -> new Lsn(in.getLong());
       case "date" -> BinaryTimes.date(in);
       case "time" -> BinaryTimes.time(in);
       case "timestamp", "timestamptz" -> BinaryTimes.timestamp(in);

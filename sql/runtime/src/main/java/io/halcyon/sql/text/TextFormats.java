@@ -74,6 +74,7 @@ public final class TextFormats {
           "regdictionary",
           "regconfig" ->
           ObjectNames.read(type, text, session);
+      case "xid8" -> read(Types.INT8, -1, text, session);
       case "xid" -> IntegerText.readOid(text);
       case "int2vector" -> vector(Types.INT2, text, session);
       case "oidvector" -> vector(Types.OID, text, session);

@@ -48,6 +48,8 @@ public final class Types {
   public static final SqlType INT4 = named("int4");
   public static final SqlType TEXT = named("text");
   public static final SqlType OID = named("oid");
+  public static final SqlType LSN = named("pg_lsn");
+  public static final SqlType XID8 = named("xid8");
   public static final SqlType XID = named("xid");
   public static final SqlType JSON = named("json");
   public static final SqlType JSONB = named("jsonb");

@@ -65,6 +65,7 @@ public final class Order {
       case "timetz" -> (left, right) -> ((TimeWithZone) left).compareTo((TimeWithZone) right);
       case "bytea", "inet", "cidr" -> (left, right) -> ((Bytes) left).compareTo((Bytes) right);
       case "bit", "varbit" -> (left, right) -> ((BitString) left).compareTo((BitString) right);
+      case "pg_lsn" -> (left, right) -> ((Lsn) left).compareTo((Lsn) right);
       case "uuid" -> (left, right) -> uuids((UUID) left, (UUID) right);
       case "jsonb", "hstore" -> (left, right) -> ((Json) left).compareTo((Json) right);
       case "record" -> (left, right) -> rows((Row) left, (Row) right);

@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 public final class RoleChanges {
   private static final String RESERVED = "42939";
   private static final String INVALID_GRANT = "0LP01";
+  private static final String REPLICATION_DENIED =
+      "must be superuser to alter replication roles or change replication attribute";
   private static final Set<String> SERVERS = Set.of("node", "router");
   private static final Map<String, Attribute> FLAGS =
       Map.of(
@@ -51,7 +53,9 @@ public final class RoleChanges {
           "createdb",
           Attribute.CREATE_DATABASE,
           "bypassrls",
-          Attribute.BYPASS_ROW_SECURITY);
+          Attribute.BYPASS_ROW_SECURITY,
+          "replication",
+          Attribute.REPLICATION);
 
   private final CatalogTransaction transaction;
   private final SessionContext session;
@@ -182,6 +186,9 @@ public final class RoleChanges {
     if (!self && !privilegeChecker.isSuperuser() && privilegeChecker.of(role).mayBeSuperuser()) {
       throw denied("must be superuser to alter superuser roles or change superuser attribute");
     }
+    if (!self && !privilegeChecker.isSuperuser() && role.is(Attribute.REPLICATION)) {
+      throw denied(REPLICATION_DENIED);
+    }
     if (!privilegeChecker.mayCreateRoles() && !(self && personal)) {
       throw denied("permission denied");
     }
@@ -218,7 +225,7 @@ public final class RoleChanges {
       } else if (option.value() instanceof Option.Numeral(String limit)
           && name.equals("request limit")) {
         requests = Math.max(0, limit(limit, "request"));
-      } else if (!isOfMembers(name) && !name.equals("noreplication")) {
+      } else if (!isOfMembers(name)) {
         throw SqlError.unsupported("the role option " + name.toUpperCase(java.util.Locale.ROOT));
       }
     }
@@ -229,6 +236,10 @@ public final class RoleChanges {
     if (attributes.contains(Attribute.BYPASS_ROW_SECURITY) != role.is(Attribute.BYPASS_ROW_SECURITY)
         && !privilegeChecker().isSuperuser()) {
       throw denied("must be superuser to change bypassrls attribute");
+    }
+    if (attributes.contains(Attribute.REPLICATION) != role.is(Attribute.REPLICATION)
+        && !privilegeChecker().isSuperuser()) {
+      throw denied(REPLICATION_DENIED);
     }
     return role.with(attributes, password).expiring(validUntil).limited(connections, requests);
   }

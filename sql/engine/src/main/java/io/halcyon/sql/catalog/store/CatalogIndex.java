@@ -40,6 +40,8 @@ public enum CatalogIndex {
   STATISTICS_LOG(20),
   /// See `sql.catalog.store.StatisticsStore`.
   STATISTICS_VERSION(21),
+  /// See {@link SlotStore}.
+  SLOTS(30),
   /// See {@link ReadVersions}.
   READ_VERSIONS(22);
 

@@ -28,7 +28,7 @@ public final class ChangefeedSchema {
     return CatalogStore.versionKey();
   }
 
-  LayoutCache layouts() {
+  public LayoutCache layouts() {
     return layouts;
   }
 

@@ -278,6 +278,12 @@ public final class DistributedSessionServices extends CatalogServices
   }
 
   @Override
+  public long transactionId() {
+    requirePresent("a transaction id");
+    return sessionServices.transactionId();
+  }
+
+  @Override
   public Sessions sessions() {
     requirePresent("access to sessions");
     return sessionServices.sessions();

@@ -62,7 +62,7 @@ final class RoleRows {
         .set("rolcreaterole", everything || role.is(Attribute.CREATE_ROLE))
         .set("rolcreatedb", everything || role.is(Attribute.CREATE_DATABASE))
         .set("rolbypassrls", role.is(Attribute.BYPASS_ROW_SECURITY))
-        .set("rolreplication", false);
+        .set("rolreplication", role.is(Attribute.REPLICATION));
   }
 
   static void users(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -80,7 +80,7 @@ final class RoleRows {
                 .set("useconfig", DatabaseRows.config(role.settings()))
                 .set("usesuper", role.is(Attribute.SUPERUSER))
                 .set("usebypassrls", role.is(Attribute.BYPASS_ROW_SECURITY))
-                .set("userepl", false);
+                .set("userepl", role.is(Attribute.REPLICATION));
       }
     }
   }

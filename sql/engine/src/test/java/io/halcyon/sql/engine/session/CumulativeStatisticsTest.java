@@ -285,11 +285,18 @@ class CumulativeStatisticsTest {
             sql.run(
                 "select pg_wal_lsn_diff(pg_current_wal_lsn(), replay_lsn) from pg_stat_replication"))
         .isEmpty();
+    assertThat(
+            sql.run(
+                """
+                select max(l), min(l) + 15, 1 + min(l), max(l) - min(l), bool_and(l > '0/0')
+                from unnest('{0/1,80000000/0}'::pg_lsn[]) l
+                """))
+        .containsExactly("80000000/0,0/10,0/2,9223372036854775807,t");
     for (String refused :
         List.of(
             "select pg_current_wal_lsn()",
             "create table l (at pg_lsn)",
-            "select '0/1'::pg_lsn < '0/2'",
+            "select '0/1'::pg_lsn - 2",
             "select 'x'::pg_lsn")) {
       assertThatThrownBy(() -> sql.run(refused)).as(refused).isInstanceOf(SqlError.class);
     }

@@ -126,8 +126,8 @@ class WireProtocolIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, true", "off, true", "No, true", "false, true", "1, false", "database, false"})
-  void onlyAWishForReplicationIsRefused(String value, boolean served) throws IOException {
+  @CsvSource({"0, true", "off, true", "No, true", "false, true", "1, false", "database, true"})
+  void onlyPhysicalReplicationIsRefused(String value, boolean served) throws IOException {
     try (RawSession session =
         new RawSession(cluster.routerPostgresAddress(), "replication", value)) {
       assertThat(session.lastError().contains("C0A000")).isEqualTo(!served);

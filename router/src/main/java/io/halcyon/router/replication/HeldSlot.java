@@ -1,0 +1,155 @@
+package io.halcyon.router.replication;
+
+import static java.util.Objects.requireNonNull;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.store.StoredSlot;
+import io.halcyon.sql.context.ReplicationSlots.Reader;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.value.Lsn;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A slot that a session of this router holds. Its own thread renews the lease, stores the
+/// confirmed position and moves the protection. Thread-safe.
+final class HeldSlot {
+  private static final Logger log = LoggerFactory.getLogger(HeldSlot.class);
+  private static final Duration SAVE_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration SAVE_INTERVAL_MIN = Duration.ofMillis(100);
+  private static final int RENEWALS_PER_LEASE = 5;
+
+  private final SlotTable table;
+  private final SlotProtections protections;
+  private final PhysicalClock clock;
+  private final long token;
+  private final Semaphore wakeups = new Semaphore(0);
+  private final AtomicReference<Lsn> confirmed;
+
+  // Written under this object's lock.
+  private volatile StoredSlot stored;
+  private volatile long renewedNanos;
+
+  private volatile Reader reader;
+  private volatile @Nullable SqlError failure;
+  private volatile boolean stopped;
+
+  /// @param acquiredNanos a time before the transaction that acquired the slot
+  HeldSlot(StoredSlot slot, long acquiredNanos, SlotTable table, SlotProtections protections) {
+    StoredSlot.Holder holder = requireNonNull(slot.holder());
+    this.table = table;
+    this.protections = protections;
+    this.clock = protections.clock();
+    this.token = holder.token();
+    this.reader = holder.reader();
+    this.stored = slot;
+    this.confirmed = new AtomicReference<>(slot.confirmed());
+    this.renewedNanos = acquiredNanos;
+  }
+
+  void start() {
+    Thread.ofVirtual().name("halcyon-slot").start(this::run);
+  }
+
+  StoredSlot slot() {
+    return stored;
+  }
+
+  long token() {
+    return token;
+  }
+
+  Lsn confirmed() {
+    return requireNonNull(confirmed.get());
+  }
+
+  /// Raises the confirmed position, which is stored within a second.
+  void confirm(Lsn position) {
+    confirmed.accumulateAndGet(position, Lsn::max);
+  }
+
+  /// Sets what the replication views show.
+  void report(Reader current) {
+    reader = current;
+  }
+
+  void saveSoon() {
+    wakeups.release();
+  }
+
+  /// @throws SqlError if the slot is lost, or another session may have acquired it
+  void requireUsable() {
+    SqlError known = failure;
+    if (known != null) {
+      throw known;
+    }
+    if (stored.state() == StoredSlot.State.PERSISTENT
+        && clock.monotonicNanos() - renewedNanos > SlotTable.LEASE.toNanos()) {
+      throw new SqlError(
+              SqlState.CANNOT_CONNECT_NOW,
+              "the lease on replication slot \"%s\" could not be renewed".formatted(stored.name()))
+          .withHint("Retry, or run halcyon doctor to check the cluster.");
+    }
+  }
+
+  private void run() {
+    try {
+      while (!stopped) {
+        var _ = wakeups.tryAcquire(SAVE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = wakeups.drainPermits();
+        maintain();
+        LockSupport.parkNanos(SAVE_INTERVAL_MIN.toNanos());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private synchronized void maintain() {
+    if (stopped) {
+      return;
+    }
+    boolean due =
+        clock.monotonicNanos() - renewedNanos > SlotTable.LEASE.toNanos() / RENEWALS_PER_LEASE;
+    boolean changed =
+        !confirmed().equals(stored.confirmed())
+            || !reader.equals(requireNonNull(stored.holder()).reader());
+    try {
+      if (due || changed) {
+        save();
+      }
+    } catch (SqlError e) {
+      failure = e;
+    } catch (HalcyonException e) {
+      log.atDebug().addKeyValue("slot", stored.name()).setCause(e).log("saving a slot failed");
+    }
+  }
+
+  /// Stores the position and renews the lease. Blocks.
+  synchronized void save() {
+    long begun = clock.monotonicNanos();
+    stored = table.save(stored.with(confirmed(), stored.holder()), token, reader);
+    renewedNanos = begun;
+    protections.follow(stored);
+  }
+
+  /// Ends the background work, and waits for it.
+  synchronized void stop() {
+    stopped = true;
+    wakeups.release();
+  }
+
+  /// Stores the position and frees the slot. Blocks.
+  synchronized void release() {
+    stop();
+    stored = table.save(stored.with(confirmed(), null), token, null);
+    protections.follow(stored);
+  }
+}

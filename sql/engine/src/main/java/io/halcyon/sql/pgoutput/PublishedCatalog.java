@@ -1,0 +1,111 @@
+package io.halcyon.sql.pgoutput;
+
+import static java.util.Objects.requireNonNull;
+
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.PublicationDescriptor;
+import io.halcyon.sql.catalog.PublishedTable;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.engine.catalog.ChangefeedSchema;
+import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.value.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The tables that some publications publish in one version of the catalog. Not thread-safe.
+final class PublishedCatalog {
+  /// A shard watches 1,000 prefixes for a feed, and one is the catalog's.
+  private static final int PREFIXES_MAX = 999;
+
+  private final LayoutCache layouts;
+  private final Storage storage;
+  private final ValueFormat format;
+  private final List<PublicationDescriptor> publications = new ArrayList<>();
+  private final List<String> missing = new ArrayList<>();
+
+  // The tables that store rows, by id and by the prefix of their keys.
+  private final Map<Integer, PublishedTable> tables = new TreeMap<>();
+  private final Map<Bytes, Integer> byPrefix = new HashMap<>();
+  private final Map<Integer, TableEncoder> encoders = new HashMap<>();
+
+  /// @param layouts as seen from the publications' database
+  PublishedCatalog(LayoutCache layouts, List<String> names, Storage storage, ValueFormat format) {
+    this.layouts = layouts;
+    this.storage = storage;
+    this.format = format;
+    for (String name : names) {
+      PublicationDescriptor found = layouts.snapshot().publications().named(name);
+      if (found == null) {
+        missing.add(name);
+      } else {
+        publications.add(found);
+      }
+    }
+    for (TableDescriptor table : layouts.snapshot().ofKind(TableDescriptor.class)) {
+      PublishedTable published = table.partitioned() ? null : resolve(table);
+      if (published != null) {
+        tables.put(table.id(), published);
+        byPrefix.put(StoredRows.prefix(table), table.id());
+      }
+    }
+  }
+
+  CatalogSnapshot snapshot() {
+    return layouts.snapshot();
+  }
+
+  /// Returns the names of the publications that do not exist in this version.
+  List<String> missing() {
+    return missing;
+  }
+
+  @Nullable PublishedTable resolve(TableDescriptor table) {
+    return layouts.snapshot().publications().resolve(publications, table);
+  }
+
+  Map<Integer, PublishedTable> tables() {
+    return tables;
+  }
+
+  /// Returns the id of the published table that a key is a row of; null if there is none.
+  @Nullable Integer tableOf(byte[] key) {
+    return byPrefix.get(new Bytes(Arrays.copyOf(key, StoredKey.SQL_PREFIX_BYTES)));
+  }
+
+  StoredRows rows(int table) {
+    return new StoredRows(layouts.layout(table), storage);
+  }
+
+  TableEncoder encoder(int table) {
+    return encoders.computeIfAbsent(
+        table,
+        _ -> new TableEncoder(rows(table), requireNonNull(tables.get(table)), snapshot(), format));
+  }
+
+  /// Returns disjoint key prefixes that cover the catalog's version and all published rows. For
+  /// very many tables they are shortened, and then cover other keys too.
+  Set<Bytes> prefixes() {
+    for (int length = StoredKey.SQL_PREFIX_BYTES; ; length--) {
+      Set<Bytes> prefixes = new TreeSet<>();
+      for (Bytes prefix : byPrefix.keySet()) {
+        prefixes.add(new Bytes(Arrays.copyOf(prefix.array(), length)));
+      }
+      if (prefixes.size() <= PREFIXES_MAX) {
+        byte[] version = ChangefeedSchema.versionKey();
+        if (!prefixes.contains(new Bytes(Arrays.copyOf(version, length)))) {
+          prefixes.add(new Bytes(version));
+        }
+        return prefixes;
+      }
+    }
+  }
+}

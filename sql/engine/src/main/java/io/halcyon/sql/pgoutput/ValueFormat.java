@@ -1,0 +1,53 @@
+package io.halcyon.sql.pgoutput;
+
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.text.BinaryFormats;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.text.scalar.Encoding;
+import io.halcyon.sql.type.SqlType;
+import org.jspecify.annotations.Nullable;
+
+/// How a client wants its values.
+///
+/// @param session supplies the settings of text output, such as the time zone
+public record ValueFormat(SessionContext session, Encoding encoding, boolean binary) {
+  /// Adds a column's value to a tuple.
+  void write(SqlType type, @Nullable Object value, MessageBuilder out) {
+    if (value == null) {
+      out.int8('n');
+      return;
+    }
+    byte[] bytes = binary ? binaryOrNull(type, value) : null;
+    if (bytes == null) {
+      writeText(text(type, value), out);
+    } else {
+      out.int8('b').counted(bytes);
+    }
+  }
+
+  void writeText(@Nullable String text, MessageBuilder out) {
+    if (text == null) {
+      out.int8('n');
+    } else {
+      out.int8('t').counted(encoding.encode(text));
+    }
+  }
+
+  String text(SqlType type, Object value) {
+    return TextFormats.write(type, value, session);
+  }
+
+  /// As in PostgreSQL, a type without a binary format is sent as text.
+  private byte @Nullable [] binaryOrNull(SqlType type, Object value) {
+    try {
+      return BinaryFormats.write(type, value, encoding);
+    } catch (SqlError e) {
+      if (!e.sqlState().equals(SqlState.FEATURE_NOT_SUPPORTED)) {
+        throw e;
+      }
+      return null;
+    }
+  }
+}

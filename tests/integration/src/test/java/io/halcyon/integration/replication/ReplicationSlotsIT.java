@@ -1,0 +1,285 @@
+package io.halcyon.integration.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.integration.Eventually;
+import io.halcyon.proto.internal.v1.HistoryChange;
+import io.halcyon.proto.v1.HistoryProtection;
+import io.halcyon.router.ListenConfig;
+import io.halcyon.router.Router;
+import io.halcyon.router.RouterConfig;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.postgresql.replication.LogSequenceNumber;
+
+/// Slots, snapshots and privileges, through two routers.
+@Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ReplicationSlotsIT {
+  private static EmbeddedCluster cluster;
+  private static Router second;
+  private static PublisherSession sql;
+
+  @BeforeAll
+  static void start() throws IOException, SQLException {
+    cluster = Halcyon.cluster(1).shards(2).readyWithin(Duration.ofMinutes(5)).start();
+    second = startRouter();
+    sql = PublisherSession.open(url("halcyon"));
+    sql.run("create table t (id int primary key); create publication p for table t");
+  }
+
+  private static Router startRouter() throws IOException {
+    Router router =
+        Router.start(
+            RouterConfig.DEFAULT
+                .withContacts(List.of("127.0.0.1:" + cluster.ports().nodes().getFirst().rpc()))
+                .withListen(new ListenConfig("127.0.0.1", 0, 0, 0)));
+    Eventually.holds("the router is ready", router::ready);
+    return router;
+  }
+
+  @AfterAll
+  static void stop() throws SQLException {
+    sql.close();
+    second.close();
+    cluster.close();
+  }
+
+  private static String url(String user) {
+    return "jdbc:postgresql://%s/halcyon?user=%s".formatted(cluster.routerPostgresAddress(), user);
+  }
+
+  private static String url(Router router) {
+    return "jdbc:postgresql://%s/halcyon?user=halcyon".formatted(router.postgresAddress());
+  }
+
+  private static void create(String slot) {
+    sql.run("select pg_create_logical_replication_slot('%s', 'pgoutput')".formatted(slot));
+  }
+
+  private static String now() {
+    return sql.one("select pg_current_wal_lsn()");
+  }
+
+  private static List<String> show(String columns, String slot) {
+    return sql.run(
+        "select %s from pg_replication_slots where slot_name = '%s'".formatted(columns, slot));
+  }
+
+  @Test
+  void anExportedSnapshotAndTheStreamMeetExactlyOnAnyRouter() throws SQLException {
+    sql.run("create table e (id int primary key); create publication e for table e");
+    sql.run("insert into e values (1)");
+    try (PublisherSession creator = PublisherSession.replication(url("halcyon"));
+        PublisherSession other = PublisherSession.replication(url(second))) {
+      String[] slot = creator.one("CREATE_REPLICATION_SLOT e LOGICAL pgoutput").split(",", -1);
+      sql.run("insert into e values (2)");
+
+      assertThat(
+              other.run(
+                  "begin isolation level repeatable read",
+                  "set transaction snapshot '%s'".formatted(slot[2]),
+                  "select id from e"))
+          .containsExactly("1");
+      other.run("commit");
+      assertThat(other.one("IDENTIFY_SYSTEM").split(",", -1)[0])
+          .isEqualTo(creator.one("IDENTIFY_SYSTEM").split(",", -1)[0]);
+      assertThat(show("confirmed_flush_lsn, active, wal_status", "e"))
+          .containsExactly(slot[1] + ",f,reserved");
+    }
+    try (SlotReader reader = new SlotReader(url(second), "e", "e")) {
+      assertThat(reader.upTo(now())).containsExactly(List.of("I e N(2)"));
+      assertThat(reader.finish().run("DROP_REPLICATION_SLOT e WAIT", "SHOW wal_level"))
+          .containsExactly("logical");
+    }
+    assertThat(show("1", "e")).isEmpty();
+  }
+
+  @Test
+  void aTemporarySlotLendsItsSnapshotAndEndsWithItsSession() throws SQLException {
+    String create = "CREATE_REPLICATION_SLOT brief TEMPORARY LOGICAL pgoutput (SNAPSHOT 'use')";
+    try (PublisherSession session = PublisherSession.replication(url(second))) {
+      assertThatThrownBy(() -> session.run(create)).hasMessageContaining("inside a transaction");
+      session.run("begin read only isolation level repeatable read", create);
+      sql.run("insert into t values (10)");
+
+      assertThat(session.run("select id from t where id = 10")).isEmpty();
+      assertThat(show("temporary, active", "brief")).containsExactly("t,t");
+    }
+    Eventually.holds("the slot is gone", () -> show("1", "brief").isEmpty());
+    Eventually.holds(
+        "its history is released",
+        () ->
+            second.view().current().state().getHistory().getProtectionsList().stream()
+                .noneMatch(each -> each.getName().startsWith("slot brief ")));
+  }
+
+  @Test
+  void aSlotHasOneReaderAndResumesOnAnotherRouter() throws IOException, SQLException {
+    create("moving");
+    sql.run("insert into t values (20)", "insert into t values (21)");
+    SlotReader.Transaction unconfirmed;
+    Router third = startRouter();
+    try (SlotReader reader = new SlotReader(url(third), "moving", "p")) {
+      String end = reader.next().end().asString();
+      reader.confirm();
+      unconfirmed = reader.next();
+      Eventually.holds(
+          "the position is stored", () -> show("confirmed_flush_lsn", "moving").contains(end));
+
+      assertThatThrownBy(() -> new SlotReader(url(second), "moving", "p"))
+          .hasMessageContaining("is active for PID");
+      third.close();
+      assertThatThrownBy(reader::next).isInstanceOf(SQLException.class);
+    } finally {
+      third.close();
+    }
+    try (SlotReader reader = new SlotReader(url(second), "moving", "p")) {
+      assertThat(reader.next()).isEqualTo(unconfirmed);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void theSlotOfARouterThatIsCutOffFreesItself() throws SQLException {
+    create("orphan");
+    sql.run("insert into t values (40)");
+    try (SlotReader first = new SlotReader(url("halcyon"), "orphan", "p");
+        PublisherSession other = PublisherSession.open(url(second))) {
+      SlotReader.Transaction sent = first.next();
+      cluster.network().isolateFromRouter(cluster.node(1));
+      String active = "select active from pg_replication_slots where slot_name = 'orphan'";
+      Eventually.holds("the lease ends", () -> other.run(active).contains("f"));
+
+      try (SlotReader reader = new SlotReader(url(second), "orphan", "p")) {
+        assertThat(reader.next()).isEqualTo(sent);
+      }
+      assertThatThrownBy(first::next).hasMessageContaining("lease");
+    } finally {
+      cluster.network().heal();
+    }
+  }
+
+  @Test
+  void anIdleSlotAdvancesAndItsReaderCanBeTerminated() throws SQLException {
+    create("idle");
+    try (SlotReader reader = new SlotReader(url(second), "idle", "p")) {
+      String target = now();
+      assertThat(reader.upTo(target)).isEmpty();
+      reader.confirm();
+
+      String caughtUp =
+          """
+          select state from pg_stat_replication join pg_replication_slots on pid = active_pid
+          where slot_name = 'idle' and least(confirmed_flush_lsn, replay_lsn) >= '%s'
+          """
+              .formatted(target);
+      Eventually.holds("the slot advances", () -> sql.run(caughtUp).contains("streaming"));
+      assertThat(show("pg_terminate_backend(active_pid)", "idle")).containsExactly("t");
+      assertThatThrownBy(reader::next).isInstanceOf(SQLException.class);
+    }
+    Eventually.holds("the slot is free", () -> show("active", "idle").contains("f"));
+  }
+
+  @Test
+  void advancingSkipsChangesAndNeverGoesBack() throws SQLException {
+    create("skip");
+    String advance = "select end_lsn from pg_replication_slot_advance('skip', '%s')";
+    sql.run("insert into t values (30)");
+    String middle = now();
+    sql.run("insert into t values (31)");
+
+    assertThat(sql.one(advance.formatted(middle))).isEqualTo(middle);
+    assertThatThrownBy(() -> sql.run(advance.formatted("0/1"))).hasMessageStartingWith("55000");
+    try (SlotReader reader = new SlotReader(url("halcyon"), "skip", "p")) {
+      assertThat(reader.next().changes()).containsExactly("I t N(31)");
+    }
+  }
+
+  @Test
+  void aSlotWithoutItsProtectionIsLost() {
+    create("gone");
+    Eventually.holds("the slot is protected", () -> protectionOf("gone").isPresent());
+    var _ =
+        cluster
+            .admin()
+            .changeHistory(
+                HistoryChange.newBuilder().setRelease(protectionOf("gone").orElseThrow()).build(),
+                Duration.ofMinutes(1));
+
+    Eventually.holds(
+        "the slot is lost", () -> show("wal_status, restart_lsn", "gone").contains("lost,null"));
+    assertThatThrownBy(() -> new SlotReader(url("halcyon"), "gone", "p"))
+        .hasMessageContaining("The slot is lost");
+    assertThat(sql.run("select pg_drop_replication_slot('gone')")).hasSize(1);
+  }
+
+  private static Optional<String> protectionOf(String slot) {
+    return cluster.router().view().current().state().getHistory().getProtectionsList().stream()
+        .map(HistoryProtection::getName)
+        .filter(name -> name.startsWith("slot " + slot + " "))
+        .findAny();
+  }
+
+  @Test
+  void badRequestsAreRefused() {
+    create("taken");
+    LogSequenceNumber future = LogSequenceNumber.valueOf("7FFFFFFF/0");
+
+    assertThatThrownBy(() -> create("taken")).hasMessageStartingWith("42710");
+    assertThatThrownBy(() -> create("Bad name")).hasMessageStartingWith("42602");
+    assertThatThrownBy(() -> sql.run("select pg_create_logical_replication_slot('x', 'wal2json')"))
+        .hasMessageStartingWith("0A000");
+    assertThatThrownBy(() -> new SlotReader(url("halcyon"), "absent", "p"))
+        .hasMessageContaining("slot \"absent\" does not exist");
+    assertThatThrownBy(() -> new SlotReader(url("halcyon"), "taken", "typo"))
+        .hasMessageContaining("publication \"typo\" does not exist");
+    assertThatThrownBy(() -> new SlotReader(url("halcyon"), "taken", "p", future, false))
+        .hasMessageContaining("is ahead of the current position");
+  }
+
+  @Test
+  void theReplicationAttributeAloneAllowsStreamingAndOnlyASuperuserGivesIt() throws SQLException {
+    sql.run(
+        """
+        create role manager login createrole; create role copier login replication;
+        create table hidden (id int primary key); alter table hidden enable row level security;
+        create publication hidden for table hidden
+        """);
+    try (PublisherSession manager = PublisherSession.open(url("manager"))) {
+      for (String refused :
+          List.of(
+              "select pg_create_logical_replication_slot('x', 'pgoutput')",
+              "select pg_drop_replication_slot('x')",
+              "create role x replication",
+              "alter role manager replication",
+              "alter role copier password 'known'")) {
+        assertThatThrownBy(() -> manager.run(refused)).as(refused).hasMessageStartingWith("42501");
+      }
+    }
+    assertThatThrownBy(() -> PublisherSession.replication(url("manager")))
+        .hasMessageContaining("must be superuser or replication role");
+
+    try (PublisherSession copier = PublisherSession.replication(url("copier"))) {
+      copier.run("CREATE_REPLICATION_SLOT copier LOGICAL pgoutput NOEXPORT_SNAPSHOT");
+      assertThatThrownBy(() -> copier.run("select * from hidden")).hasMessageStartingWith("42501");
+    }
+    sql.run("insert into hidden values (1)");
+    try (SlotReader reader = new SlotReader(url("copier"), "copier", "hidden")) {
+      assertThat(reader.next().changes()).containsExactly("I hidden N(1)");
+      sql.run("alter role copier noreplication");
+      assertThatThrownBy(reader::next).hasMessageContaining("replication role");
+    }
+  }
+}
