@@ -81,6 +81,7 @@
     <jooq.version>3.21.10</jooq.version>
     <flyway.version>13.13.0</flyway.version>
     <liquibase.version>4.33.0</liquibase.version>
+    <debezium.version>3.7.1.Final</debezium.version>
     <flowable.version>8.0.0</flowable.version>
     <awssdk.version>2.59.7</awssdk.version>
     <tink.version>1.24.0</tink.version>
@@ -276,6 +277,8 @@
       <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-database-postgresql</artifactId><version>${flyway.version}</version></dependency>
       <dependency><groupId>org.liquibase</groupId><artifactId>liquibase-core</artifactId><version>${liquibase.version}</version></dependency>
       <dependency><groupId>org.flowable</groupId><artifactId>flowable-engine</artifactId><version>${flowable.version}</version></dependency>
+      <dependency><groupId>io.debezium</groupId><artifactId>debezium-embedded</artifactId><version>${debezium.version}</version></dependency>
+      <dependency><groupId>io.debezium</groupId><artifactId>debezium-connector-postgres</artifactId><version>${debezium.version}</version></dependency>
       <!-- What the chart is checked with: Helm itself as a library, and Kubernetes' types. -->
       <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><version>${helm-java.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><version>${fabric8.version}</version></dependency>
