@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.PublishedTable;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -50,12 +51,18 @@ final class PublishedCatalog {
         publications.add(found);
       }
     }
-    for (TableDescriptor table : layouts.snapshot().ofKind(TableDescriptor.class)) {
-      PublishedTable published = table.partitioned() ? null : resolve(table);
-      if (published != null) {
-        tables.put(table.id(), published);
-        byPrefix.put(StoredRows.prefix(table), table.id());
+    for (Descriptor object : layouts.snapshot().all()) {
+      if (object instanceof TableDescriptor table && !table.partitioned()) {
+        add(table);
       }
+    }
+  }
+
+  private void add(TableDescriptor table) {
+    PublishedTable published = resolve(table);
+    if (published != null) {
+      tables.put(table.id(), published);
+      byPrefix.put(StoredRows.prefix(table), table.id());
     }
   }
 
