@@ -13,10 +13,15 @@ import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Coercibility;
 import io.halcyon.sql.pgcatalog.SystemTables;
+import io.halcyon.sql.text.RangeBounds;
 import io.halcyon.sql.type.Domain;
+import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Cut;
+import io.halcyon.sql.value.Range;
+import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.Vector;
@@ -88,10 +93,18 @@ public final class TypeModifierCoercion {
     return Row.of(type, values);
   }
 
-  /// Checks the domain constraints of the fields of a row, or of all rows of an array.
+  /// Checks the domain constraints of the fields of rows and the bounds of ranges, also in an
+  /// array.
   public static void requireFields(SqlType type, @Nullable Object value, SessionContext context) {
-    if (value instanceof SqlArray array && array.elementType().isComposite()) {
+    if (value instanceof SqlArray array && array.elementType().isContainer()) {
       array.list().forEach(element -> requireFields(array.elementType(), element, context));
+    } else if (value instanceof Ranges ranges && type.isContainer()) {
+      RangeType of = RangeType.of(type);
+      for (Range part : ranges.parts()) {
+        for (Cut bound : List.of(part.lower(), part.upper())) {
+          requireFields(of.subtype(), RangeBounds.checked(of, bound.value(), context), context);
+        }
+      }
     } else if (value instanceof Row row) {
       for (int i = 0; i < type.fields().size(); i++) {
         SqlType field = type.fields().get(i).type();

@@ -17,6 +17,7 @@ import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.alter.AlterTableExecutor;
+import io.halcyon.sql.ddl.alter.FieldChanges;
 import io.halcyon.sql.ddl.alter.OwnerChanger;
 import io.halcyon.sql.ddl.alter.Renamer;
 import io.halcyon.sql.ddl.database.DatabaseDdlExecutor;
@@ -51,6 +52,7 @@ import io.halcyon.sql.ddl.type.CollationDdlExecutor;
 import io.halcyon.sql.ddl.type.CompositeTypeDdlExecutor;
 import io.halcyon.sql.ddl.type.DomainDdlExecutor;
 import io.halcyon.sql.ddl.type.EnumDdlExecutor;
+import io.halcyon.sql.ddl.type.RangeDdlExecutor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.backfill.BackfillPlan;
@@ -97,6 +99,7 @@ public final class DdlExecutor {
     String tag = dispatch(statement, autocommit);
     PartitionInheritance.propagate(editor, statement, before);
     PartitionRules.validate(editor, before);
+    boolean rewritesUsers = new FieldChanges(editor, before).propagate(statement);
     List<TableRewritePlan> plans = editor.rewritePlans();
     plans.forEach(plan -> plan.assignStorageId(editor));
     transaction
@@ -111,13 +114,15 @@ public final class DdlExecutor {
     List<DescriptorDiff> differences = DescriptorDiff.between(before, editor.snapshot());
     ColumnCountLimits.validate(differences);
     UniqueNames.validate(before, editor.snapshot(), differences);
+    RangeDdlExecutor.requireDistinctConstructors(differences, editor.snapshot());
     new DependencyValidator(editor).validate(before, differences);
     List<BackfillPlan> backfills =
         plans.stream()
             .map(plan -> plan.toBackfillPlan(editor.snapshot()))
             .filter(backfill -> !backfill.isEmpty())
             .toList();
-    return plans.size() == 1 && backfills.size() == 1
+    // An online backfill could not follow writers that still use the old fields.
+    return plans.size() == 1 && backfills.size() == 1 && !rewritesUsers
         ? new DdlResult(tag, backfills.getFirst(), List.of())
         : new DdlResult(tag, null, backfills);
   }
@@ -166,6 +171,8 @@ public final class DdlExecutor {
       case ObjectStatement.CreateDomain create -> new DomainDdlExecutor(editor).create(create);
       case ObjectStatement.CreateType(_, var name, ObjectStatement.CompositeType body) ->
           new CompositeTypeDdlExecutor(editor).create(name, body);
+      case ObjectStatement.CreateType(_, var name, ObjectStatement.RangeType body) ->
+          new RangeDdlExecutor(editor).create(name, body.options());
       case ObjectStatement.CreateType create -> new EnumDdlExecutor(editor).create(create);
       case ObjectStatement.AddEnumValue add -> new EnumDdlExecutor(editor).add(add);
       case ObjectStatement.RenameEnumValue rename -> new EnumDdlExecutor(editor).rename(rename);

@@ -17,7 +17,9 @@ import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Materialized;
+import io.halcyon.sql.catalog.MultirangeDescriptor;
 import io.halcyon.sql.catalog.PublicationDescriptor;
+import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RowTypes;
@@ -86,6 +88,18 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
       case TableDescriptor table -> table(table);
       case ViewDescriptor view -> view(view);
       case CompositeDescriptor composite -> composite(composite);
+      case RangeDescriptor old ->
+          new RangeDescriptor(
+              id(old.id()),
+              id(old.schema()),
+              old.name(),
+              id(old.subtype()),
+              collation(old.collation()),
+              old.operatorClass(),
+              id(old.difference()),
+              old.comment());
+      case MultirangeDescriptor old ->
+          new MultirangeDescriptor(id(old.id()), id(old.schema()), old.name(), old.comment());
       case FunctionDescriptor function -> function(function);
       case DatabaseDescriptor database -> database(database);
       // Roles are restored only with a whole catalog, whose objects keep their ids.
@@ -154,7 +168,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
             each ->
                 new CompositeDescriptor.Attribute(
                     each.name(), id(each.type()), each.modifier(), each.nested())),
-        old.comment());
+        old.comment(),
+        old.dropped());
   }
 
   private FunctionDescriptor function(FunctionDescriptor old) {

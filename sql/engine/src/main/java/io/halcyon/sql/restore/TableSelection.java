@@ -1,6 +1,7 @@
 package io.halcyon.sql.restore;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.CollationDescriptor;
@@ -13,10 +14,13 @@ import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.MultirangeDescriptor;
 import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.PublicationDescriptor;
+import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -30,6 +34,9 @@ import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.type.Collation;
+import io.halcyon.sql.type.RangeType;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.TypeDetails.Label;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -41,6 +48,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Selects tables from a backup together with their dependencies: their sequences, and the schemas
@@ -153,15 +161,7 @@ final class TableSelection {
     for (List<String> parts : typeNames(user)) {
       UserDefinedType type = ownType(saved, parts);
       if (type != null && ownType(target, parts) == null) {
-        switch (type) {
-          case EnumDescriptor enumType -> type(enumType);
-          case DomainDescriptor domain -> domain(domain.id());
-          case CompositeDescriptor _ ->
-              throw new SqlError(
-                  SqlState.UNDEFINED_OBJECT,
-                  "%s names the type %s, which the cluster does not have: create it first"
-                      .formatted(name, named(type.schema(), type.name())));
-        }
+        type(type.id());
       }
     }
     for (FunctionDescriptor function : saved.routines().all()) {
@@ -191,7 +191,20 @@ final class TableSelection {
 
   private static List<List<String>> typeNames(Descriptor user) {
     List<List<String>> names = new ArrayList<>();
-    Spelling noting = Spelling.notingTypes(names);
+    Spelling noting =
+        new Spelling() {
+          @Override
+          public QualifiedName type(QualifiedName name) {
+            names.add(name.parts());
+            return name;
+          }
+
+          // The constructors of a range type have its name, with its schema.
+          @Override
+          public QualifiedName function(QualifiedName name) {
+            return name.parts().size() > 1 ? type(name) : name;
+          }
+        };
     for (String text : Dependencies.texts(user)) {
       var _ = Printer.print(new Parser(ParserConfig.DEFAULT).expression(text), noting);
     }
@@ -258,13 +271,121 @@ final class TableSelection {
     if (oid < CatalogSnapshot.FIRST_USER_ID) {
       return;
     }
-    for (Descriptor object : saved.all()) {
-      if (object instanceof EnumDescriptor enumType && enumType.is(oid)) {
-        type(enumType);
-        return;
-      }
+    if (saved.find(RowTypes.relation(oid)) instanceof Relation relation) {
+      rowType(relation);
+      return;
     }
-    throw new SqlError(SqlState.UNDEFINED_OBJECT, "the backup lacks the type " + oid);
+    switch (saved.definitionOf(oid)) {
+      case EnumDescriptor enumType -> type(enumType);
+      case DomainDescriptor domain -> domain(domain.id());
+      case CompositeDescriptor composite -> composite(composite);
+      case RangeDescriptor range -> range(range);
+      case MultirangeDescriptor multirange -> type(multirange.rangeId());
+      case null ->
+          throw new SqlError(SqlState.UNDEFINED_OBJECT, "the backup lacks the type " + oid);
+    }
+  }
+
+  /// Returns the cluster's type with the name of one in the backup. If there is none, selects the
+  /// one in the backup and returns null.
+  private @Nullable UserDefinedType existingOrSelect(UserDefinedType type) {
+    schema(type.schema());
+    Integer schema = existingIds.get(type.schema());
+    UserDefinedType existing = schema == null ? null : target.userType(schema, type.name());
+    if (existing == null) {
+      requireFree(type.schema(), type.name());
+      selected.put(type.id(), type);
+    }
+    return existing;
+  }
+
+  private void composite(CompositeDescriptor type) {
+    if (selected.containsKey(type.id()) || existingIds.containsKey(type.id())) {
+      return;
+    }
+    type.attributes().forEach(each -> type(each.type()));
+    UserDefinedType existing = existingOrSelect(type);
+    if (existing != null) {
+      replace(type, existing, hasSameFields(type.id(), existing.id()));
+    }
+  }
+
+  /// A relation whose row type a column has must be restored too, or exist in the cluster.
+  private void rowType(Relation relation) {
+    if (selected.containsKey(relation.id())
+        || existingIds.containsKey(RowTypes.oid((Descriptor) relation))) {
+      return;
+    }
+    SchemaDescriptor schema = target.schema(saved.schemaName(relation.schema()));
+    Descriptor existing =
+        schema == null ? null : (Descriptor) target.relation(schema.id(), relation.name());
+    int oid = RowTypes.oid((Descriptor) relation);
+    saved.type(oid).fields().forEach(field -> type(field.type().declaredOid()));
+    if (existing == null
+        || RowTypes.oid(existing) == 0
+        || !hasSameFields(oid, RowTypes.oid(existing))) {
+      throw new SqlError(
+          SqlState.UNDEFINED_TABLE,
+          "a column has the row type of %s, which the cluster lacks or defines differently: restore both"
+              .formatted(named(relation.schema(), relation.name())));
+    }
+    existingIds.put(oid, RowTypes.oid(existing));
+    existingIds.put(relation.id(), existing.id());
+  }
+
+  /// Rows store the numbers of their fields.
+  private boolean hasSameFields(int inBackup, int inCluster) {
+    List<TypeDetails.Field> old = saved.type(inBackup).fields();
+    List<TypeDetails.Field> now = target.type(inCluster).fields();
+    return target.type(inCluster).isComposite()
+        && old.size() == now.size()
+        && IntStream.range(0, old.size())
+            .allMatch(i ->
+                old.get(i).number() == now.get(i).number()
+                    && old.get(i).name().equals(now.get(i).name())
+                    && old.get(i).modifier() == now.get(i).modifier()
+                    && isSameType(old.get(i).type(), now.get(i).type()));
+  }
+
+  private boolean isSameType(SqlType inBackup, SqlType inCluster) {
+    return new Renumbering(existingIds, Map.of()).id(inBackup.declaredOid())
+            == inCluster.declaredOid()
+        && inBackup.collatesLike(inCluster);
+  }
+
+  private void range(RangeDescriptor range) {
+    type(range.subtype());
+    var multirange = Objects.requireNonNull(saved.definitionOf(range.multirangeId()));
+    UserDefinedType existing = existingOrSelect(range);
+    if (existing != null) {
+      replace(
+          range,
+          existing,
+          existing instanceof RangeDescriptor
+              && isSameType(
+                  RangeType.of(saved.type(range.id())).subtype(),
+                  RangeType.of(target.type(existing.id())).subtype()));
+      return;
+    }
+    schema(multirange.schema());
+    requireFree(multirange.schema(), multirange.name());
+    selected.put(multirange.id(), multirange);
+    String name = named(range.schema(), range.name());
+    selectReferencedBy(range, name);
+    if (saved.find(range.difference()) instanceof FunctionDescriptor difference) {
+      function(name, difference);
+    }
+  }
+
+  /// Uses the cluster's type, and the objects whose ids follow its id, instead of the backup's.
+  private void replace(UserDefinedType type, UserDefinedType existing, boolean same) {
+    if (!same) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH,
+          "the type %s is defined differently in the cluster than in the backup: rename it first"
+              .formatted(named(type.schema(), type.name())));
+    }
+    ids(type).forEach(id -> existingIds.put(id, id - type.id() + existing.id()));
   }
 
   private void type(EnumDescriptor enumType) {
@@ -303,8 +424,9 @@ final class TableSelection {
       selectReferencedBy(domain, named(domain.schema(), domain.name()));
       return;
     }
+    type(domain.type());
     boolean same =
-        existing.type() == existingIds.getOrDefault(domain.type(), domain.type())
+        existing.type() == new Renumbering(existingIds, Map.of()).id(domain.type())
             && existing.modifier() == domain.modifier()
             && existing.notNull() == domain.notNull()
             && Collation.sameOrder(existing.collation(), domain.collation())
@@ -437,6 +559,9 @@ final class TableSelection {
     }
     if (object instanceof CompositeDescriptor composite) {
       ids.addAll(List.of(composite.arrayId(), composite.relationId()));
+    }
+    if (object instanceof RangeDescriptor range) {
+      IntStream.range(1, RangeDescriptor.IDS).forEach(offset -> ids.add(range.id() + offset));
     }
     if (object instanceof DomainDescriptor domain) {
       ids.addAll(domain.checks().stream().map(CheckDescriptor::id).toList());

@@ -185,6 +185,7 @@ final class CopyFrom {
       } else {
         bytes += ((byte[]) field).length;
         read = BinaryFormats.read(type, (byte[]) field, format.encoding());
+        TypeModifierCoercion.requireFields(type, read, context);
       }
       return modifiers.get(index).apply(read);
     } catch (SqlError e) {

@@ -109,6 +109,8 @@ public final class AnswerCorpus {
           "deferred",
           "migrations",
           "composite",
+          "composite-columns",
+          "user-ranges",
           "rows",
           "row-uses",
           "row-versions",

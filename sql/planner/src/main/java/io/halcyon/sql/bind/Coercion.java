@@ -212,7 +212,7 @@ final class Coercion {
   private static boolean releasesAcceptedMore(SqlType type) {
     SqlType element = type.isArray() ? Types.elementOf(type) : type;
     return element.category() == 'D'
-        || element.isRanges()
+        || (element.isRanges() && !element.isContainer())
         || element.equals(Types.INTERVAL)
         || element.equals(Types.JSONPATH);
   }

@@ -451,4 +451,11 @@ final class ExpressionBinder {
       Expression.ContextValue value, SqlType type, ContextValue.ContextKind kind, int precision) {
     return new ContextValue(value.at(), type, precision, kind, precision);
   }
+
+  /// Binds a value that will be converted to a type.
+  BoundExpression bindFor(Expression value, SqlType target) {
+    return value instanceof Expression.Row row && target.isComposite()
+        ? values.rowFor(row, target)
+        : bind(value);
+  }
 }

@@ -198,7 +198,10 @@ final class InsertBinder {
           generated ? null : target.defaults().get(ordinal), target, ordinal, cell.at());
     }
     requireAllowed(overriding, target, ordinal, cell.at());
-    return dmlBinder.assigned(expressions.bind(cell), resolvedTarget, ordinal);
+    return dmlBinder.assigned(
+        expressions.bindFor(cell, resolvedTarget.named().column(ordinal).type()),
+        resolvedTarget,
+        ordinal);
   }
 
   /// Rejects an explicit value for a system-generated column.

@@ -11,30 +11,38 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Binds `SET column[subscript] = value` as the whole array, `jsonb` or `hstore` value with one
-/// element, slice or member replaced.
+/// Binds `SET column[subscript] = value` and `SET column.field = value` as the column's whole value
+/// with one element, slice, member or field replaced.
 public record PartAssignment(BindContext context, ExpressionBinder expressions) {
   private static final Function OF_ARRAY = function("array_assign");
   private static final Function OF_SLICE = function("array_assign_slice");
   private static final Function OF_HSTORE = function("hstore_assign");
   private static final Function OF_JSONB = function("jsonb_assign");
+  private static final Function OF_PATH = function("path_assign");
 
   private static Function function(String name) {
     return Function.internal(name, name, false, Function.Volatility.IMMUTABLE, List.of());
   }
 
   /// Binds the assigned value.
-  BoundExpression value(DataStatement.Target column, Expression value) {
+  ///
+  /// @param whole the type of the column
+  BoundExpression value(SqlType whole, DataStatement.Target column, Expression value) {
     if (value instanceof Expression.Default && !column.path().isEmpty()) {
       throw new SqlError(
-          SqlState.FEATURE_NOT_SUPPORTED, "cannot set an array element to DEFAULT", column.at());
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "cannot set %s to DEFAULT".formatted(isField(column) ? "a subfield" : "an array element"),
+          column.at());
     }
-    return expressions.bind(value);
+    return value instanceof Expression.Row
+        ? expressions.bindFor(value, partOf(whole, column))
+        : expressions.bind(value);
   }
 
   /// @param whole the column's value before the assignment
@@ -42,11 +50,99 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
     SqlType type = whole.type().declaredAs(null);
     List<BoundExpression> arguments =
         new ArrayList<>(List.of(whole, converted(type, column, value)));
-    if (type.equals(Types.HSTORE)) {
-      arguments.add(hstoreKey(column.path(), column.at()));
-      return new BoundExpression.Call(
-          column.at(), OF_HSTORE, type, -1, List.copyOf(arguments), false);
+    Function function = OF_PATH;
+    if (Lists.any(column.path(), Accessor.Field.class::isInstance)) {
+      SqlType part = type;
+      for (DataStatement.Target step : steps(column)) {
+        List<BoundExpression> subscripts = isField(step) ? List.of() : subscripts(part, step);
+        int head =
+            isField(step)
+                ? fieldIndex(part, step)
+                : isSlice(step) ? -subscripts.size() : subscripts.size();
+        arguments.add(new BoundExpression.Constant(column.at(), Types.INT4, -1, head));
+        arguments.addAll(subscripts);
+        part = afterStep(part, step);
+      }
+    } else {
+      arguments.addAll(subscripts(type, column));
+      function =
+          type.equals(Types.HSTORE)
+              ? OF_HSTORE
+              : type.equals(Types.JSONB) ? OF_JSONB : isSlice(column) ? OF_SLICE : OF_ARRAY;
     }
+    return new BoundExpression.Call(column.at(), function, type, -1, List.copyOf(arguments), false);
+  }
+
+  /// Splits a path into fields and runs of subscripts. Each step has the name of the column or
+  /// field that it applies to.
+  private static List<DataStatement.Target> steps(DataStatement.Target column) {
+    List<Accessor> path = column.path();
+    List<DataStatement.Target> steps = new ArrayList<>();
+    String name = column.column();
+    int from = 0;
+    for (int to = 1; to <= path.size(); to++) {
+      if (path.get(to - 1) instanceof Accessor.AllFields) {
+        throw SqlError.unsupported("assigning to all fields of a column", column.at());
+      }
+      if (to == path.size()
+          || path.get(from) instanceof Accessor.Field
+          || path.get(to) instanceof Accessor.Field) {
+        steps.add(new DataStatement.Target(column.at(), name, path.subList(from, to)));
+        name = path.get(from) instanceof Accessor.Field(String field) ? field : name;
+        from = to;
+      }
+    }
+    return steps;
+  }
+
+  private static boolean isField(DataStatement.Target step) {
+    return step.path().getFirst() instanceof Accessor.Field;
+  }
+
+  private static int fieldIndex(SqlType row, DataStatement.Target step) {
+    return fieldIndex(
+        row, ((Accessor.Field) step.path().getFirst()).name(), step.column(), step.at());
+  }
+
+  /// Returns the index of an assigned field.
+  ///
+  /// @param column names the row in errors
+  public static int fieldIndex(SqlType row, String name, String column, Position at) {
+    int index = Lists.map(row.fields(), TypeDetails.Field::name).indexOf(name);
+    if (row.isComposite() && index >= 0) {
+      return index;
+    }
+    String reason =
+        row.isComposite()
+            ? "there is no such column in data type " + row
+            : "its type %s is not a composite type".formatted(row);
+    throw new SqlError(
+        row.isComposite() ? SqlState.UNDEFINED_COLUMN : SqlState.DATATYPE_MISMATCH,
+        "cannot assign to field \"%s\" of column \"%s\" because %s".formatted(name, column, reason),
+        at);
+  }
+
+  /// Returns the type of the part that one of the {@link #steps} selects.
+  private static SqlType afterStep(SqlType whole, DataStatement.Target step) {
+    if (isField(step)) {
+      return whole.fields().get(fieldIndex(whole, step)).type().declaredAs(null);
+    }
+    for (Accessor subscript : step.path()) {
+      if (subscript instanceof Accessor.Slice && whole.equals(Types.JSONB)) {
+        throw new SqlError(
+            SqlState.DATATYPE_MISMATCH,
+            "jsonb subscript does not support slices",
+            ValueBinder.sliceAt(subscript, step.at()));
+      }
+    }
+    return whole.isArray() && isSlice(step) ? whole : partOf(whole, step.at());
+  }
+
+  private List<BoundExpression> subscripts(SqlType type, DataStatement.Target column) {
+    if (type.equals(Types.HSTORE)) {
+      return List.of(hstoreKey(column.path(), column.at()));
+    }
+    List<BoundExpression> arguments = new ArrayList<>();
     boolean jsonb = type.equals(Types.JSONB);
     boolean slice = isSlice(column);
     for (Accessor step : column.path()) {
@@ -71,13 +167,7 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
             throw new IllegalStateException("not a subscript");
       }
     }
-    return new BoundExpression.Call(
-        column.at(),
-        jsonb ? OF_JSONB : slice ? OF_SLICE : OF_ARRAY,
-        type,
-        -1,
-        List.copyOf(arguments),
-        false);
+    return arguments;
   }
 
   /// Binds the subscript of an `hstore`.
@@ -102,40 +192,30 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
 
   /// Converts a value to the type of the part that it is assigned to.
   BoundExpression converted(SqlType whole, DataStatement.Target column, BoundExpression value) {
-    SqlType part = whole.declaredAs(null);
-    for (Accessor step : column.path()) {
-      part =
-          switch (step) {
-            case Accessor.Slice slice when whole.equals(Types.JSONB) ->
-                throw new SqlError(
-                    SqlState.DATATYPE_MISMATCH,
-                    "jsonb subscript does not support slices",
-                    ValueBinder.sliceAt(slice, column.at()));
-            case Accessor.Element _, Accessor.Slice _ ->
-                whole.isArray() && isSlice(column)
-                    ? part
-                    : partOf(whole.declaredAs(null), column.at());
-            case Accessor.Field(String name) ->
-                throw new SqlError(
-                    SqlState.DATATYPE_MISMATCH,
-                    "cannot assign to field \"%s\" of column \"%s\" because its type %s is not a composite type"
-                        .formatted(name, column.column(), part),
-                    column.at());
-            case Accessor.AllFields _ ->
-                throw SqlError.unsupported("assigning to all fields of a column", column.at());
-          };
-    }
+    SqlType part = partOf(whole, column);
     BoundExpression converted =
         context.coercion.toTarget(value, part, -1, Cast.Context.ASSIGNMENT, value.at());
     if (converted == null) {
+      DataStatement.Target last = steps(column).getLast();
+      String wanted =
+          last.path().getFirst() instanceof Accessor.Field(String name)
+              ? "subfield \"%s\" is of type".formatted(name)
+              : "subscripted assignment to \"%s\" requires type".formatted(last.column());
       throw new SqlError(
               SqlState.DATATYPE_MISMATCH,
-              "subscripted assignment to \"%s\" requires type %s but expression is of type %s"
-                  .formatted(column.column(), part, value.type()),
+              "%s %s but expression is of type %s".formatted(wanted, part, value.type()),
               column.at())
           .withHint("You will need to rewrite or cast the expression.");
     }
     return converted;
+  }
+
+  private static SqlType partOf(SqlType whole, DataStatement.Target column) {
+    SqlType part = whole.declaredAs(null);
+    for (DataStatement.Target step : steps(column)) {
+      part = afterStep(part, step);
+    }
+    return part;
   }
 
   /// Returns the type of a subscripted element.

@@ -50,7 +50,7 @@ record PartialColumnInsert(
         all.add(
             assemble(
                 IntStream.range(0, row.size())
-                    .mapToObj(i -> parts.value(written.get(i), row.get(i)))
+                    .mapToObj(i -> parts.value(typeOf(written.get(i)), written.get(i), row.get(i)))
                     .toList()));
       }
       return new BoundQuery.Rows(columns(all.getFirst()), all);

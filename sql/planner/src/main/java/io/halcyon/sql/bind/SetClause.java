@@ -107,7 +107,7 @@ final class SetClause {
       return;
     }
     requirePlain(ordinal);
-    assign(column, parts().value(column, value));
+    assign(column, parts().value(stored(ordinal, column.at()).type(), column, value));
   }
 
   private void assign(DataStatement.Target column, BoundExpression value) {

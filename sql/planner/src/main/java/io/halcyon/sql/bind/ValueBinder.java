@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Accessor;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.OperatorName;
@@ -172,7 +173,7 @@ final class ValueBinder {
       return array(array, target);
     }
     if (operand instanceof Expression.Row row && target.isComposite()) {
-      return RowFields.row(expressions.bindFields(row.fields()), row.at());
+      return rowFor(row, target);
     }
     BoundExpression bound = expressions.bind(operand);
     if (!target.isComposite()
@@ -185,6 +186,21 @@ final class ValueBinder {
     return bound instanceof BoundExpression.RowConstructor row
         ? RowFields.row(row.fields(), row.at())
         : new BoundExpression.Relabel(bound.at(), Types.RECORD, -1, bound);
+  }
+
+  /// Binds a row that will be converted to a composite type. Its parameters stay untyped until
+  /// then.
+  BoundExpression rowFor(Expression.Row row, SqlType target) {
+    List<TypeDetails.Field> wanted = target.fields();
+    if (row.fields().size() != wanted.size()
+        || Lists.any(row.fields(), field -> RowFields.starred(field) != null)) {
+      return RowFields.row(expressions.bindFields(row.fields()), row.at());
+    }
+    List<BoundExpression> fields = new ArrayList<>();
+    for (Expression field : row.fields()) {
+      fields.add(expressions.bindFor(field, wanted.get(fields.size()).type()));
+    }
+    return RowFields.row(fields, row.at());
   }
 
   /// Binds subscripts.

@@ -134,6 +134,10 @@ public final class Sample {
     List<Run> runs = runs(cells, order);
     List<Object> values = Lists.map(cells, Cell::value);
     double distinct = distinct(cells, runs, present, seen * (1 - nullFraction));
+    // Only the values of built-in types and enums can be stored in statistics.
+    if (type.isContainer()) {
+      return new ColumnStatistics(type, nullFraction, distinct, List.of(), List.of(), List.of());
+    }
     List<Run> common =
         common(runs, values.size(), distinct).stream()
             .filter(run -> isShort(type, values.get(run.start())))

@@ -84,7 +84,8 @@ public record Comparison(
       case BoundExpression.QuantifiedArray(_, Function function, boolean all, var left, var array)
           when !all && BY_FUNCTION.get(function.id()) == Kind.EQUAL && isFixed(array) ->
           new Comparison(subject(left), Kind.IN, array, Types.elementOf(array.type()));
-      case BoundExpression.IsNull(_, var operand, boolean negated) ->
+      // On a row, it tests the fields.
+      case BoundExpression.IsNull(_, var operand, boolean negated) when !operand.type().isRow() ->
           new Comparison(
               subject(operand), negated ? Kind.NOT_NULL : Kind.IS_NULL, null, operand.type());
       case BoundExpression.Column column when column.type().equals(Types.BOOL) ->

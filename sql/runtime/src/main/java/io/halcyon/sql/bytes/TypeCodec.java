@@ -8,8 +8,9 @@ import io.halcyon.sql.type.Types;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Built-in types as routers send them to shards: the OID, or with a linguistic collation `0 | OID
-/// | flags | locale | version`. Stateless.
+/// Types as routers send them to shards. A built-in type is its OID, or with a linguistic collation
+/// `0 | OID | flags | locale | version`. Any other is `0 | 0 | definition`; see {@link
+/// TypeDefinitionCodec}. Stateless.
 public final class TypeCodec {
   private static final int ICU = 1;
   private static final int DETERMINISTIC = 2;
@@ -17,6 +18,12 @@ public final class TypeCodec {
   private TypeCodec() {}
 
   public static void write(SqlType type, ByteSink out) {
+    if (type.details() != null) {
+      out.unsigned(0);
+      out.unsigned(0);
+      TypeDefinitionCodec.write(type, out);
+      return;
+    }
     Collation collation = type.collation();
     if (collation == null || collation.version() == null) {
       out.unsigned(type.oid());
@@ -40,8 +47,17 @@ public final class TypeCodec {
   }
 
   public static SqlType read(ByteSource in) {
+    return read(in, 0);
+  }
+
+  /// @param depth the number of enclosing types
+  static SqlType read(ByteSource in, int depth) {
     long oid = in.unsigned();
-    SqlType type = Types.find((int) (oid == 0 ? in.unsigned() : oid));
+    int builtIn = (int) (oid == 0 ? in.unsigned() : oid);
+    if (builtIn == 0) {
+      return TypeDefinitionCodec.read(in, depth);
+    }
+    SqlType type = Types.find(builtIn);
     if (type == null) {
       throw ValueCodec.corrupted("type");
     }

@@ -8,6 +8,7 @@ import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
+import io.halcyon.sql.value.BoundOrder;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Cut;
 import io.halcyon.sql.value.DenseVector;
@@ -17,6 +18,7 @@ import io.halcyon.sql.value.Multirange;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.Range;
 import io.halcyon.sql.value.Ranges;
+import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.TimeWithZone;
 import io.halcyon.sql.value.TsQuery;
@@ -49,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 /// | jsonb, hstore | JSON text, parsed again when it is read |
 /// | bit, varbit | its digits |
 /// | ranges, multiranges | the bounds of each part: 0 or 1 for below or above all, else `2 (length + 1) + whether above \| bytes` |
+/// | composite types | each field that is not NULL: `field number \| length \| bytes` |
 /// | arrays | dimensions, each length and lower bound, then each element: 0 for NULL, or `length + 1 \| bytes` |
 ///
 /// Numbers without a size are varints, zigzag-encoded if they are signed.
@@ -80,8 +83,17 @@ public final class ValueCodec {
 
   private ValueCodec() {}
 
-  /// Returns whether values of a type can be encoded and decoded. Composite values cannot.
+  /// Returns whether values of a type can be encoded and decoded. Those of type `record` cannot.
   public static boolean writes(SqlType type) {
+    return type.isContainer()
+        ? type.withMembers().stream().allMatch(ValueCodec::writesOwnPart)
+        : writesOwnPart(type);
+  }
+
+  private static boolean writesOwnPart(SqlType type) {
+    if (type.isContainer()) {
+      return type.fields().stream().allMatch(field -> field.number() > 0);
+    }
     return type.isArray()
         ? writes(Types.elementOf(type))
         : type.physicalType() != PhysicalType.OBJECT
@@ -112,7 +124,9 @@ public final class ValueCodec {
       case BitString(String digits) -> out.utf8(digits);
       case TsVector vector -> out.bytes(SearchBytes.write(vector));
       case TsQuery query -> out.bytes(SearchBytes.write(query));
-      case SqlArray array -> array(array, out);
+      case SqlArray array ->
+          array(type.isContainer() ? Types.elementOf(type) : array.elementType(), array, out);
+      case Row row when type.isComposite() -> CompositeCodec.write(type, row, out);
       case Ranges ranges -> ranges(RangeType.of(type).subtype(), ranges, out);
       default -> throw SqlError.unsupported("storing values of type " + type);
     }
@@ -136,7 +150,7 @@ public final class ValueCodec {
     }
   }
 
-  private static void array(SqlArray array, ByteSink out) {
+  private static void array(SqlType elementType, SqlArray array, ByteSink out) {
     out.unsigned(array.dimensions());
     for (int i = 0; i < array.dimensions(); i++) {
       out.unsigned(array.lengths()[i]);
@@ -148,7 +162,7 @@ public final class ValueCodec {
         out.unsigned(0);
       } else {
         element.reset();
-        writeAny(array.elementType(), value, element);
+        writeAny(elementType, value, element);
         out.unsigned(element.length() + 1L);
         out.append(element);
       }
@@ -171,10 +185,12 @@ public final class ValueCodec {
   }
 
   private static Ranges ranges(SqlType type, ByteSource in) {
-    SqlType subtype = RangeType.of(type).subtype();
+    RangeType ranges = RangeType.of(type);
+    SqlType subtype = ranges.subtype();
+    BoundOrder order = BoundOrder.of(ranges);
     List<Range> parts = new ArrayList<>();
     while (in.remaining() > 0) {
-      parts.add(new Range(cut(subtype, in), cut(subtype, in)));
+      parts.add(new Range(cut(subtype, in).orderedBy(order), cut(subtype, in).orderedBy(order)));
     }
     Multirange all = new Multirange(parts);
     return type.kind() == SqlType.Kind.RANGE ? all.hull() : all;
@@ -219,6 +235,9 @@ public final class ValueCodec {
     }
     if (type.isRanges()) {
       return ranges(type, in);
+    }
+    if (type.isComposite()) {
+      return CompositeCodec.read(type, in);
     }
     return switch (type.name()) {
       case "bytea", "inet", "cidr" -> new Bytes(in.rest());

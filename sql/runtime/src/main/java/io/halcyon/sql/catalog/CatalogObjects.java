@@ -1,6 +1,9 @@
 package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayDeque;
@@ -9,12 +12,13 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -136,8 +140,16 @@ final class CatalogObjects {
 
   /// Returns the objects whose types must be resolved again when another object changes.
   private List<Descriptor> derivedFrom(@Nullable Descriptor old, @Nullable Descriptor now) {
-    if (old instanceof UserDefinedType type) {
-      return type.oids().stream().flatMap(oid -> lookUp(Lookup.REFERENCE, oid).stream()).toList();
+    if (old instanceof UserDefinedType || old instanceof Relation) {
+      List<Descriptor> users = new ArrayList<>();
+      TypeUsers.oidsOf(old).forEach(oid -> users.addAll(lookUp(Lookup.REFERENCE, oid)));
+      // A resolved range type contains the name of its multirange type.
+      Descriptor range =
+          old instanceof MultirangeDescriptor multirange ? find(multirange.rangeId()) : null;
+      if (range != null) {
+        users.add(range);
+      }
+      return users;
     }
     // A resolved domain contains the name of its schema.
     return old instanceof SchemaDescriptor && now != null && !old.name().equals(now.name())
@@ -159,39 +171,83 @@ final class CatalogObjects {
         && first.impliesPublic()) {
       addIfAbsent(SchemaDescriptor.PUBLIC);
     }
-    Map<Integer, UserDefinedType> unresolved = new HashMap<>();
-    for (Descriptor object : objects) {
-      if (object instanceof UserDefinedType type) {
-        type.oids().forEach(oid -> unresolved.put(oid, type));
-      }
-    }
+    Resolution resolution = new Resolution(objects);
     for (Descriptor object : objects) {
       if (object instanceof UserDefinedType) {
-        var _ = resolve(object.id(), unresolved);
+        var _ = resolution.find(object.id());
       }
       if (inSchema.test(object)) {
-        add(
-            object instanceof TableDescriptor table
-                ? table.resolved(oid -> resolve(oid, unresolved))
-                : object);
+        add(object instanceof TableDescriptor table ? table.resolved(resolution::find) : object);
       }
     }
   }
 
-  private @Nullable SqlType resolve(int oid, Map<Integer, UserDefinedType> unresolved) {
-    UserDefinedType userType = unresolved.get(oid);
-    if (userType != null && !types.containsKey(userType.id())) {
-      IntFunction<SqlType> parts =
-          part -> Objects.requireNonNull(resolve(part, unresolved), () -> "no type " + part);
+  /// Resolves the types of objects that are being added, which may use each other in any order.
+  private final class Resolution {
+    private final Map<Integer, Descriptor> pending = new HashMap<>();
+    private final Map<Integer, @Nullable SqlType> rowTypes = new HashMap<>();
+    private final Set<Integer> inProgress = new HashSet<>();
+
+    Resolution(Collection<Descriptor> objects) {
+      objects.forEach(each -> TypeUsers.oidsOf(each).forEach(oid -> pending.put(oid, each)));
+    }
+
+    /// @throws SqlError 42P16 if the type contains itself
+    @Nullable SqlType find(int oid) {
+      if (RowTypes.relation(oid) != 0) {
+        SqlType rows = rowType(oid);
+        return rows == null || rows.oid() == oid ? rows : Types.arrayOf(rows);
+      }
+      if (pending.get(oid) instanceof UserDefinedType type && !types.containsKey(type.id())) {
+        enter(type);
+        define(type);
+      }
+      ResolvedType known = types.find(oid);
+      return known == null ? Types.find(oid) : known.type();
+    }
+
+    private SqlType require(int oid) {
+      return Objects.requireNonNull(find(oid), () -> "no type " + oid);
+    }
+
+    private void enter(Descriptor object) {
+      if (!inProgress.add(object.id())) {
+        throw new SqlError(
+            SqlState.INVALID_TABLE_DEFINITION,
+            "composite type %s cannot be made a member of itself".formatted(object.name()));
+      }
+    }
+
+    private @Nullable SqlType rowType(int oid) {
+      int id = RowTypes.relation(oid);
+      Descriptor relation = definition(oid, id);
+      if (relation != null && !rowTypes.containsKey(id)) {
+        enter(relation);
+        rowTypes.put(
+            id,
+            RowTypes.resolve(
+                relation instanceof TableDescriptor table ? table.resolved(this::find) : relation,
+                this::require));
+      }
+      return rowTypes.get(id);
+    }
+
+    private @Nullable Descriptor definition(int oid, int id) {
+      return pending.containsKey(oid) ? pending.get(oid) : CatalogObjects.this.find(id);
+    }
+
+    private void define(UserDefinedType userType) {
       SqlType type =
           switch (userType) {
             case EnumDescriptor listed -> listed.type();
             case CompositeDescriptor composite ->
-                composite.type(part -> withDefaultCollation(parts.apply(part), userType));
+                composite.type(part -> withDefaultCollation(require(part), userType));
             case DomainDescriptor domain ->
-                domain.type(
-                    parts.apply(domain.type()),
-                    find(domain.schema()) instanceof SchemaDescriptor schema ? schema.name() : "?");
+                domain.type(require(domain.type()), nameOf(domain.schema()));
+            case RangeDescriptor range ->
+                range.type(require(range.subtype()), nameOf(range.multirangeId()));
+            case MultirangeDescriptor multirange ->
+                RangeType.of(require(multirange.rangeId())).multirange();
           };
       SqlType array =
           userType instanceof DomainDescriptor
@@ -202,8 +258,11 @@ final class CatalogObjects {
         types = types.with(userType.oids().getLast(), new ResolvedType(array, userType.id()));
       }
     }
-    ResolvedType known = types.find(oid);
-    return known == null ? Types.find(oid) : known.type();
+
+    private String nameOf(int id) {
+      Descriptor object = definition(id, id);
+      return object == null ? "?" : object.name();
+    }
   }
 
   private SqlType withDefaultCollation(SqlType field, UserDefinedType owner) {

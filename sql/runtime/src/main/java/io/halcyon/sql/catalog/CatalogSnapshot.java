@@ -415,16 +415,9 @@ public final class CatalogSnapshot {
     return named(CollationDescriptor.class, schema, name);
   }
 
-  /// Returns the tables with columns of a type, or of a type derived from it.
-  public List<TableDescriptor> tablesUsing(UserDefinedType type) {
-    List<TableDescriptor> having = new ArrayList<>();
-    for (Descriptor other : new Dependents(this).of(type)) {
-      if (other instanceof TableDescriptor table
-          && table.columns().stream().anyMatch(type::isUsedBy)) {
-        having.add(table);
-      }
-    }
-    return having;
+  /// See {@link TypeUsers#tables}.
+  public List<TableDescriptor> tablesUsing(Descriptor type) {
+    return new TypeUsers(this).tables(type);
   }
 
   /// Returns the built-in or user-defined type with this OID, or null.

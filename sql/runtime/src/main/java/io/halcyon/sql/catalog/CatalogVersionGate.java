@@ -28,6 +28,9 @@ public final class CatalogVersionGate {
   /// privileges. Earlier routers notice only changes of their tables.
   public static final int ROLE_VALIDATION = 16;
 
+  /// The first cluster version with stored composite values and user-defined ranges.
+  public static final int CONTAINER_TYPES = 17;
+
   /// The first cluster version with tablespaces.
   public static final int TABLESPACES = 15;
 
@@ -160,6 +163,7 @@ public final class CatalogVersionGate {
           LOGICAL_REPLICATION;
       case TableDescriptor table when !table.replication().equals(TableReplication.DEFAULT) ->
           LOGICAL_REPLICATION;
+      case Descriptor _ when ContainerTypeUse.in(object) -> CONTAINER_TYPES;
       case TablespaceDescriptor _ -> TABLESPACES;
       case TableDescriptor table when table.group() != 0 -> TABLESPACES;
       case DatabaseDescriptor database when database.tablespace() != 0 -> TABLESPACES;

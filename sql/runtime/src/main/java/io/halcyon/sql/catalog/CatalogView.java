@@ -10,6 +10,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.function.RangeConstructors;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
@@ -324,13 +325,25 @@ public final class CatalogView implements Catalog {
 
   @Override
   public List<Function> functions(List<String> name) {
-    List<FunctionDescriptor> own = userFunctions(name);
+    List<Function> own =
+        new ArrayList<>(
+            Lists.map(userFunctions(name), each -> snapshot.routines().of(each.id()).signature()));
+    own.addAll(rangeConstructors(name));
     if (!own.isEmpty()) {
-      return Lists.map(own, each -> snapshot.routines().of(each.id()).signature());
+      return own;
     }
     List<Function> builtIn = Catalog.BUILT_IN.functions(name);
     // Dumps qualify an extension's overloads of a built-in function with the extension's schema.
     return builtIn.isEmpty() ? Extension.overloads(name.getLast()) : builtIn;
+  }
+
+  /// Returns the constructors of the user-defined range or multirange type with this name. A
+  /// built-in function hides them.
+  public List<Function> rangeConstructors(List<String> name) {
+    UserDefinedType type = Catalog.BUILT_IN.functions(name).isEmpty() ? userType(name) : null;
+    return type instanceof RangeDescriptor || type instanceof MultirangeDescriptor
+        ? RangeConstructors.of(snapshot.type(type.id()))
+        : List.of();
   }
 
   @Override

@@ -95,11 +95,6 @@ public record ColumnDescriptor(
     return domain == 0 ? type : domain;
   }
 
-  /// Returns whether the type is user-defined, and so must be resolved in the catalog.
-  boolean hasOwnType() {
-    return type >= CatalogSnapshot.FIRST_USER_ID || domain != 0;
-  }
-
   /// Returns the column with its user-defined type resolved. If `types` does not know the domain,
   /// the base type is used.
   ColumnDescriptor resolved(IntFunction<@Nullable SqlType> types) {

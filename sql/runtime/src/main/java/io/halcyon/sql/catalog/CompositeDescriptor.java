@@ -5,15 +5,26 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A composite type. It is for parameters, results and variables, and cannot be stored
-/// (docs/internals/catalog-and-ddl.md#types). It takes {@link #IDS} ids: its own, its array type's,
-/// and that of the relation that PostgreSQL would have for it.
+/// A composite type. It takes {@link #IDS} ids: its own, its array type's, and that of the relation
+/// that PostgreSQL would have for it.
+///
+/// @param dropped the numbers of dropped attributes, which stored values may still contain. The
+///   attributes have the other numbers, from 1 on
 public record CompositeDescriptor(
-    int id, int schema, String name, List<Attribute> attributes, @Nullable String comment)
+    int id,
+    int schema,
+    String name,
+    List<Attribute> attributes,
+    @Nullable String comment,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> dropped)
     implements UserDefinedType {
   public static final int IDS = 3;
 
@@ -27,6 +38,20 @@ public record CompositeDescriptor(
 
   public CompositeDescriptor {
     attributes = List.copyOf(attributes);
+    dropped = List.copyOf(Objects.requireNonNullElse(dropped, List.of()));
+  }
+
+  /// Returns the numbers of the attributes: PostgreSQL's `attnum`.
+  public List<Integer> numbers() {
+    Set<Integer> unused = Set.copyOf(dropped);
+    return IntStream.rangeClosed(1, attributes.size() + dropped.size())
+        .boxed()
+        .filter(number -> !unused.contains(number))
+        .toList();
+  }
+
+  public CompositeDescriptor with(List<Attribute> newAttributes, List<Integer> newDropped) {
+    return new CompositeDescriptor(id, schema, name, newAttributes, comment, newDropped);
   }
 
   public int arrayId() {
@@ -46,13 +71,13 @@ public record CompositeDescriptor(
   ///
   /// @param types resolves the OIDs of field types
   SqlType type(IntFunction<SqlType> types) {
-    return Types.compositeOf(
-        id,
-        name,
-        arrayId(),
-        Lists.map(
-            attributes,
-            each -> new TypeDetails.Field(each.name(), types.apply(each.type()), each.modifier())));
+    List<TypeDetails.Field> fields = new ArrayList<>();
+    for (int number : numbers()) {
+      Attribute each = attributes.get(fields.size());
+      fields.add(
+          new TypeDetails.Field(each.name(), types.apply(each.type()), each.modifier(), number));
+    }
+    return Types.compositeOf(id, name, arrayId(), fields);
   }
 
   /// Returns whether a field has a given type or its array type.
@@ -67,11 +92,11 @@ public record CompositeDescriptor(
 
   @Override
   public CompositeDescriptor named(int newSchema, String newName) {
-    return new CompositeDescriptor(id, newSchema, newName, attributes, comment);
+    return new CompositeDescriptor(id, newSchema, newName, attributes, comment, dropped);
   }
 
   @Override
   public CompositeDescriptor commented(@Nullable String text) {
-    return new CompositeDescriptor(id, schema, name, attributes, text);
+    return new CompositeDescriptor(id, schema, name, attributes, text, dropped);
   }
 }

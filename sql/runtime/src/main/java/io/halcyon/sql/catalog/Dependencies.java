@@ -228,6 +228,10 @@ public final class Dependencies {
     if (object instanceof UserDefinedType type) {
       ids.add(type.schema());
     }
+    if (object instanceof RangeDescriptor range
+        && range.difference() >= CatalogSnapshot.FIRST_USER_ID) {
+      ids.add(range.difference());
+    }
     if (object instanceof TableDescriptor table && table.partition() != null) {
       ids.add(table.parent());
     }
@@ -259,6 +263,8 @@ public final class Dependencies {
       UserDefinedType type = catalog.definitionOf(oid);
       if (type != null) {
         ids.add(type.id());
+      } else if (RowTypes.relation(oid) != 0) {
+        ids.add(RowTypes.relation(oid));
       }
     }
     List<String> texts = texts(object);
@@ -282,7 +288,14 @@ public final class Dependencies {
   static Stream<Integer> types(Descriptor object) {
     return switch (object) {
       case TableDescriptor table ->
-          table.columns().stream().flatMap(column -> Stream.of(column.type(), column.domain()));
+          Stream.concat(
+              table.columns().stream().flatMap(column -> Stream.of(column.type(), column.domain())),
+              table.indexes().stream()
+                  .flatMap(index -> index.parts().stream())
+                  .map(IndexDescriptor.Part::type)
+                  .filter(oid -> oid >= CatalogSnapshot.FIRST_USER_ID));
+      case RangeDescriptor range -> Stream.of(range.subtype());
+      case MultirangeDescriptor multirange -> Stream.of(multirange.rangeId());
       case ViewDescriptor view -> view.types().stream();
       case DomainDescriptor domain -> Stream.of(domain.type());
       case CompositeDescriptor composite ->

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = EnumDescriptor.class, name = "enum"),
   @JsonSubTypes.Type(value = DomainDescriptor.class, name = "domain"),
   @JsonSubTypes.Type(value = CompositeDescriptor.class, name = "composite"),
+  @JsonSubTypes.Type(value = RangeDescriptor.class, name = "range"),
+  @JsonSubTypes.Type(value = MultirangeDescriptor.class, name = "multirange"),
   @JsonSubTypes.Type(value = FunctionDescriptor.class, name = "function"),
   @JsonSubTypes.Type(value = RoleDescriptor.class, name = "role")
 })

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Lists;
@@ -11,8 +12,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
-import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -117,6 +119,7 @@ public record IndexDescriptor(
   /// @param exclusion null unless the index backs an exclusion constraint
   /// @param vector null unless this is the single part of a vector index, which is inverted
   /// @param collation null for the column's collation, or for code point order in an expression
+  /// @param ownType the resolved type of an expression if it is not built in; set by the catalog
   public record Part(
       int column,
       @Nullable String expression,
@@ -126,7 +129,32 @@ public record IndexDescriptor(
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OperatorClass terms,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Exclusion exclusion,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable VectorIndexOptions vector,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation,
+      @JsonIgnore @Nullable SqlType ownType) {
+    /// A part whose type is built in, or not resolved yet.
+    public Part(
+        int column,
+        @Nullable String expression,
+        int type,
+        boolean descending,
+        boolean nullsFirst,
+        @Nullable OperatorClass terms,
+        @Nullable Exclusion exclusion,
+        @Nullable VectorIndexOptions vector,
+        @Nullable Collation collation) {
+      this(
+          column,
+          expression,
+          type,
+          descending,
+          nullsFirst,
+          terms,
+          exclusion,
+          vector,
+          collation,
+          null);
+    }
+
     /// A part of an ordered index.
     public Part(
         int column, @Nullable String expression, int type, boolean descending, boolean nullsFirst) {
@@ -151,17 +179,49 @@ public record IndexDescriptor(
           terms,
           exclusion,
           options,
-          collation);
+          collation,
+          ownType);
     }
 
     Part withExpression(String text, int newType) {
       return new Part(
-          0, text, newType, descending, nullsFirst, terms, exclusion, vector, collation);
+          0,
+          text,
+          newType,
+          descending,
+          nullsFirst,
+          terms,
+          exclusion,
+          vector,
+          collation,
+          newType == type ? ownType : null);
+    }
+
+    /// Returns this part, which is an expression, with the type of its values.
+    public Part typed(SqlType as) {
+      return new Part(
+          column,
+          expression,
+          as.oid(),
+          descending,
+          nullsFirst,
+          terms,
+          exclusion,
+          vector,
+          collation,
+          as.details() == null ? null : as.declaredAs(null));
+    }
+
+    /// Returns this part with its user-defined type resolved, if `types` knows it.
+    Part resolved(IntFunction<@Nullable SqlType> types) {
+      SqlType known = type < CatalogSnapshot.FIRST_USER_ID ? null : types.apply(type);
+      return known == null ? this : typed(known);
     }
 
     /// Returns this part for an inverted index.
     public Part inverted(OperatorClass by) {
-      return new Part(column, expression, type, descending, nullsFirst, by, null, null, collation);
+      return new Part(
+          column, expression, type, descending, nullsFirst, by, null, null, collation, ownType);
     }
 
     /// Returns this part for a vector index.
@@ -172,7 +232,8 @@ public record IndexDescriptor(
 
     /// Returns this part for an exclusion constraint.
     public Part excluding(Exclusion by) {
-      return new Part(column, expression, type, descending, nullsFirst, null, by, null, collation);
+      return new Part(
+          column, expression, type, descending, nullsFirst, null, by, null, collation, ownType);
     }
 
     /// Returns the operator of a part of an exclusion constraint.
@@ -182,7 +243,7 @@ public record IndexDescriptor(
 
     public Part collated(@Nullable Collation by) {
       return new Part(
-          column, expression, type, descending, nullsFirst, terms, exclusion, vector, by);
+          column, expression, type, descending, nullsFirst, terms, exclusion, vector, by, ownType);
     }
 
     /// Returns the type of its values, with the collation of its keys.
@@ -194,14 +255,17 @@ public record IndexDescriptor(
       if (column != 0) {
         return table.columnById(column).sqlType();
       }
-      // Shards know only those user-defined types that columns have.
+      if (ownType != null) {
+        return ownType;
+      }
+      // The parts of a partition key are not resolved.
       return Stream.concat(
               Stream.ofNullable(Types.find(type)),
               table.columns().stream().map(ColumnDescriptor::sqlType))
           .filter(each -> each.oid() == type)
           .findFirst()
-          .orElseThrow(() ->
-              SqlError.unsupported("an index over values of a user's type that no column has"));
+          .orElseThrow(
+              () -> SqlError.unsupported("a key of a user-defined type that no column has"));
     }
 
     public KeyOrder order() {
@@ -301,10 +365,9 @@ public record IndexDescriptor(
 
   /// Returns a copy with the types of its expressions recomputed.
   ///
-  /// @param typeOf maps the SQL of an expression to the OID of its type
-  public IndexDescriptor withPartTypes(ToIntFunction<String> typeOf) {
-    return withExpressions(
-        (part, text) -> part.withExpression(text, typeOf.applyAsInt(text)), predicate);
+  /// @param typeOf maps the SQL of an expression to its type
+  public IndexDescriptor withPartTypes(Function<String, SqlType> typeOf) {
+    return withExpressions((part, text) -> part.typed(typeOf.apply(text)), predicate);
   }
 
   /// Returns a copy with the SQL of its expressions and its predicate rewritten.

@@ -66,7 +66,10 @@ enum Lookup {
   private static List<Integer> references(Descriptor object) {
     List<Integer> ids = Dependencies.byId(object);
     for (int oid : Dependencies.userTypes(object)) {
-      ids.add(RowTypes.relation(oid) == 0 ? oid : RowTypes.relation(oid));
+      ids.add(oid);
+      if (RowTypes.relation(oid) != 0) {
+        ids.add(RowTypes.relation(oid));
+      }
     }
     return ids;
   }

@@ -10,6 +10,7 @@ import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The row types of tables and views, and their array types. They are not stored: their OIDs derive
@@ -34,6 +35,11 @@ public final class RowTypes {
 
   /// Returns an object's row type; null if it has none.
   public static @Nullable SqlType of(@Nullable Descriptor object, CatalogSnapshot catalog) {
+    return resolve(object, catalog::type);
+  }
+
+  /// @param types resolves the OIDs of a view's columns
+  static @Nullable SqlType resolve(@Nullable Descriptor object, IntFunction<SqlType> types) {
     if (object == null || oid(object) == 0) {
       return null;
     }
@@ -42,13 +48,17 @@ public final class RowTypes {
       Lists.filter(table.columns(), column -> !column.hidden())
           .forEach(column ->
               fields.add(
-                  new TypeDetails.Field(column.name(), column.sqlType(), column.modifier())));
+                  new TypeDetails.Field(
+                      column.name(), column.sqlType(), column.modifier(), column.id())));
     }
     if (object instanceof ViewDescriptor view) {
       for (int i = 0; i < view.columns().size(); i++) {
         fields.add(
             new TypeDetails.Field(
-                view.columns().get(i), view.typeOf(i, catalog), view.modifiers().get(i)));
+                view.columns().get(i),
+                types.apply(view.types().get(i)).collated(view.collations().get(i)),
+                view.modifiers().get(i),
+                i + 1));
       }
     }
     return withoutFields(object).withFields(fields);

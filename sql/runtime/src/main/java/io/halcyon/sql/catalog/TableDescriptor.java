@@ -269,12 +269,31 @@ public record TableDescriptor(
     return new RelationDescriptor(id, version, schemaName, name, seen, key, kind, null);
   }
 
-  /// Returns a copy in which the user-defined types of columns are resolved.
+  /// Returns a copy in which the user-defined types of columns and index expressions are resolved.
   public TableDescriptor resolved(IntFunction<@Nullable SqlType> types) {
-    boolean own = Lists.any(columns, ColumnDescriptor::hasOwnType);
-    return own
-        ? withColumns(columns.stream().map(column -> column.resolved(types)).toList(), nextColumn)
-        : this;
+    if (Dependencies.userTypes(this).isEmpty()) {
+      return this;
+    }
+    Builder builder = new Builder(this);
+    builder.columns = Lists.map(columns, column -> column.resolved(types));
+    builder.indexes =
+        Lists.map(
+            indexes,
+            index -> index.withParts(Lists.map(index.parts(), part -> part.resolved(types))));
+    return builder.build();
+  }
+
+  /// Returns the types of its columns, followed by the user-defined types of its index expressions.
+  public List<SqlType> valueTypes() {
+    List<SqlType> types = new ArrayList<>(Lists.map(columns, ColumnDescriptor::sqlType));
+    for (IndexDescriptor index : indexes) {
+      for (IndexDescriptor.Part part : index.parts()) {
+        if (part.ownType() != null) {
+          types.add(part.ownType());
+        }
+      }
+    }
+    return types;
   }
 
   public TableDescriptor withColumns(List<ColumnDescriptor> newColumns, int next) {

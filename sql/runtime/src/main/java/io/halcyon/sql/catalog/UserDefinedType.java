@@ -3,9 +3,13 @@ package io.halcyon.sql.catalog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A user-defined type: an enum, a domain or a composite type.
+/// A user-defined type: an enum, a domain, a composite type, a range or a multirange.
 public sealed interface UserDefinedType extends Descriptor
-    permits EnumDescriptor, DomainDescriptor, CompositeDescriptor {
+    permits EnumDescriptor,
+        DomainDescriptor,
+        CompositeDescriptor,
+        RangeDescriptor,
+        MultirangeDescriptor {
   /// Returns the id of its schema.
   int schema();
 
@@ -30,6 +34,7 @@ public sealed interface UserDefinedType extends Descriptor
         switch (this) {
           case EnumDescriptor listed -> listed.arrayId();
           case CompositeDescriptor composite -> composite.arrayId();
+          case RangeDescriptor _, MultirangeDescriptor _ -> id() + 1;
           case DomainDescriptor _ -> DomainDescriptor.arrayOf(id());
         });
   }

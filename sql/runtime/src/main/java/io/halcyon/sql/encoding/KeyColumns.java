@@ -16,6 +16,7 @@ import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.LetterCase;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.Ranges;
+import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.TimeWithZone;
 import java.util.ArrayList;
@@ -44,7 +45,9 @@ public final class KeyColumns {
     if (type.kind() == SqlType.Kind.ENUM) {
       return Scalar.FLOAT8;
     }
-    if (type.isRanges() || type.hasLinguisticOrder()) {
+    // A container has a key encoding if its members have.
+    type.members().forEach(KeyTypes::require);
+    if (type.isRanges() || type.isComposite() || type.hasLinguisticOrder()) {
       return Scalar.BYTEA;
     }
     return switch (type.name()) {
@@ -68,6 +71,7 @@ public final class KeyColumns {
     return !type.isArray()
         && scalar(type).exact()
         && !type.isRanges()
+        && !type.isComposite()
         && !type.equals(Types.VECTOR)
         && !type.hasLinguisticOrder()
         && !type.equals(Types.JSONB)
@@ -95,6 +99,7 @@ public final class KeyColumns {
       case DenseVector vector -> vector.toKey();
       case Bytes(byte[] bytes) -> bytes;
       case Ranges ranges -> RangeKeys.of(type, ranges);
+      case Row row -> CompositeKeys.of(type, row);
       case Json json -> JsonKeys.of(json);
       case TimeWithZone(long micros, int zoneSeconds) -> new TimeTzKey(micros, zoneSeconds);
       case Interval(int months, int days, long micros) -> new IntervalKey(months, days, micros);

@@ -86,7 +86,7 @@ public final class RowKeyMapping {
     return out.toBytes();
   }
 
-  /// Shards know only built-in types. An enum is stored as its sort position, a `float8`.
+  /// An enum is stored as its sort position, a `float8`.
   private static void write(KeyPart part, ByteSink out) {
     SqlType type = part.type();
     SqlType element = type.isArray() ? Types.elementOf(type) : type;

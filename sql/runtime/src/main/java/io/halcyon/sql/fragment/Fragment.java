@@ -6,6 +6,7 @@ import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.bytes.TypeCodec;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
@@ -214,18 +215,20 @@ public record Fragment(
     return new TopN(keys, (int) count);
   }
 
-  /// Writes the types of columns that are not built in: enums, and arrays of them.
+  /// Writes the types of columns and index expressions that are not built in. Enums and arrays of
+  /// them have an older form than the others.
   private void writeOwnTypes(ByteSink out) {
     List<SqlType> own =
-        table.columns().stream()
-            .map(ColumnDescriptor::sqlType)
-            .filter(type -> type.details() != null)
-            .distinct()
-            .toList();
+        table.valueTypes().stream().filter(type -> type.details() != null).distinct().toList();
     out.unsigned(own.size());
     for (SqlType type : own) {
       SqlType listed = type.isArray() ? Types.elementOf(type) : type;
       out.unsigned(type.oid());
+      if (type.isContainer()) {
+        out.unsigned(0);
+        TypeCodec.write(type, out);
+        continue;
+      }
       out.unsigned(listed.oid());
       List<TypeDetails.Label> labels =
           listed.details() instanceof TypeDetails.Labels known ? known.labels() : List.of();
@@ -244,6 +247,10 @@ public record Fragment(
     for (int left = count(in); left > 0; left--) {
       int oid = (int) in.unsigned();
       int listed = (int) in.unsigned();
+      if (listed == 0) {
+        own.put(oid, TypeCodec.read(in));
+        continue;
+      }
       List<TypeDetails.Label> labels = new ArrayList<>();
       for (int more = count(in); more > 0; more--) {
         labels.add(

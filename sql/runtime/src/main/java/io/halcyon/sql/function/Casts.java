@@ -1,6 +1,7 @@
 package io.halcyon.sql.function;
 
 import io.halcyon.sql.type.CatalogResource;
+import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Comparator;
@@ -78,6 +79,11 @@ public final class Casts {
     @Nullable Cast cast = find(source, target);
     if (cast != null) {
       return context.compareTo(cast.context()) >= 0 ? of(cast) : null;
+    }
+    if (source.kind() == SqlType.Kind.RANGE && target.is(RangeType.of(source).multirange())) {
+      return context == Cast.Context.EXPLICIT
+          ? new Pathway.Call(RangeConstructors.cast(RangeType.of(source)))
+          : null;
     }
     if (source.isComposite() && target.equals(Types.RECORD)) {
       return new Pathway.Relabel();

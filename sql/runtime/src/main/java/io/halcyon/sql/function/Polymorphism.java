@@ -40,10 +40,13 @@ public final class Polymorphism {
       return switch (this) {
         case ELEMENT, NON_ARRAY, ENUM -> given;
         case ARRAY -> given.isArray() ? Types.elementOf(given) : null;
-        case RANGE -> given.kind() == SqlType.Kind.RANGE ? RangeType.of(given).subtype() : null;
-        case MULTIRANGE ->
-            given.kind() == SqlType.Kind.MULTIRANGE ? RangeType.of(given).subtype() : null;
+        case RANGE -> given.kind() == SqlType.Kind.RANGE ? subtype(given) : null;
+        case MULTIRANGE -> given.kind() == SqlType.Kind.MULTIRANGE ? subtype(given) : null;
       };
+    }
+
+    private static SqlType subtype(SqlType ranges) {
+      return RangeType.of(ranges).subtype().declaredAs(null).collated(null);
     }
 
     boolean allows(SqlType element) {
@@ -131,6 +134,7 @@ public final class Polymorphism {
     Map<Family, SqlType> elements = new EnumMap<>(Family.class);
     for (Family family : Family.values()) {
       List<SqlType> implied = new ArrayList<>();
+      SqlType ranges = null;
       for (int i = 0; i < wanted.size(); i++) {
         Pseudo pseudo = PSEUDO.get(wanted.get(i));
         if (pseudo != null && pseudo.family() == family && !actual.get(i).equals(Types.UNKNOWN)) {
@@ -140,6 +144,14 @@ public final class Polymorphism {
                 "argument declared %s cannot be of type %s", wanted.get(i), actual.get(i));
           }
           implied.add(element);
+          // Several range types may have the same subtype.
+          if (pseudo.shape() == Shape.RANGE || pseudo.shape() == Shape.MULTIRANGE) {
+            if (ranges != null && !RangeType.of(ranges).equals(RangeType.of(actual.get(i)))) {
+              return mismatch(
+                  "polymorphic arguments of types %s and %s do not match", ranges, actual.get(i));
+            }
+            ranges = actual.get(i);
+          }
         }
       }
       SqlType unified = unified(family, implied);

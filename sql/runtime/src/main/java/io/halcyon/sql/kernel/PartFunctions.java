@@ -26,12 +26,15 @@ public final class PartFunctions {
     table.typed("array_assign", types -> (a, _) -> withPart(types.result(), a));
     table.any("jsonb_assign", (a, _) -> withPart(Types.JSONB, a));
     table.typed("array_assign_slice", types -> (a, _) -> withSlice(types.result(), a));
+    table.typed(
+        "path_assign",
+        types -> (a, session) -> new PathAssignment(a, session).applyTo(types.result()));
   }
 
   /// Returns an array or a `jsonb` document with one part replaced.
   ///
   /// @param a the container, the new value, and the subscripts
-  public static Object withPart(SqlType type, @Nullable Object[] a) {
+  static Object withPart(SqlType type, @Nullable Object[] a) {
     if (type.equals(Types.HSTORE)) {
       return HstoreFunctions.assigned(a);
     }
@@ -56,7 +59,7 @@ public final class PartFunctions {
   ///
   /// @param a the array, the new slice, and the lower and upper bound of each dimension. A bound is
   ///   two arguments: whether it is specified, and its value.
-  public static SqlArray withSlice(SqlType type, @Nullable Object[] a) {
+  static SqlArray withSlice(SqlType type, @Nullable Object[] a) {
     List<ArrayRegion.Span> spans = new ArrayList<>();
     for (int i = 2; i < a.length; i += 4) {
       spans.add(new ArrayRegion.Span(bound(a, i), bound(a, i + 2)));

@@ -1,5 +1,6 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.RangeBounds;
@@ -61,8 +62,9 @@ final class RangeFunctions {
   }
 
   private static void constructors(KernelTable table) {
-    table.typed("range_constructor2", types -> (a, _) -> range(types, a, "[)"));
-    table.typed("range_constructor3", types -> (a, _) -> range(types, a, (String) a[2]));
+    table.typed("range_constructor2", types -> (a, session) -> range(types, a, "[)", session));
+    table.typed(
+        "range_constructor3", types -> (a, session) -> range(types, a, (String) a[2], session));
     table.any("multirange_constructor0", (_, _) -> Multirange.of(List.of()));
     table.one("multirange_constructor1", (Range only) -> new Multirange(only.parts()));
     table.one("multirange_constructor2", RangeFunctions::multirange);
@@ -81,7 +83,8 @@ final class RangeFunctions {
   }
 
   /// @param bounds `[)` or the like
-  private static Range range(CallTypes types, @Nullable Object[] values, @Nullable String bounds) {
+  private static Range range(
+      CallTypes types, @Nullable Object[] values, @Nullable String bounds, SessionContext session) {
     if (bounds == null) {
       throw new SqlError(
           SqlState.DATA_EXCEPTION, "range constructor flags argument must not be null");
@@ -90,10 +93,11 @@ final class RangeFunctions {
       throw new SqlError(SqlState.SYNTAX_ERROR, "invalid range bound flags")
           .withHint("Valid values are \"[]\", \"[)\", \"(]\", and \"()\".");
     }
+    RangeType type = RangeType.of(types.result());
     return RangeBounds.range(
-        RangeType.of(types.result()),
-        Cut.lower(values[0], bounds.startsWith("[")),
-        Cut.upper(values[1], bounds.endsWith("]")));
+        type,
+        Cut.lower(RangeBounds.checked(type, values[0], session), bounds.startsWith("[")),
+        Cut.upper(RangeBounds.checked(type, values[1], session), bounds.endsWith("]")));
   }
 
   private static Multirange multirange(SqlArray ranges) {

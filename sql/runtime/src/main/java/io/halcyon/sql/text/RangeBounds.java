@@ -1,11 +1,17 @@
 package io.halcyon.sql.text;
 
+import io.halcyon.sql.context.FieldCoercion;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.RangeType;
+import io.halcyon.sql.type.TypeDetails;
+import io.halcyon.sql.value.BoundOrder;
 import io.halcyon.sql.value.Cut;
 import io.halcyon.sql.value.Range;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Builds ranges from user-supplied bounds. Stateless.
 public final class RangeBounds {
@@ -16,10 +22,11 @@ public final class RangeBounds {
   ///
   /// @throws SqlError 22000 if the lower bound exceeds the upper, 22003 or 22008 if a bound has no
   ///   successor
-  public static Range range(RangeType type, Cut lower, Cut upper) {
-    Object from = lower.value();
-    Object to = upper.value();
-    if (from != null && to != null && Cut.compare(from, to) > 0) {
+  public static Range range(RangeType type, Cut from, Cut to) {
+    BoundOrder order = BoundOrder.of(type);
+    Cut lower = from.orderedBy(order);
+    Cut upper = to.orderedBy(order);
+    if (lower.value() != null && upper.value() != null && lower.compareValues(upper) > 0) {
       throw new SqlError(
           SqlState.DATA_EXCEPTION,
           "range lower bound must be less than or equal to range upper bound");
@@ -35,13 +42,30 @@ public final class RangeBounds {
     if (value == null || !cut.above()) {
       return cut;
     }
-    return switch (type) {
-      case INT4 -> new Cut((int) next((Integer) value, Integer.MAX_VALUE, "integer"), false);
-      case INT8 -> new Cut(next((Long) value, Long.MAX_VALUE, "bigint"), false);
-      case DATE ->
-          Calendar.isFinite((Integer) value) ? new Cut(nextDay((Integer) value), false) : cut;
-      case NUMERIC, TIMESTAMP, TIMESTAMPTZ -> cut;
-    };
+    if (type.equals(RangeType.INT4)) {
+      return new Cut((int) next((Integer) value, Integer.MAX_VALUE, "integer"), false);
+    }
+    if (type.equals(RangeType.INT8)) {
+      return new Cut(next((Long) value, Long.MAX_VALUE, "bigint"), false);
+    }
+    return type.equals(RangeType.DATE) && Calendar.isFinite((Integer) value)
+        ? new Cut(nextDay((Integer) value), false)
+        : cut;
+  }
+
+  /// Returns the value of a bound; null if the range is unbounded.
+  ///
+  /// @throws SqlError 23514 if the subtype is a domain that does not allow the value
+  public static @Nullable Object checked(
+      RangeType type, @Nullable Object value, SessionContext session) {
+    return value == null || type.subtype().domain() == null
+        ? value
+        : FieldCoercion.get().toField(subtypeAsField(type), value, session);
+  }
+
+  private static TypeDetails.Field subtypeAsField(RangeType type) {
+    return new TypeDetails.Field(
+        "", type.subtype(), Objects.requireNonNull(type.subtype().domain()).modifier());
   }
 
   private static long next(long value, long greatest, String type) {

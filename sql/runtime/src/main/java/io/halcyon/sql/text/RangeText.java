@@ -103,7 +103,9 @@ final class RangeText {
   }
 
   private @Nullable Object value(@Nullable String bound) {
-    return bound == null ? null : TextFormats.read(type.subtype(), -1, bound, session);
+    return bound == null
+        ? null
+        : RangeBounds.checked(type, TextFormats.read(type.subtype(), -1, bound, session), session);
   }
 
   private boolean skip(String word) {
@@ -151,8 +153,7 @@ final class RangeText {
       StringBuilder text, SqlType subtype, Cut bound, SessionContext session) {
     Object value = bound.value();
     if (value != null) {
-      // No bound of the built-in ranges has a bracket, which would have to be quoted too.
-      RowText.append(text, TextFormats.write(subtype, value, session));
+      RowText.append(text, TextFormats.write(subtype, value, session), "()[],");
     }
   }
 }

@@ -41,7 +41,10 @@ final class RowText {
               : TextFormats.read(of.type(), of.modifier(), field.toString(), session);
       values[i] = FieldCoercion.get().toField(of, value, session);
     }
-    if (text.charAt(at) != ')') {
+    if (values.length == 0) {
+      at++;
+    }
+    if (!text.startsWith(")", at)) {
       throw malformed(text, "Too many columns.");
     }
     if (Spaces.skip(text, at + 1) < text.length()) {
@@ -85,18 +88,19 @@ final class RowText {
       }
       @Nullable Object value = row.values()[i];
       if (value != null) {
-        append(text, TextFormats.write(row.types().get(i), value, session));
+        append(text, TextFormats.write(row.types().get(i), value, session), "(),");
       }
     }
     return text.append(')').toString();
   }
 
-  static void append(StringBuilder text, String field) {
+  /// @param delimiters the characters that need quotes, besides quotes, backslashes and spaces
+  static void append(StringBuilder text, String field, String delimiters) {
     ValueLimit.require((long) text.length() + field.length());
     boolean quoted = field.isEmpty();
     for (int i = 0; i < field.length() && !quoted; i++) {
       char c = field.charAt(i);
-      quoted = c == '"' || c == '\\' || c == '(' || c == ')' || c == ',' || Spaces.isSpace(c);
+      quoted = c == '"' || c == '\\' || delimiters.indexOf(c) >= 0 || Spaces.isSpace(c);
     }
     if (!quoted) {
       text.append(field);

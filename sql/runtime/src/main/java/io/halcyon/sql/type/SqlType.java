@@ -2,8 +2,11 @@ package io.halcyon.sql.type;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A data type. Types are equal if they have the same OID.
@@ -140,11 +143,46 @@ public record SqlType(
     return fields().stream().map(each -> new TypeDetails.Field(each.name(), each.type())).toList();
   }
 
-  /// Returns whether its labels or fields, or those of its elements, may change in a later catalog
-  /// version.
+  /// Returns whether its labels, fields or subtype, or those of its elements, may change in a later
+  /// catalog version.
   public boolean isAlterable() {
-    SqlType single = isArray() ? Types.elementOf(this) : this;
-    return single.kind() == Kind.ENUM || single.isComposite();
+    return (isArray() ? Types.elementOf(this) : this).kind() == Kind.ENUM || isContainer();
+  }
+
+  /// Returns whether it is a composite type, a user-defined range or multirange type, or an array
+  /// of one.
+  public boolean isContainer() {
+    return details instanceof TypeDetails.Elements(SqlType element)
+        ? element.isContainer()
+        : isComposite() || details instanceof TypeDetails.Bounds;
+  }
+
+  /// Returns the types of the elements, fields or bounds of a type that is not built in.
+  public List<SqlType> members() {
+    return switch (details) {
+      case TypeDetails.Elements(SqlType element) -> List.of(element);
+      case TypeDetails.Fields(var fields) -> fields.stream().map(TypeDetails.Field::type).toList();
+      case TypeDetails.Bounds bounds -> List.of(bounds.subtype());
+      case TypeDetails.Labels _ -> List.of();
+      case null -> List.of();
+    };
+  }
+
+  /// Returns this type and its direct and indirect {@link #members}, each declared type once.
+  public List<SqlType> withMembers() {
+    if (details == null) {
+      return List.of(this);
+    }
+    List<SqlType> found = new ArrayList<>(List.of(this));
+    Set<Integer> seen = new HashSet<>(Set.of(declaredOid()));
+    for (int i = 0; i < found.size(); i++) {
+      for (SqlType member : found.get(i).members()) {
+        if (seen.add(member.declaredOid())) {
+          found.add(member);
+        }
+      }
+    }
+    return found;
   }
 
   /// Returns the values of an enum.

@@ -52,10 +52,25 @@ public sealed interface TypeDetails {
     }
   }
 
+  /// A user-defined range type or its multirange type.
+  ///
+  /// @param subtype with the collation that orders the bounds
+  /// @param range the OID of the range type. Those of its array type, its multirange type and the
+  ///   multirange's array type follow it
+  record Bounds(SqlType subtype, int range, String rangeName, String multirangeName)
+      implements TypeDetails {}
+
   /// A field of a row.
-  record Field(String name, SqlType type, int modifier) {
+  ///
+  /// @param number identifies the field in stored values. Numbers ascend and are never reused in a
+  ///   type; 0 if the type was not resolved in the catalog
+  record Field(String name, SqlType type, int modifier, int number) {
     public Field {
       type = type.implicitlyCollated();
+    }
+
+    public Field(String name, SqlType type, int modifier) {
+      this(name, type, modifier, 0);
     }
 
     public Field(String name, SqlType type) {

@@ -150,6 +150,7 @@ public final class Types {
   public static @Nullable SqlType arrayOf(SqlType element) {
     if (element.kind() == SqlType.Kind.ENUM
         || element.isComposite()
+        || element.details() instanceof TypeDetails.Bounds
         || element.isLabelledRecord()) {
       return listOf(element);
     }

@@ -16,7 +16,9 @@ public final class Order {
 
   /// Returns whether values of a type can be compared.
   public static boolean exists(SqlType type) {
-    return find(type) != null;
+    return type.isContainer()
+        ? type.withMembers().stream().allMatch(each -> find(each) != null)
+        : find(type) != null;
   }
 
   /// Returns the comparator of an orderable type, for non-null values.
@@ -31,7 +33,9 @@ public final class Order {
         Comparator<Object> order = of(element);
         return (left, right) -> arrays((SqlArray) left, (SqlArray) right, order);
       }
-      return exists(element) ? (left, right) -> arrays((SqlArray) left, (SqlArray) right) : null;
+      return find(element) != null
+          ? (left, right) -> arrays((SqlArray) left, (SqlArray) right)
+          : null;
     }
     return switch (type.physicalType()) {
       case BOOLEAN -> (left, right) -> Boolean.compare((Boolean) left, (Boolean) right);

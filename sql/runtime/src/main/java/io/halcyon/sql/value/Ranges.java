@@ -27,7 +27,13 @@ public sealed interface Ranges extends Comparable<Ranges> permits Range, Multira
   }
 
   default boolean containsValue(Object value) {
-    return overlaps(new Range(new Cut(value, false), new Cut(value, true)));
+    Cut below = new Cut(value, false);
+    for (Range part : parts()) {
+      if (below.isBelow(part.upper())) {
+        return !below.isBelow(part.lower());
+      }
+    }
+    return false;
   }
 
   /// `<<`.

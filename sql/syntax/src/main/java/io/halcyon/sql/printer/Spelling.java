@@ -54,15 +54,4 @@ public interface Spelling {
   default List<Query.Item> items(Query.Select select) {
     return select.items();
   }
-
-  /// Returns a spelling that changes nothing and collects every type name in `names`.
-  static Spelling notingTypes(List<List<String>> names) {
-    return new Spelling() {
-      @Override
-      public QualifiedName type(QualifiedName name) {
-        names.add(name.parts());
-        return name;
-      }
-    };
-  }
 }

@@ -165,6 +165,49 @@ class DumpIT {
     }
   }
 
+  @Test
+  void aSchemaWithUserTypesAndExtensionsComesFromPostgresqlAndGoesBack(
+      @TempDir Path directory, @TempDir Path data) throws IOException {
+    try (EmbeddedCluster cluster = start();
+        LocalPostgres postgres = LocalPostgres.start(data)) {
+      String ours = cluster.routerPostgresAddress();
+      String theirs = postgres.address();
+      Path contents = SCHEMA.resolveSibling("extended-contents.sql");
+      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
+      script(theirs, SCHEMA.resolveSibling("extended.sql"));
+      String expected = script(theirs, contents);
+
+      script(ours, Files.writeString(directory.resolve("there"), run(theirs, "pg_dump")));
+      assertThat(script(ours, contents)).isEqualTo(expected);
+
+      run(theirs, "dropdb", "--maintenance-db=postgres", "halcyon");
+      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
+      script(theirs, Files.writeString(directory.resolve("back"), run(ours, "pg_dump")));
+      assertThat(script(theirs, contents)).isEqualTo(expected);
+
+      for (String refused :
+          List.of(
+              "create table special_item () inherits (item)",
+              "create rule quiet as on insert to item do instead nothing",
+              "select lo_create(0)",
+              "create function native(int) returns int language c as 'library', 'symbol'",
+              "create extension postgis",
+              "create extension pgstattuple")) {
+        assertThat(
+                run(
+                        ours,
+                        "psql",
+                        "-X",
+                        "--command=" + refused,
+                        "--command=\\echo :LAST_ERROR_SQLSTATE")
+                    .lines())
+            .as(refused)
+            .last()
+            .isEqualTo("0A000");
+      }
+    }
+  }
+
   private static String script(String address, Path file) {
     return run(address, "psql", "-X", "--no-align", "--set=ON_ERROR_STOP=1", "--file=" + file);
   }

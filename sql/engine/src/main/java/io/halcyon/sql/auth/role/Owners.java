@@ -8,6 +8,8 @@ import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Grant;
+import io.halcyon.sql.catalog.MultirangeDescriptor;
+import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
@@ -42,6 +44,11 @@ public final class Owners {
     }
     Set<Integer> given = new TreeSet<>(Set.of(object.id()));
     catalog.sequencesOf(object.id()).forEach(sequence -> given.add(sequence.id()));
+    if (object instanceof RangeDescriptor range) {
+      given.add(range.multirangeId());
+    } else if (object instanceof MultirangeDescriptor multirange) {
+      given.add(multirange.rangeId());
+    }
     transfer(transaction.edit(), given, owner);
   }
 

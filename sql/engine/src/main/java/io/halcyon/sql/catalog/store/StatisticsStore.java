@@ -281,7 +281,11 @@ public final class StatisticsStore {
   }
 
   /// Statistics support only built-in types, so an enum is stored as its labels' sort positions.
+  /// The statistics of other user-defined types have no values.
   private static SqlType storedType(SqlType type) {
+    if (type.isContainer()) {
+      return Types.RECORD;
+    }
     if (type.details() instanceof TypeDetails.Elements) {
       return Objects.requireNonNull(Types.arrayOf(Types.FLOAT8));
     }

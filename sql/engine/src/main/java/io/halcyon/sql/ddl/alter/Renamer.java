@@ -24,6 +24,7 @@ import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.routine.FunctionEditor;
 import io.halcyon.sql.ddl.type.CollationDdlExecutor;
+import io.halcyon.sql.ddl.type.CompositeTypeDdlExecutor;
 import io.halcyon.sql.ddl.type.TypeEditor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -47,8 +48,11 @@ public final class Renamer {
   }
 
   public String rename(ObjectStatement.Rename rename) {
-    boolean attribute = rename.part() != null && rename.part().kind() == ObjectKind.ATTRIBUTE;
-    if (TypeEditor.edits(rename.object().kind()) && !attribute) {
+    if (rename.part() != null && rename.part().kind() == ObjectKind.ATTRIBUTE) {
+      return new CompositeTypeDdlExecutor(editor)
+          .rename(rename.object(), rename.part().name(), rename.newName());
+    }
+    if (TypeEditor.edits(rename.object().kind())) {
       return new TypeEditor(editor).rename(rename);
     }
     if (!(rename.object() instanceof ObjectRef.Named(_, ObjectKind kind, QualifiedName name))) {

@@ -144,8 +144,8 @@ final class TypeChanger {
     List<IndexDescriptor> indexes = new ArrayList<>();
     for (IndexDescriptor index : changed.indexes()) {
       IndexDescriptor typed =
-          index.withPartTypes(text ->
-              immutable(expressions.bind(StoredSql.parse(text)), "expression").type().oid());
+          index.withPartTypes(
+              text -> immutable(expressions.bind(StoredSql.parse(text)), "expression").type());
       typed =
           typed.withParts(Lists.map(typed.parts(), part -> collated(part, changed, expressions)));
       String predicate = index.predicate();

@@ -9,10 +9,10 @@ import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.type.CollationDdlExecutor;
 import io.halcyon.sql.error.SqlError;
@@ -82,11 +82,11 @@ public record CollationRemover(CatalogEditor editor) {
           List.of(
               new Dependent(
                   view.described(), () -> new DropExecutor(editor).remove(view, true, Set.of())));
-      case DomainDescriptor domain when collation.matches(domain.collation()) ->
+      case UserDefinedType type when Lists.any(CollationDescriptor.in(type), collation::matches) ->
           List.of(
               new Dependent(
-                  "type " + domain.name(),
-                  () -> new TypeRemover(editor).remove(domain, true, Set.of())));
+                  "type " + type.name(),
+                  () -> new TypeRemover(editor).remove(type, true, Set.of())));
       default -> List.of();
     };
   }

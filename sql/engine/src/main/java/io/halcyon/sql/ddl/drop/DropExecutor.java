@@ -37,6 +37,7 @@ import io.halcyon.sql.ddl.routine.TriggerDdlExecutor;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -76,7 +77,9 @@ public final class DropExecutor {
     for (ObjectRef object :
         drop.objects().stream()
             .distinct()
-            .sorted(Comparator.comparingInt(each -> -depth(each)))
+            .sorted(
+                Comparator.comparingInt((ObjectRef each) -> -memberCount(each))
+                    .thenComparingInt(each -> -depth(each)))
             .toList()) {
       if (!(object instanceof ObjectRef.Named(_, _, QualifiedName name))) {
         throw SqlError.unsupported("DROP " + drop.kind().words(), drop.at());
@@ -111,6 +114,22 @@ public final class DropExecutor {
             && editor.view().find(name.parts()) instanceof TableDescriptor table
         ? editor.snapshot().partitions().ancestors(table).size()
         : 0;
+  }
+
+  /// Returns how many row types a relation's row type contains. A relation is dropped before those
+  /// whose row types its columns have.
+  private int memberCount(ObjectRef object) {
+    SqlType rows =
+        object instanceof ObjectRef.Named(_, _, QualifiedName name)
+                && editor.view().find(name.parts()) instanceof TableDescriptor table
+            ? RowTypes.of(table, editor.snapshot())
+            : null;
+    return rows == null
+        ? 0
+        : Lists.filter(
+                rows.withMembers(),
+                each -> each.isComposite() && !each.is(rows) && RowTypes.relation(each.oid()) != 0)
+            .size();
   }
 
   /// Executes `DROP OWNED`: drops relations first, then the types of their columns, then the
@@ -280,7 +299,13 @@ public final class DropExecutor {
         new DependentExpressions(
                 editor, text -> Dependencies.relationsIn(text).contains(relation.id()), cascade)
             .removeAll(relation.id(), relation.described(), droppedTogether));
+    dependents.addAll(
+        new TypeRemover(editor)
+            .removeUsers((Descriptor) relation, cascade, includingView(droppedTogether, relation)));
     requireNoDependents(dependents, relation.described());
+    if (editor.snapshot().find(relation.id()) == null) {
+      return; // dropped with a view whose row type it has
+    }
     editor.transaction().edit().remove(relation.id());
     for (SequenceDescriptor sequence : editor.snapshot().sequencesOf(relation.id())) {
       remove(sequence, cascade, droppedTogether);

@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
@@ -114,6 +115,16 @@ public record FunctionRemover(CatalogEditor editor) {
             remove(aggregate, true, droppedTogether);
           } else {
             dependents.add(described);
+          }
+        }
+        case RangeDescriptor range when range.difference() == function.id() -> {
+          if (!alsoDropped && !cascade) {
+            dependents.add("type " + range.name());
+          } else {
+            if (!alsoDropped) {
+              editor.cascadeEffects().recordDrop("type " + range.name());
+            }
+            new TypeRemover(editor).remove(range, cascade, droppedTogether);
           }
         }
         case DomainDescriptor domain when calls && !alsoDropped ->

@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.catalog.CatalogView;
@@ -12,22 +13,31 @@ import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.MultirangeDescriptor;
+import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TypeUsers;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SkipNotices;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.expression.StoredSql;
+import io.halcyon.sql.ddl.type.CompositeTypeDdlExecutor;
 import io.halcyon.sql.ddl.type.TypeEditor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.pgcatalog.SystemTables;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 
 /// Drops types and domains, with the objects that use them.
 public record TypeRemover(CatalogEditor editor) {
@@ -50,6 +60,14 @@ public record TypeRemover(CatalogEditor editor) {
             SqlState.WRONG_OBJECT_TYPE,
             "\"%s\" is not a domain".formatted(String.join(".", TypeEditor.name(object).parts())));
       }
+      if (type instanceof MultirangeDescriptor multirange
+          && editor.snapshot().find(multirange.rangeId()) instanceof RangeDescriptor range) {
+        throw new SqlError(
+                SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                "cannot drop type %s because type %s requires it"
+                    .formatted(type.name(), range.name()))
+            .withHint("You can drop type %s instead.".formatted(range.name()));
+      }
       named.add(type == null ? new TypeEditor(editor).find(object) : type);
     }
     Set<Integer> droppedTogether = Set.copyOf(Lists.map(named, UserDefinedType::id));
@@ -69,21 +87,39 @@ public record TypeRemover(CatalogEditor editor) {
     if (editor.snapshot().find(type.id()) == null) {
       return;
     }
+    if (type instanceof MultirangeDescriptor multirange) {
+      remove(definition(multirange.rangeId()), cascade, droppedTogether);
+      return;
+    }
+    List<Integer> ids =
+        type instanceof RangeDescriptor range
+            ? List.of(range.id(), range.multirangeId())
+            : List.of(type.id());
+    ids.forEach(id -> release(definition(id), cascade, droppedTogether));
+    editor.transaction().edit().removeAll(ids);
+  }
+
+  private UserDefinedType definition(int id) {
+    return Objects.requireNonNull(editor.snapshot().definitionOf(id));
+  }
+
+  /// Removes the dependents of a type with `cascade`, and otherwise requires that there are none.
+  private void release(UserDefinedType type, boolean cascade, Set<Integer> droppedTogether) {
     List<String> dependents =
         new FunctionRemover(editor)
             .removeWith(
                 type.id(), each -> each.has(type), "type " + type.name(), cascade, droppedTogether);
     for (Descriptor other : editor.snapshot().dependents(type.id())) {
-      if (other instanceof UserDefinedType built
-          && droppedTogether.contains(built.id())
-          && isBuiltOn(built, type)) {
-        remove(built, cascade, droppedTogether);
+      if (editor.snapshot().find(other.id()) instanceof Relation relation
+          && reads(relation, type)) {
+        if (cascade) {
+          new DropExecutor(editor).cascadeTo(relation, Set.of());
+        } else {
+          dependents.add(relation.described() + " depends on type " + type.name());
+        }
       }
     }
-    if (cascade) {
-      removeDependents(type, droppedTogether);
-    }
-    dependents.addAll(dependents(type));
+    dependents.addAll(removeUsers(type, cascade, droppedTogether));
     // The default of a column of this type is dropped with the column.
     if (dependents.isEmpty()) {
       dependents.addAll(
@@ -91,7 +127,8 @@ public record TypeRemover(CatalogEditor editor) {
                   editor,
                   text ->
                       Dependencies.names(text, type)
-                          && means(StoredSql.typeNames(StoredSql.parse(text)), type),
+                          && means(
+                              spelling -> Printer.print(StoredSql.parse(text), spelling), type),
                   cascade)
               .removeAll(type.id(), "type " + type.name(), droppedTogether));
     }
@@ -102,66 +139,63 @@ public record TypeRemover(CatalogEditor editor) {
           .withDetail(String.join("\n", dependents))
           .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
     }
-    editor.transaction().edit().remove(type.id());
   }
 
-  private static boolean isBuiltOn(UserDefinedType built, UserDefinedType type) {
-    return (built instanceof DomainDescriptor domain && type.is(domain.type()))
-        || (built instanceof CompositeDescriptor composite && composite.has(type));
-  }
-
-  private List<String> dependents(UserDefinedType type) {
+  /// Removes the columns, attributes and types that are built from a type, or from the row type of
+  /// a relation. Without `cascade`, returns the descriptions of those that stay.
+  List<String> removeUsers(Descriptor type, boolean cascade, Set<Integer> droppedTogether) {
+    List<Integer> oids = TypeUsers.oidsOf(type);
     List<String> dependents = new ArrayList<>();
-    String on = " depends on type " + type.name();
-    for (Descriptor other : editor.snapshot().dependents(type.id())) {
-      if (other instanceof Relation relation && reads(relation, type)) {
-        dependents.add(relation.described() + on);
-      }
-      if (other instanceof DomainDescriptor domain && type.is(domain.type())) {
-        dependents.add("type " + domain.name() + on);
-        dependents.addAll(dependents(domain));
-      }
-      if (other instanceof CompositeDescriptor composite && composite.has(type)) {
-        dependents.add("composite type " + composite.name() + on);
-      }
-      if (other instanceof TableDescriptor table) {
-        for (ColumnDescriptor column : table.columns()) {
-          if (type.is(column.declaredType())) {
-            dependents.add("column %s of table %s".formatted(column.name(), table.name()) + on);
+    for (Descriptor found : new TypeUsers(editor.snapshot()).direct(type)) {
+      Descriptor user = editor.snapshot().find(found.id());
+      boolean together = droppedTogether.contains(found.id());
+      Map<String, Runnable> uses = new LinkedHashMap<>();
+      switch (user) {
+        case MultirangeDescriptor _ -> {}
+        case UserDefinedType built when together -> remove(built, cascade, droppedTogether);
+        case TableDescriptor table when together ->
+            new DropExecutor(editor).remove(table, cascade, droppedTogether);
+        case CompositeDescriptor composite -> {
+          for (var each :
+              Lists.filter(composite.attributes(), field -> oids.contains(field.type()))) {
+            uses.put(
+                "column %s of composite type %s".formatted(each.name(), composite.name()),
+                () -> removeAttribute(composite.id(), each.name()));
           }
         }
+        case UserDefinedType built ->
+            uses.put("type " + built.name(), () -> remove(built, true, droppedTogether));
+        case TableDescriptor table -> {
+          for (ColumnDescriptor column :
+              Lists.filter(table.columns(), each -> oids.contains(each.declaredType()))) {
+            if (table.query() == null) {
+              uses.put(
+                  "column %s of table %s".formatted(column.name(), table.name()),
+                  () -> new DropExecutor(editor).removeColumn(table, column));
+            } else if (type instanceof Relation) {
+              uses.put(
+                  table.described(),
+                  () -> new DropExecutor(editor).remove(table, true, droppedTogether));
+            }
+          }
+        }
+        case null, default -> {}
       }
+      uses.forEach((described, removal) -> {
+        if (cascade) {
+          editor.cascadeEffects().recordDrop(described);
+          removal.run();
+        } else {
+          dependents.add(described + " depends on type " + type.name());
+        }
+      });
     }
     return dependents;
   }
 
-  private void removeDependents(UserDefinedType type, Set<Integer> droppedTogether) {
-    for (Descriptor other : editor.snapshot().dependents(type.id())) {
-      if (editor.snapshot().find(other.id()) == null) {
-        continue; // already dropped by a cascade
-      }
-      if (other instanceof Relation relation && reads(relation, type)) {
-        new DropExecutor(editor).cascadeTo(relation, Set.of());
-      }
-      if (other instanceof DomainDescriptor domain && type.is(domain.type())) {
-        editor.cascadeEffects().recordDrop("type " + domain.name());
-        remove(domain, true, droppedTogether);
-      }
-      // The whole composite type is dropped; PostgreSQL drops only the attribute.
-      if (other instanceof CompositeDescriptor composite && composite.has(type)) {
-        editor.cascadeEffects().recordDrop("composite type " + composite.name());
-        remove(composite, true, droppedTogether);
-      }
-    }
-    for (TableDescriptor table : editor.snapshot().tablesUsing(type)) {
-      for (ColumnDescriptor column : table.columns()) {
-        if (type.is(column.declaredType())) {
-          editor
-              .cascadeEffects()
-              .recordDrop("column %s of table %s".formatted(column.name(), table.name()));
-          new DropExecutor(editor).removeColumn(table, column);
-        }
-      }
+  private void removeAttribute(int composite, String name) {
+    if (editor.snapshot().find(composite) instanceof CompositeDescriptor type) {
+      editor.put(new CompositeTypeDdlExecutor(editor).without(type, name));
     }
   }
 
@@ -174,13 +208,34 @@ public record TypeRemover(CatalogEditor editor) {
     return query != null
         && (returns
             || (Dependencies.names(query, type)
-                && means(StoredSql.typeNames((Query) Parser.parse(query).getFirst()), type)));
+                && means(
+                    spelling -> Printer.print((Query) Parser.parse(query).getFirst(), spelling),
+                    type)));
   }
 
-  /// Returns whether one of the names resolves to the type. A textual match is not enough: any user
-  /// could then drop others' views through a type named like one of their columns.
-  private boolean means(List<List<String>> typeNames, UserDefinedType type) {
+  /// Returns whether a name in some SQL resolves to the type or its constructors. A textual match
+  /// is not enough: any user could then drop others' views through a type named like one of their
+  /// columns.
+  private boolean means(Function<Spelling, String> printer, UserDefinedType type) {
     CatalogView view = SystemTables.viewForStoredSql(editor.snapshot());
+    List<List<String>> typeNames = new ArrayList<>();
+    var _ =
+        printer.apply(
+            new Spelling() {
+              @Override
+              public QualifiedName type(QualifiedName name) {
+                typeNames.add(name.parts());
+                return name;
+              }
+
+              @Override
+              public QualifiedName function(QualifiedName name) {
+                boolean constructor =
+                    !view.rangeConstructors(name.parts()).isEmpty()
+                        && view.userFunctions(name.parts()).isEmpty();
+                return constructor ? type(name) : name;
+              }
+            });
     return typeNames.stream()
         .filter(name -> !Objects.equals(view.type(name), Catalog.BUILT_IN.type(name)))
         .map(view::userType)

@@ -2,7 +2,6 @@ package io.halcyon.sql.ddl.expression;
 
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.QualifiedName;
-import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
 import io.halcyon.sql.bound.BoundExpression;
@@ -29,15 +28,12 @@ import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
-import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -221,6 +217,9 @@ public final class StoredSql {
   /// @param calls see {@link DmlPrivilegeChecker#calls}
   static QualifiedName functionWithSchema(
       QualifiedName name, Map<Integer, Integer> calls, CatalogView view) {
+    if (!calls.containsKey(name.at().offset()) && !view.rangeConstructors(name.parts()).isEmpty()) {
+      return withSchema(name, view);
+    }
     List<FunctionDescriptor> userDefined = view.visibleUserFunctions(name.parts());
     if (userDefined.isEmpty()) {
       return castWithSchema(name, view);
@@ -279,7 +278,7 @@ public final class StoredSql {
 
   static boolean isTime(SqlType type) {
     SqlType one = type.isArray() ? Types.elementOf(type) : type;
-    return one.category() == 'D' || one.isRanges();
+    return one.category() == 'D' || one.isRanges() || one.isComposite();
   }
 
   /// Returns a literal as written if it has the same value in every session, otherwise the
@@ -300,18 +299,8 @@ public final class StoredSql {
     return TextFormats.write(type, value, SessionContext.FOR_TEXTS);
   }
 
-  /// Returns the stored text of a value whose type has been altered.
-  public static String writeForAlteredType(SqlType type, Object value) {
-    // An array value still refers to the old version of its element type.
-    return write(
-        type,
-        value instanceof SqlArray(_, int[] lengths, int[] lowerBounds, var elements)
-            ? new SqlArray(Types.elementOf(type), lengths, lowerBounds, elements)
-            : value);
-  }
-
   /// Returns the constants that literals were bound to, keyed by source offset.
-  private static Map<Integer, BoundExpression.Constant> constants(BoundExpression bound) {
+  static Map<Integer, BoundExpression.Constant> constants(BoundExpression bound) {
     Map<Integer, BoundExpression.Constant> found = new HashMap<>();
     Deque<BoundExpression> left = new ArrayDeque<>(List.of(bound));
     for (BoundExpression each = left.poll(); each != null; each = left.poll()) {
@@ -353,46 +342,5 @@ public final class StoredSql {
             return respelled.apply(parts);
           }
         });
-  }
-
-  /// Returns the text with literals of an altered type rewritten to denote the same values as
-  /// before.
-  ///
-  /// @param binder binds the text against the old catalog
-  /// @param after the catalog with the altered type
-  public static String rewriteLiterals(
-      String text,
-      Function<Expression, BoundExpression> binder,
-      UserDefinedType type,
-      CatalogSnapshot after) {
-    Expression written = parse(text);
-    Map<Integer, BoundExpression.Constant> constants = constants(binder.apply(written));
-    return print(
-        written,
-        new Spelling() {
-          @Override
-          public String literal(Position at, String value) {
-            BoundExpression.Constant resolved = constants.get(at.offset());
-            return resolved == null || !type.is(resolved.type().oid())
-                ? value
-                : writeForAlteredType(
-                    after.type(resolved.type().oid()), Objects.requireNonNull(resolved.value()));
-          }
-        });
-  }
-
-  /// Returns the names of the types in an expression, as they are written.
-  public static List<List<String>> typeNames(Expression expression) {
-    List<List<String>> names = new ArrayList<>();
-    var _ = Printer.print(expression, Spelling.notingTypes(names));
-    return names;
-  }
-
-  /// Returns the names of the types in a query, as they are written.
-  public static List<List<String>> typeNames(Query query) {
-    List<List<String>> names = new ArrayList<>();
-    Spelling noting = Spelling.notingTypes(names);
-    var _ = Printer.print(query, noting);
-    return names;
   }
 }

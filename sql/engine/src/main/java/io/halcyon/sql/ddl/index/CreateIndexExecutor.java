@@ -236,7 +236,8 @@ public final class CreateIndexExecutor {
     }
     BoundExpression bound = expressions.bind(key);
     String text = immutableSql(key, bound, "expression", element.at());
-    return new IndexDescriptor.Part(0, text, bound.type().oid(), descending, nullsFirst);
+    return new IndexDescriptor.Part(0, text, 0, descending, nullsFirst)
+        .typed(editor.snapshot().current(bound.type()));
   }
 
   /// Returns the stored text of an index expression. It must be immutable, because entries are

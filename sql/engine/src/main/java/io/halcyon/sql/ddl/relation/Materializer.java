@@ -9,10 +9,10 @@ import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Materialized;
-import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
@@ -27,6 +27,7 @@ import io.halcyon.sql.ddl.expression.ResolvedLiterals;
 import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.ddl.expression.ViewQuery;
 import io.halcyon.sql.ddl.publication.ReplicaIdentityChanger;
+import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -95,6 +96,7 @@ public final class Materializer {
     CatalogSnapshot before = transaction.snapshot();
     transaction.edit().put(table);
     DdlPrivilegeChecker.checkAndAssignOwners(session, create, before, transaction.edit());
+    CatalogVersionGate.require(editor.storage(), before, transaction.snapshot());
     transaction.catalogChanged();
     Audit.changed(SecurityContext.of(session).describe(), tag, before, transaction.snapshot());
     if (!create.withData()) {
@@ -131,8 +133,10 @@ public final class Materializer {
     List<ColumnDescriptor> stored = new ArrayList<>();
     for (OutputColumn column : columns) {
       SqlType single = column.type().isArray() ? Types.elementOf(column.type()) : column.type();
-      if (RowTypes.relation(single.oid()) != 0) {
-        throw SqlError.unsupported("a column of type " + column.type());
+      if (single.isComposite()) {
+        // The type of a whole row lacks the numbers of its fields.
+        SqlType known = editor.snapshot().findType(single.oid());
+        ColumnRules.requireStorable(known == null ? single : known, column.name(), new Position(0));
       }
       stored.add(
           new ColumnDescriptor(

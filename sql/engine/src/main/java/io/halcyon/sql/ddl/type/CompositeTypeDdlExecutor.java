@@ -2,18 +2,19 @@ package io.halcyon.sql.ddl.type;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.TypeBinder;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor.Attribute;
 import io.halcyon.sql.catalog.Dependencies;
-import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TypeUsers;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ColumnCountLimits;
 import io.halcyon.sql.ddl.edit.ColumnRules;
@@ -40,21 +41,17 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
             name.last(),
             Lists.map(
                 body.attributes(), each -> attribute(each.name(), each.type(), each.collation())),
-            null));
+            null,
+            List.of()));
     return "CREATE TYPE";
   }
 
-  /// Alters the attributes. Composite values are never stored, so no data needs conversion.
+  /// Alters the attributes. The caller applies the change to the tables that store such values.
   public String alter(TableStatement.AlterTable alter, CompositeDescriptor type) {
-    for (Descriptor other : editor.snapshot().dependents(type.id())) {
-      if (other instanceof TableDescriptor && Dependencies.names(other, type)) {
-        throw SqlError.unsupported(
-            "changing type \"%s\", which an expression of \"%s\" names,"
-                .formatted(type.name(), other.name()));
-      }
-    }
-    List<Attribute> attributes = new ArrayList<>(type.attributes());
+    requireChangeable(type);
+    CompositeDescriptor changed = type;
     for (AlterAction action : alter.actions()) {
+      List<Attribute> attributes = new ArrayList<>(changed.attributes());
       switch (action) {
         case AlterAction.AddAttribute(_, var added, _) ->
             attributes.add(attribute(added.name(), added.type(), added.collation()));
@@ -64,12 +61,63 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
         case AlterAction.DropColumn drop
             when !Lists.any(attributes, each -> each.name().equals(drop.name())) ->
             editor.skipOrThrow(drop.ifExists(), missing(drop.name(), type));
-        case AlterAction.DropColumn drop -> attributes.remove(place(attributes, drop.name(), type));
+        case AlterAction.DropColumn drop -> {
+          changed = without(changed, drop.name());
+          attributes.remove(place(attributes, drop.name(), type));
+        }
         default -> throw SqlError.unsupported("this change of a composite type", alter.at());
       }
+      changed = changed.with(attributes, changed.dropped());
     }
-    put(new CompositeDescriptor(type.id(), type.schema(), type.name(), attributes, type.comment()));
+    put(changed);
     return "ALTER TYPE";
+  }
+
+  /// Executes `RENAME ATTRIBUTE`.
+  public String rename(ObjectRef object, String name, String newName) {
+    if (!(new TypeEditor(editor).find(object) instanceof CompositeDescriptor type)) {
+      throw new SqlError(
+          SqlState.UNDEFINED_TABLE,
+          "relation \"%s\" does not exist".formatted(TypeEditor.name(object).last()));
+    }
+    requireChangeable(type);
+    List<Attribute> attributes = new ArrayList<>(type.attributes());
+    int place = place(attributes, name, type);
+    Attribute old = attributes.get(place);
+    attributes.set(place, new Attribute(newName, old.type(), old.modifier(), old.nested()));
+    put(type.with(attributes, type.dropped()));
+    return "ALTER TYPE";
+  }
+
+  /// Returns the type without an attribute.
+  public CompositeDescriptor without(CompositeDescriptor type, String name) {
+    List<Attribute> attributes = new ArrayList<>(type.attributes());
+    List<Integer> dropped = new ArrayList<>(type.dropped());
+    int place = place(attributes, name, type);
+    if (keepsNumbers(type)) {
+      dropped.add(type.numbers().get(place));
+    }
+    attributes.remove(place);
+    return type.with(attributes, dropped);
+  }
+
+  /// Returns whether attributes keep their numbers when another is dropped. Earlier cluster
+  /// versions cannot record that, but store no composite values. A router may see such a column
+  /// before it learns of the new version.
+  public boolean keepsNumbers(CompositeDescriptor type) {
+    return editor.storage().clusterVersion() >= CatalogVersionGate.CONTAINER_TYPES
+        || !type.dropped().isEmpty()
+        || !editor.snapshot().tablesUsing(type).isEmpty();
+  }
+
+  /// Stored expressions can be adapted only by the numbers of the attributes.
+  private void requireChangeable(CompositeDescriptor type) {
+    if (!keepsNumbers(type)
+        && Lists.any(
+            editor.snapshot().dependents(type.id()),
+            other -> other instanceof TableDescriptor && Dependencies.names(other, type))) {
+      throw CatalogVersionGate.versionTooLow();
+    }
   }
 
   private static int place(List<Attribute> attributes, String name, CompositeDescriptor type) {
@@ -94,9 +142,6 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
           .withHint("Use a domain that has the collation.");
     }
     SqlType single = typed.type().isArray() ? Types.elementOf(typed.type()) : typed.type();
-    if (RowTypes.relation(single.oid()) != 0) {
-      throw SqlError.unsupported("the type of a table's rows in a composite type", type.at());
-    }
     if (!single.isComposite()) {
       ColumnRules.requireStorable(typed.type(), name, type.at());
     }
@@ -107,22 +152,14 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
         single.isComposite() || typed.type().domain() != null);
   }
 
-  private static boolean contains(SqlType outer, CompositeDescriptor type) {
-    SqlType single = outer.isArray() ? Types.elementOf(outer) : outer;
-    return type.is(single.oid())
-        || Lists.any(single.fields(), field -> contains(field.type(), type));
-  }
-
   private void put(CompositeDescriptor type) {
-    if (type.attributes().isEmpty()) {
-      throw SqlError.unsupported("a composite type without attributes");
-    }
-    if (type.attributes().size() > ColumnCountLimits.COLUMNS_MAX) {
+    if (type.attributes().size() + type.dropped().size() > ColumnCountLimits.COLUMNS_MAX) {
       throw new SqlError(
           SqlState.TOO_MANY_COLUMNS,
           "tables can have at most %d columns".formatted(ColumnCountLimits.COLUMNS_MAX));
     }
-    if (Lists.any(type.attributes(), each -> contains(editor.snapshot().type(each.type()), type))) {
+    if (Lists.any(
+        type.attributes(), each -> TypeUsers.contains(editor.snapshot().type(each.type()), type))) {
       throw new SqlError(
           SqlState.INVALID_TABLE_DEFINITION,
           "composite type %s cannot be made a member of itself".formatted(type.name()));

@@ -11,12 +11,14 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TypeUsers;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ColumnRules;
 import io.halcyon.sql.ddl.edit.DefaultObjectNames;
@@ -70,6 +72,10 @@ public final class DomainDdlExecutor {
           "\"%s\" is not a valid base type for a domain".formatted(baseType.type().name()));
     }
     ColumnRules.requireStorable(baseType.type(), name, create.type().at());
+    if (baseType.type().isContainer()
+        && editor.storage().clusterVersion() < CatalogVersionGate.CONTAINER_TYPES) {
+      throw CatalogVersionGate.versionTooLow();
+    }
     if (baseType.type().domain() != null) {
       throw SqlError.unsupported("a domain over a domain", create.type().at());
     }
@@ -260,6 +266,9 @@ public final class DomainDdlExecutor {
     for (TableDescriptor table : editor.snapshot().tablesUsing(domain)) {
       for (ColumnDescriptor column : table.columns()) {
         if (!domain.isUsedBy(column)) {
+          if (TypeUsers.contains(column.sqlType(), domain)) {
+            throw ColumnRules.isStored(domain, table);
+          }
           continue;
         }
         int ordinal = table.ordinal(column.id());

@@ -3,10 +3,7 @@ package io.halcyon.sql.ddl.type;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.ObjectStatement.EnumType;
 import io.halcyon.sql.ast.QualifiedName;
-import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogView;
-import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
@@ -14,20 +11,16 @@ import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
-import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
-import io.halcyon.sql.ddl.expression.StoredSql;
+import io.halcyon.sql.ddl.expression.AlteredTypeRewriter;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.text.TextFormats;
-import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails.Label;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /// Executes `CREATE TYPE … AS ENUM` and the statements that add or rename enum labels.
@@ -42,7 +35,7 @@ public final class EnumDdlExecutor {
 
   public String create(ObjectStatement.CreateType create) {
     if (!(create.body() instanceof EnumType(List<String> texts))) {
-      throw SqlError.unsupported("a user-defined range, base or shell type", create.at());
+      throw SqlError.unsupported("a user-defined base or shell type", create.at());
     }
     String name = create.name().last();
     SchemaDescriptor place = editor.view().schemaForNew(create.name().parts());
@@ -161,54 +154,13 @@ public final class EnumDdlExecutor {
     putChanged(found.with(labels));
     for (Descriptor object : new Dependents(before).transitive(List.of(found))) {
       if (object instanceof TableDescriptor table) {
-        TableDescriptor respelled = rewriteLabels(table, found, before);
+        TableDescriptor respelled =
+            new AlteredTypeRewriter(before, editor.snapshot()).rewrite(table);
         if (!respelled.equals(table)) {
           put(respelled.next());
         }
       }
     }
-  }
-
-  /// Returns the table with its stored expressions rewritten to use the type's new labels.
-  private TableDescriptor rewriteLabels(
-      TableDescriptor table, UserDefinedType type, CatalogSnapshot before) {
-    SessionContext session = SessionContext.FOR_TEXTS;
-    CatalogSnapshot after = editor.snapshot();
-    RowExpressions old =
-        RowExpressions.over(
-            new CatalogView(before, session.searchPath(), Map.of()),
-            session,
-            table.relation(before.schemaName(table.schema())));
-    TableDescriptor respelled =
-        table.respelled(
-            text -> StoredSql.rewriteLiterals(text, old::bind, type, after),
-            text ->
-                StoredSql.rewriteLiterals(
-                    text, old.ofTriggers(table.relation(""))::condition, type, after));
-    for (ColumnDescriptor column : table.columns()) {
-      SqlType of = column.sqlType();
-      String text = column.defaultText();
-      String missing = column.missing();
-      ColumnDescriptor changed = column;
-      if (text != null) {
-        String kept =
-            StoredSql.rewriteLiterals(
-                text,
-                value -> old.assigned(value, column.name(), of, column.modifier()),
-                type,
-                after);
-        changed = changed.withDefault(kept, column.generated());
-      }
-      if (missing != null && type.is(of.oid())) {
-        changed =
-            changed.withMissing(
-                StoredSql.writeForAlteredType(
-                    after.type(of.oid()), TextFormats.read(of, -1, missing, session)));
-      }
-      ColumnDescriptor result = changed;
-      respelled = respelled.changing(column.id(), _ -> result);
-    }
-    return respelled;
   }
 
   private static int indexOf(List<Label> labels, String text) {

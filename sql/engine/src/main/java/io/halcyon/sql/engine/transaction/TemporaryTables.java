@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.transaction;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.TableStatement.OnCommit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
@@ -17,6 +18,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,7 +61,7 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
   }
 
   /// Returns a catalog version with the temporary objects overlaid. Objects with columns of a
-  /// dropped type are omitted.
+  /// dropped type are omitted, and so are tables whose rows no longer fit a composite type.
   LayoutCache overlay(LayoutCache committed) {
     if (known.isEmpty()) {
       return committed;
@@ -90,7 +93,28 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
     }
     return !(object instanceof TableDescriptor table)
         || table.columns().stream()
-            .allMatch(column -> catalog.findType(column.declaredType()) != null);
+            .allMatch(column ->
+                catalog.findType(column.declaredType()) != null
+                    && fieldsFit(column, table, catalog));
+  }
+
+  /// Another session cannot see the table, so it may change the type of a field, or drop one that
+  /// is part of a key.
+  private static boolean fieldsFit(
+      ColumnDescriptor column, TableDescriptor table, CatalogSnapshot catalog) {
+    boolean inKey =
+        table.indexes().stream().anyMatch(index -> index.columns().contains(column.id()));
+    for (SqlType was : column.sqlType().withMembers()) {
+      Map<Integer, SqlType> now = new HashMap<>();
+      catalog.current(was).fields().forEach(field -> now.put(field.number(), field.type()));
+      for (TypeDetails.Field field : was.fields()) {
+        SqlType type = now.get(field.number());
+        if (type == null ? inKey : !type.equals(field.type())) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   @Override

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 public interface DeparsingServices extends SessionServices {
   @Override
   default @Nullable RoutineText routineText(long oid) {
-    return FunctionDeparser.of(oid, lastCatalogView());
+    RoutineText own = FunctionDeparser.of(oid, lastCatalogView());
+    return own == null ? RangeConstructorDeparser.of(oid, lastCatalogView()) : own;
   }
 
   @Override

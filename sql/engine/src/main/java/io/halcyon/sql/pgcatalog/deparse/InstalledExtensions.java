@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -146,6 +147,7 @@ public final class InstalledExtensions {
         }
         case ViewDescriptor view -> view.types().forEach(this::inType);
         case DomainDescriptor domain -> inType(domain.type());
+        case RangeDescriptor range -> inType(range.subtype());
         case CompositeDescriptor type -> type.attributes().forEach(each -> inType(each.type()));
         case FunctionDescriptor function -> {
           inType(function.result());

@@ -5,7 +5,9 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.SupportFunctions;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.pgcatalog.AclColumns;
@@ -140,6 +142,10 @@ record ObjectDescriptions(CatalogView reader, SessionContext session) {
   }
 
   private List<Integer> argumentTypes(int function) {
+    Function constructor = RangeDescriptor.constructor(function, reader.snapshot());
+    if (constructor != null) {
+      return Lists.map(constructor.arguments(), SqlType::oid);
+    }
     return reader.snapshot().find(function) instanceof FunctionDescriptor own
         ? own.argumentTypes()
         : Lists.map(

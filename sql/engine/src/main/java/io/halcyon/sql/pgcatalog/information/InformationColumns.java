@@ -107,9 +107,8 @@ final class InformationColumns {
   private void attributes() {
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof CompositeDescriptor type) {
-        int number = 0;
         for (TypeDetails.Field field : catalog.type(type.id()).fields()) {
-          number++;
+          int number = field.number();
           Domain domain = field.type().domain();
           var _ =
               rows.next()

@@ -21,6 +21,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.PublicationDescriptor;
+import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -31,6 +32,7 @@ import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.function.Function;
 import io.halcyon.sql.pgcatalog.ObjectAddress;
 import io.halcyon.sql.pgcatalog.ObjectClass;
 import io.halcyon.sql.pgcatalog.SystemOids;
@@ -39,6 +41,7 @@ import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -143,9 +146,13 @@ public final class DependencyGraph {
       case DomainDescriptor domain -> domain(domain);
       case CompositeDescriptor type -> {
         add(RELATION.at(type.relationId()), TYPE.at(type.id()), INTERNAL);
-        columnTypes(
-            type.relationId(), Lists.map(type.attributes(), CompositeDescriptor.Attribute::type));
+        for (TypeDetails.Field field : catalog.type(type.id()).fields()) {
+          needs(
+              ObjectAddress.ofColumn(type.relationId(), field.number()),
+              TYPE.at(field.type().declaredOid()));
+        }
       }
+      case RangeDescriptor range -> range(range);
       case FunctionDescriptor function -> function(function);
       default -> {
         // Other objects have no further dependencies.
@@ -232,6 +239,18 @@ public final class DependencyGraph {
   private void columnTypes(int relation, List<Integer> types) {
     for (int i = 0; i < types.size(); i++) {
       needs(ObjectAddress.ofColumn(relation, i + 1), TYPE.at(types.get(i)));
+    }
+  }
+
+  /// A dump leaves out the multirange type and the constructors, which are internal to the range.
+  private void range(RangeDescriptor range) {
+    ObjectAddress own = TYPE.at(range.id());
+    needs(own, TYPE.at(range.subtype()));
+    needs(own, FUNCTION.at(range.difference()));
+    collatedBy(own, range.collation());
+    add(TYPE.at(range.multirangeId()), own, INTERNAL);
+    for (Function constructor : range.constructors(catalog)) {
+      add(FUNCTION.at(constructor.id()), TYPE.at(constructor.result().oid()), INTERNAL);
     }
   }
 

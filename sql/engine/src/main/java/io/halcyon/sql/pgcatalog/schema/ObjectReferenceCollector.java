@@ -164,6 +164,9 @@ final class ObjectReferenceCollector implements Catalog {
 
   @Override
   public List<Function> functions(List<String> name) {
+    names
+        .rangeConstructors(name)
+        .forEach(each -> found.add(ObjectClass.TYPE.at(each.result().oid())));
     return names.functions(name);
   }
 

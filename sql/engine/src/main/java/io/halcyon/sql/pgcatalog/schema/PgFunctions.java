@@ -7,6 +7,8 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
+import io.halcyon.sql.catalog.RangeDescriptor;
+import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Casts;
@@ -14,6 +16,7 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.function.RangeConstructors;
 import io.halcyon.sql.function.SupportFunctions;
 import io.halcyon.sql.kernel.Kernels;
 import io.halcyon.sql.pgcatalog.AclColumns;
@@ -24,6 +27,7 @@ import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
 import io.halcyon.sql.pgcatalog.deparse.DeclaredType;
 import io.halcyon.sql.pgcatalog.deparse.DefaultValueDeparser;
+import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
@@ -32,6 +36,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -78,6 +83,14 @@ final class PgFunctions {
       }
     }
     catalog.routines().all().forEach(function -> own(rows, function, catalog, session));
+    for (RangeDescriptor range : catalog.ofKind(RangeDescriptor.class)) {
+      for (Function constructor : range.constructors(catalog)) {
+        function(rows, constructor);
+        UserDefinedType type =
+            Objects.requireNonNull(catalog.definitionOf(constructor.result().oid()));
+        var _ = rows.set("pronamespace", type.schema());
+      }
+    }
   }
 
   private static void own(
@@ -325,6 +338,16 @@ final class PgFunctions {
 
   private static void casts(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     int id = CASTS_FROM;
+    for (RangeDescriptor range : catalog.ofKind(RangeDescriptor.class)) {
+      var _ =
+          rows.next()
+              .set("oid", range.castId())
+              .set("castsource", range.id())
+              .set("casttarget", range.multirangeId())
+              .set("castfunc", RangeConstructors.cast(RangeType.of(catalog.type(range.id()))).id())
+              .set("castcontext", "e")
+              .set("castmethod", "f");
+    }
     for (Cast cast : Casts.all()) {
       String context =
           switch (cast.context()) {

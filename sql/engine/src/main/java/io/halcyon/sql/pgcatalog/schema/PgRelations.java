@@ -101,7 +101,12 @@ final class PgRelations {
         }
         case CompositeDescriptor type -> {
           relation(
-              rows, type.relationId(), type.name(), type.schema(), "c", type.attributes().size());
+              rows,
+              type.relationId(),
+              type.name(),
+              type.schema(),
+              "c",
+              type.attributes().size() + type.dropped().size());
           var _ = rows.set("reltype", type.id()).set("relowner", catalog.owner(type.id()).id());
         }
         default -> {
@@ -196,11 +201,16 @@ final class PgRelations {
         }
         case SequenceDescriptor sequence -> columns(rows, catalog.described(sequence));
         case CompositeDescriptor type -> {
-          int number = 1;
           for (TypeDetails.Field field : catalog.type(type.id()).fields()) {
             attribute(
-                rows, type.relationId(), field.name(), field.type(), number++, field.modifier());
+                rows,
+                type.relationId(),
+                field.name(),
+                field.type(),
+                field.number(),
+                field.modifier());
           }
+          type.dropped().forEach(number -> droppedColumn(rows, type.relationId(), number));
         }
         default -> {
           // No columns.
@@ -240,10 +250,13 @@ final class PgRelations {
     for (int number = shown.nextClearBit(1);
         number < shown.length();
         number = shown.nextClearBit(number + 1)) {
-      attribute(
-          rows, table.id(), "........pg.dropped." + number + "........", Types.INT4, number, -1);
-      var _ = rows.all(0, "atttypid", "attstattarget").set("attisdropped", true);
+      droppedColumn(rows, table.id(), number);
     }
+  }
+
+  private static void droppedColumn(SystemRows rows, int relation, int number) {
+    attribute(rows, relation, "........pg.dropped." + number + "........", Types.INT4, number, -1);
+    var _ = rows.all(0, "atttypid", "attstattarget").set("attisdropped", true);
   }
 
   private static void systemColumn(

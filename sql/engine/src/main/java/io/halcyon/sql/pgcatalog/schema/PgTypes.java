@@ -5,25 +5,26 @@ import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
+import io.halcyon.sql.catalog.MultirangeDescriptor;
+import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.function.Extension;
-import io.halcyon.sql.pgcatalog.RecordedRows;
 import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DefaultValueDeparser;
 import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
-import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails.Label;
 import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.Objects;
 
-/// `pg_type`, `pg_enum` and `pg_range`. Stateless.
+/// `pg_type` and `pg_enum`. Stateless.
 final class PgTypes {
 
   private PgTypes() {}
@@ -32,19 +33,7 @@ final class PgTypes {
     return List.of(
         SystemTable.of("pg_catalog.pg_type", PgTypes::types),
         SystemTable.of("pg_catalog.pg_enum", PgTypes::labels),
-        SystemTable.of("pg_catalog.pg_range", (_, _, rows) -> ranges(rows)));
-  }
-
-  private static void ranges(SystemRows rows) {
-    for (RangeType type : RangeType.values()) {
-      var _ =
-          rows.next()
-              .set("rngtypid", type.range().oid())
-              .set("rngsubtype", type.subtype().oid())
-              .set("rngmultitypid", type.multirange().oid())
-              .set("rngcollation", 0)
-              .copy(RecordedRows.find("pg_range", type.range().oid()));
-    }
+        SystemTable.of("pg_catalog.pg_range", PgRanges::fill));
   }
 
   private static void types(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -65,6 +54,10 @@ final class PgTypes {
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof EnumDescriptor listed) {
         withArray(rows, listed.type(), listed.schema(), catalog.owner(listed.id()).id(), 0);
+      }
+      if (descriptor instanceof UserDefinedType own
+          && (own instanceof RangeDescriptor || own instanceof MultirangeDescriptor)) {
+        withArray(rows, catalog.type(own.id()), own.schema(), catalog.owner(own.id()).id(), 0);
       }
       if (descriptor instanceof CompositeDescriptor own) {
         withArray(

@@ -5,6 +5,7 @@ import io.halcyon.sql.function.SupportFunctions;
 import io.halcyon.sql.pgcatalog.RecordedRows;
 import io.halcyon.sql.pgcatalog.SystemRow;
 import io.halcyon.sql.pgcatalog.SystemRows;
+import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Map;
@@ -28,6 +29,11 @@ final class TypeStorage {
     SqlType single = type.isArray() ? Types.elementOf(type) : type;
     SqlType alike =
         single.isRow() ? Types.RECORD : single.kind() == SqlType.Kind.ENUM ? Types.OID : Types.TEXT;
+    if (single.isRanges()) {
+      boolean wide = "d".equals(model(RangeType.of(single).subtype()).get("typalign"));
+      RangeType builtIn = wide ? RangeType.INT8 : RangeType.INT4;
+      alike = single.kind() == SqlType.Kind.RANGE ? builtIn.range() : builtIn.multirange();
+    }
     return Objects.requireNonNull(
         RecordedRows.find("pg_type", type.isArray() ? alike.arrayOid() : alike.oid()));
   }

@@ -7,7 +7,7 @@ import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.kernel.PartFunctions;
+import io.halcyon.sql.kernel.PathAssignment;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.plpgsql.LocatedStep;
@@ -226,8 +226,9 @@ public final class PlpgsqlInterpreter {
   }
 
   private void assign(Step.Assign assign) {
-    Variables.Variable target = variables.target(assign.target());
-    if (assign.subscripts().isEmpty()) {
+    int length = variables.variableLength(assign.target());
+    Variables.Variable target = variables.target(assign.target().subList(0, length));
+    if (length == assign.target().size() && assign.subscripts().isEmpty()) {
       sqlExecutor.assign(target, sqlExecutor.value(assign.expression()));
       return;
     }
@@ -235,9 +236,20 @@ public final class PlpgsqlInterpreter {
         target instanceof Variables.Single single
             ? single.typed()
             : new TypedValue(Types.RECORD, null);
-    SqlType type = whole.type().declaredAs(null);
-    SqlType part = PartAssignment.partOf(type, new Position(0));
+    SqlType outer = whole.type().declaredAs(null);
+    SqlType type = outer;
+    // The arguments of a `PathAssignment`.
     List<@Nullable Object> arguments = new ArrayList<>();
+    for (String field : assign.target().subList(length, assign.target().size())) {
+      int index =
+          PartAssignment.fieldIndex(
+              type, field, assign.target().get(length - 1 + arguments.size()), new Position(0));
+      arguments.add(index);
+      type = type.fields().get(index).type().declaredAs(null);
+    }
+    int fields = arguments.size();
+    SqlType part =
+        assign.subscripts().isEmpty() ? type : PartAssignment.partOf(type, new Position(0));
     boolean slice = Lists.any(assign.subscripts(), Step.Subscript::slice);
     if (slice && !type.isArray()) {
       throw new SqlError(SqlState.DATATYPE_MISMATCH, "jsonb subscript does not support slices");
@@ -254,13 +266,15 @@ public final class PlpgsqlInterpreter {
             sqlExecutor.converted(given, PartAssignment.subscriptOf(type, given.type()), -1));
       }
     }
+    if (arguments.size() > fields) {
+      arguments.add(fields, (slice ? -1 : 1) * (arguments.size() - fields));
+    }
     arguments.addFirst(sqlExecutor.value(assign.expression(), slice ? type : part));
     arguments.addFirst(whole.value());
-    @Nullable Object[] all = arguments.toArray();
     sqlExecutor.assign(
         target,
         new TypedValue(
-            type, slice ? PartFunctions.withSlice(type, all) : PartFunctions.withPart(type, all)));
+            outer, new PathAssignment(arguments.toArray(), session.context()).applyTo(outer)));
   }
 
   private TypedValue diagnostic(Step.Diagnostics.Item item) {

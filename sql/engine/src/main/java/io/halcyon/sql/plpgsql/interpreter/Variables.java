@@ -412,6 +412,18 @@ public final class Variables {
     }
   }
 
+  /// Returns how many parts of an assignment's target name a variable. The others select fields of
+  /// its value, as in `new.address.city`.
+  int variableLength(List<String> name) {
+    for (int length = name.size() - 1; length > 1; length--) {
+      if (find(name.subList(0, length), false) instanceof Single field
+          && field.column.type().isComposite()) {
+        return length;
+      }
+    }
+    return name.size();
+  }
+
   /// Resolves the target of an assignment.
   ///
   /// @throws SqlError 42601 if the name is not a variable

@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.PinnedFunctions;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.encoding.EntryDigest;
@@ -235,9 +236,14 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
   public String digest(CatalogSnapshot committed) {
     MessageDigest digest = EntryDigest.sha256();
     SortedSet<Integer> ids = tables();
-    after().columns().stream()
-        .flatMap(column -> Stream.of(column.type(), column.domain()))
-        .flatMap(oid -> Stream.ofNullable(committed.definitionOf(oid)))
+    after().valueTypes().stream()
+        .flatMap(type -> type.withMembers().stream())
+        .flatMap(type -> Stream.of(type.oid(), type.declaredOid()))
+        .flatMap(oid ->
+            Stream.ofNullable(
+                RowTypes.relation(oid) == 0
+                    ? committed.definitionOf(oid)
+                    : committed.find(RowTypes.relation(oid))))
         .forEach(type -> ids.add(type.id()));
     // The statement's tablespace may have been dropped and created again.
     TablespaceDescriptor tablespace = catalog.tablespaces().ofGroup(after().group());

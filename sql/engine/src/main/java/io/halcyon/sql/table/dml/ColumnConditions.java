@@ -36,7 +36,8 @@ final class ColumnConditions {
       case ENUM -> Types.ANYENUM;
       case RANGE -> Types.ANYRANGE;
       case MULTIRANGE -> Types.ANYMULTIRANGE;
-      case BASE, COMPOSITE, DOMAIN, PSEUDO -> {
+      case COMPOSITE -> Types.RECORD;
+      case BASE, DOMAIN, PSEUDO -> {
         if (type.isArray()) {
           yield Types.ANYARRAY;
         }

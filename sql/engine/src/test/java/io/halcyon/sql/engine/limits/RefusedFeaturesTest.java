@@ -39,7 +39,7 @@ class RefusedFeaturesTest {
           alter large object 1 owner to r | large object
           create operator === (function = int4eq, leftarg = int, rightarg = int) | operator
           drop operator === (int, int) | operator
-          create type span as range (subtype = float8) | range
+          create type span | shell
           create table u (p point) | point
           alter table t add p polygon[] | polygon
           select '(1,2),(3,4)'::box | box

@@ -1,0 +1,97 @@
+package io.halcyon.sql.engine.schemachange;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.sql.engine.InMemoryStorage;
+import io.halcyon.sql.engine.SessionRunner;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Composite columns and user-defined ranges, where the recorded sessions cannot compare them with
+/// PostgreSQL.
+class ContainerTypesTest {
+  private final InMemoryStorage storage = new InMemoryStorage();
+  private final SessionRunner sql = new SessionRunner(storage);
+
+  private String state(String statement) {
+    return sql.ask(statement).lines().getFirst().substring(0, 7);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "create table u (p pair)",
+        "create table u (p t[])",
+        "create table u as select t from t",
+        "create domain d as pair",
+        "create type wrapped as (row_of t)",
+        "create index on t ((row(a, a)::pair))",
+        "create type span as range (subtype = uuid)"
+      })
+  void needsClusterVersion17(String statement) {
+    storage.level = 16;
+    sql.run("create type pair as (a int, b int); create table t (a int)");
+    assertThat(state(statement)).isEqualTo("! 55000");
+    storage.level = 17;
+    assertThat(sql.ask(statement).error()).isNull();
+  }
+
+  @Test
+  void droppingAnAttributeIsRefusedIfItMakesKeysEqual() {
+    sql.run("create type pair as (a int, b int); create table t (p pair primary key)");
+    sql.run("insert into t values ((1, 1)::pair), ((1, 2)::pair)");
+    assertThat(state("alter type pair drop attribute b")).isEqualTo("! 23505");
+    sql.run("alter type pair drop attribute a");
+    assertThat(sql.run("select p::text from t where p = row(2)::pair")).containsExactly("(2)");
+  }
+
+  @Test
+  void aNewAttributeRebuildsAPartialIndexThatTestsAllFields() {
+    sql.run(
+        "create type pair as (a int, b int); create table t (id int primary key, k int, p pair)");
+    sql.run(
+        "create unique index on t (k) where p is not null; insert into t values (1, 1, (1, 1))");
+    sql.run("alter type pair add attribute c int");
+    sql.run("insert into t values (2, 1, (1, 1, 1))");
+    assertThat(sql.run("select id from t where k = 1 and p is not null")).containsExactly("2");
+  }
+
+  @Test
+  void aTypeIsNotChangedUnderItsDependents() {
+    sql.run("create type pair as (a int, b int); create table t (p pair)");
+    sql.run("create view v as select (p).a from t; create index on t (((p).b))");
+    assertThat(state("alter type pair drop attribute a")).isEqualTo("! 2BP01");
+    assertThat(state("alter type pair drop attribute b")).isEqualTo("! 2BP01");
+    assertThat(state("drop type pair")).isEqualTo("! 2BP01");
+    sql.run(
+        "create type span as range (subtype = int); create view w as select isempty(span(1, 2))");
+    assertThat(state("drop type span")).isEqualTo("! 2BP01");
+    sql.run("drop schema public cascade");
+  }
+
+  @Test
+  void theOwnerOfATypeAltersItDespiteOthersTables() {
+    sql.run("create role a; create role b; grant all on schema public to a, b");
+    sql.run("set role a; create type pair as (a int, b int); create table r (x int)");
+    sql.run(
+        "set role b; create table t (p pair default '(1,2)', r r); insert into t default values");
+    assertThat(state("alter type pair add attribute c int")).isEqualTo("! 42501");
+    assertThat(state("alter table r add y int")).isEqualTo("! 42501");
+    sql.run("set role a; alter type pair add attribute c int; alter table r add y int");
+    assertThat(sql.run("set role b; select p::text from t")).containsExactly("(1,2,)");
+  }
+
+  @Test
+  void copyChecksTheDomainsOfFieldsInBothFormats() {
+    sql.run("create domain d as int; create type one as (n d); create table t (o one)");
+    sql.run("insert into t values (row(-1)::one); copy t to stdout (format binary); drop table t");
+    sql.run("alter domain d add check (value > 0); create table t (o one)");
+    sql.toCopy.add(sql.copied.toByteArray());
+    assertThat(state("copy t from stdin (format binary)")).isEqualTo("! 23514");
+    sql.toCopy.clear();
+    sql.toCopy.add("(-1)\n".getBytes(StandardCharsets.UTF_8));
+    assertThat(state("copy t from stdin")).isEqualTo("! 23514");
+  }
+}
