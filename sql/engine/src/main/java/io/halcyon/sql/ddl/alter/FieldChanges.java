@@ -89,6 +89,7 @@ public record FieldChanges(CatalogEditor editor, CatalogSnapshot before) {
               tables.forEach(id -> editor.put(rewriter.rewrite(editor.snapshot().table(id))));
               if (cascades(statement)) {
                 new FieldDependents(editor, before).removeAll(changed);
+                editor.transaction().catalogChanged();
               }
             });
     boolean rewrites = false;

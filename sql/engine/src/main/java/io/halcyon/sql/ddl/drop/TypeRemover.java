@@ -189,6 +189,11 @@ public record TypeRemover(CatalogEditor editor) {
           dependents.add(described + " depends on type " + type.name());
         }
       });
+      if (!cascade
+          && !uses.isEmpty()
+          && (user instanceof DomainDescriptor || user instanceof RangeDescriptor)) {
+        dependents.addAll(removeUsers(user, false, Set.of()));
+      }
     }
     return dependents;
   }
