@@ -110,6 +110,7 @@ public final class AnswerCorpus {
           "migrations",
           "composite",
           "composite-columns",
+          "nested-types",
           "user-ranges",
           "rows",
           "row-uses",
