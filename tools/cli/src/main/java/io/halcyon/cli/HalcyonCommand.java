@@ -15,6 +15,7 @@ import io.halcyon.cli.kv.Clients;
 import io.halcyon.cli.kv.KvCommand;
 import io.halcyon.cli.kv.KvContext;
 import io.halcyon.cli.kv.TxnGroupCommand;
+import io.halcyon.cli.migrate.MigrateCommand;
 import io.halcyon.cli.output.CommandConventions;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.cli.recovery.RecoverCommand;
@@ -76,6 +77,7 @@ public final class HalcyonCommand implements Runnable {
     all.put("kv", () -> kv(terminal));
     all.put("sql", () -> new SqlCommand(terminal));
     all.put("feed", () -> new FeedCommand(terminal));
+    all.put("migrate", () -> MigrateCommand.line(terminal));
     all.put("txn", () -> TxnGroupCommand.line(new KvContext(terminal, Clients.connecting())));
     all.put("admin", () -> AdminCommand.line(terminal));
     all.put("doctor", () -> new DoctorCommand(terminal));

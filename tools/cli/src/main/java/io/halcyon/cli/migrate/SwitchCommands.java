@@ -1,0 +1,94 @@
+package io.halcyon.cli.migrate;
+
+import io.halcyon.cli.migrate.database.Addresses;
+import io.halcyon.cli.migrate.database.Side;
+import io.halcyon.cli.migrate.replication.Migration;
+import io.halcyon.cli.migrate.replication.Switchover;
+import io.halcyon.cli.output.Row;
+import io.halcyon.cli.output.Terminal;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The commands that move the writes to the other side.
+final class SwitchCommands {
+  private SwitchCommands() {}
+
+  /// The options and the work of both commands.
+  static final class Switch {
+    @Mixin private final MigrationOptions options = new MigrationOptions();
+
+    @Option(
+        names = "--timeout",
+        paramLabel = "DURATION",
+        defaultValue = "30s",
+        description =
+            "How long to wait for a low lag, and then for the last transactions, before the old side"
+                + " takes writes again (${DEFAULT-VALUE}).")
+    private Duration timeout = Duration.ZERO;
+
+    int run(Side to, Terminal terminal) {
+      Addresses addresses = options.addresses();
+      try (StepReport report = new StepReport(terminal)) {
+        Optional<Duration> outage =
+            report.resuming(() -> {
+              try (Migration migration = Migration.lock(addresses)) {
+                return new Switchover(migration, to, timeout, report).run();
+              }
+            });
+        long millis = outage.orElse(Duration.ZERO).toMillis();
+        options
+            .printer(terminal)
+            .single(
+                Row.of("writable", to.key()).with("writes_stopped_millis", millis),
+                "%s takes the writes, and %s follows.%s"
+                    .formatted(
+                        to.product(),
+                        to.other().product(),
+                        outage.isEmpty()
+                            ? ""
+                            : " Writes were stopped for %,d ms.".formatted(millis)));
+        return 0;
+      }
+    }
+  }
+
+  @Command(
+      name = "cutover",
+      header = "Stops the writes to PostgreSQL, opens Halcyon, and starts the stream back.",
+      description = "Sessions whose writing transaction stays open for 2 s are ended.")
+  static final class Cutover implements Callable<Integer> {
+    @Mixin private final Switch work = new Switch();
+    private final Terminal terminal;
+
+    Cutover(Terminal terminal) {
+      this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+      return work.run(Side.TARGET, terminal);
+    }
+  }
+
+  @Command(
+      name = "rollback",
+      header = "Reverses a cutover, also an interrupted one, and keeps Halcyon's writes.",
+      description = "Halcyon follows PostgreSQL again, so you can cut over later.")
+  static final class Rollback implements Callable<Integer> {
+    @Mixin private final Switch work = new Switch();
+    private final Terminal terminal;
+
+    Rollback(Terminal terminal) {
+      this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call() {
+      return work.run(Side.SOURCE, terminal);
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.halcyon.cli.migrate.check;
+
+import io.halcyon.cli.migrate.database.Address;
+import io.halcyon.cli.migrate.database.Addresses;
+import io.halcyon.cli.migrate.database.Database;
+import io.halcyon.cli.migrate.database.MigrationException;
+import io.halcyon.cli.migrate.database.Sql;
+import io.halcyon.cli.migrate.database.Table;
+import io.halcyon.cli.migrate.replication.StepListener;
+import io.halcyon.cli.migrate.replication.StoredState;
+import io.halcyon.cli.migrate.replication.Subscription;
+import io.halcyon.cli.migrate.schema.DatabaseLocale;
+import io.halcyon.cli.migrate.schema.Roles;
+import io.halcyon.cli.migrate.schema.SchemaChoices;
+import io.halcyon.cli.migrate.schema.SchemaPlan;
+import io.halcyon.core.runtime.Lists;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Everything that stands in the way of a migration.
+///
+/// @param plan the objects to create, without those that Halcyon refuses; it is complete only if no
+///   finding blocks
+public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
+  private static final int SOURCE_VERSION_MIN = 130_000;
+
+  public boolean blocks() {
+    return Lists.any(findings, Finding::blocking);
+  }
+
+  public static MigrationCheck run(
+      Addresses addresses, SchemaChoices choices, StepListener listener) {
+    List<Finding> findings = new ArrayList<>();
+    SchemaPlan plan = new SchemaPlan(List.of(), List.of(), List.of());
+    try (Database source = Database.open(addresses.source())) {
+      if (source.row("show server_version_num").number(0) < SOURCE_VERSION_MIN) {
+        throw new MigrationException("the source must be PostgreSQL 13 or later");
+      }
+      if (!isSuperuser(source, findings)) {
+        return new MigrationCheck(findings, plan);
+      }
+      listener.step("checking the servers and the tables");
+      findings.addAll(ServerChecks.run(source, choices.excluded()));
+      DatabaseLocale locale = DatabaseLocale.of(source);
+      Set<String> roles = checkTarget(addresses, source, locale, findings);
+      List<Table> tables = Table.all(source, choices.excluded());
+      for (Table table : Table.withRows(tables)) {
+        findings.addAll(
+            TableChecks.run(source, table, choices.shardKeys().containsKey(table.label())));
+      }
+      String name = addresses.target().database();
+      try {
+        plan = SchemaPlan.read(source, name, roles, choices);
+        listener.step("trying %d objects in a temporary cluster".formatted(plan.all().size()));
+        plan = plan.without(SchemaTrial.run(plan, name, locale, roles, tables, findings));
+      } catch (MigrationException e) {
+        findings.add(
+            Finding.error(
+                "schema", e.reason(), "Resolve this and check again; the schema was not tried."));
+      }
+    }
+    findings.sort(Comparator.comparing(finding -> !finding.blocking()));
+    return new MigrationCheck(findings, plan);
+  }
+
+  private static boolean isSuperuser(Database side, List<Finding> findings) {
+    if (side.hasRows("select 1 from pg_roles where rolname = current_user and rolsuper")) {
+      return true;
+    }
+    findings.add(
+        Finding.error(
+            "role " + side.address().user(),
+            "it is not a superuser of %s, as a subscription requires"
+                .formatted(side.side().product()),
+            "Name a superuser in --%s, and check again.".formatted(side.side().key())));
+    return false;
+  }
+
+  /// Returns the roles that Halcyon has.
+  private static Set<String> checkTarget(
+      Addresses addresses, Database source, DatabaseLocale locale, List<Finding> findings) {
+    Address address = addresses.target();
+    try (Database cluster = Database.openDefault(address)) {
+      Set<String> roles = Roles.names(cluster);
+      for (String role : new TreeSet<>(Roles.names(source))) {
+        if (roles.contains(role) && !role.startsWith("pg_")) {
+          findings.add(
+              Finding.warning(
+                  "role " + role,
+                  "Halcyon has it already, so its password and attributes are not copied",
+                  "Make sure that it is the same user."));
+        }
+      }
+      if (!isSuperuser(cluster, findings)) {
+        return roles;
+      }
+      try {
+        new Subscription(cluster, "halcyon_migration_check")
+            .tryConnection(addresses.sourceFromTarget());
+      } catch (MigrationException e) {
+        findings.add(
+            Finding.error(
+                "target",
+                e.reason(),
+                "Admit the routers in pg_hba.conf, and finalize any upgrade of the cluster."));
+      }
+      if (address.database().equals("postgres")) {
+        findings.add(
+            Finding.error(
+                "database postgres",
+                "in Halcyon this name stands for the default database",
+                "Name another database in --target."));
+      } else if (cluster.hasRows(
+          "select 1 from pg_database where datname = " + Sql.literal(address.database()))) {
+        checkExisting(address, locale, findings);
+      }
+      return roles;
+    }
+  }
+
+  private static void checkExisting(
+      Address address, DatabaseLocale locale, List<Finding> findings) {
+    try (Database target = Database.open(address)) {
+      String object = "database " + address.database();
+      String remedy = "Drop it in Halcyon, or name a new database in --target.";
+      if (new StoredState(target).exists() || !Table.all(target, Set.of()).isEmpty()) {
+        findings.add(Finding.error(object, "the target is not empty", remedy));
+      }
+      if (!DatabaseLocale.of(target).equals(locale)) {
+        findings.add(
+            Finding.error(object, "its collation is not the source's, " + locale.name(), remedy));
+      }
+    }
+  }
+}

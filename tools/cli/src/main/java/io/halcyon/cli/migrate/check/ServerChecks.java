@@ -1,0 +1,111 @@
+package io.halcyon.cli.migrate.check;
+
+import io.halcyon.cli.migrate.database.Database;
+import io.halcyon.cli.migrate.schema.DatabaseLocale;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// Checks the settings of the source, and its objects other than tables. Stateless.
+final class ServerChecks {
+  /// Each query returns the names of the objects that have the problem.
+  private record Rule(boolean blocking, String query, String problem, String remedy) {}
+
+  private static final List<Rule> RULES =
+      List.of(
+          new Rule(
+              true,
+              "select 'wal_level' where current_setting('wal_level') <> 'logical'",
+              "it is not logical",
+              "Run ALTER SYSTEM SET wal_level = logical, and restart PostgreSQL."),
+          new Rule(
+              true,
+              "select 'source' where pg_is_in_recovery()",
+              "it is a standby",
+              "Name the primary in --source."),
+          new Rule(
+              true,
+              "select 'max_replication_slots' from pg_replication_slots"
+                  + " having count(*) + 2 > current_setting('max_replication_slots')::int",
+              "fewer than two replication slots are free",
+              "Drop unused slots, or raise the setting and restart PostgreSQL."),
+          new Rule(
+              true,
+              "select 'max_wal_senders' from pg_stat_replication"
+                  + " having count(*) + 2 > current_setting('max_wal_senders')::int",
+              "fewer than two WAL senders are free",
+              "Raise the setting and restart PostgreSQL."),
+          new Rule(
+              true,
+              "select 'max_logical_replication_workers' from pg_stat_subscription having"
+                  + " count(pid) >= current_setting('max_logical_replication_workers')::int",
+              "no worker is free for the stream back",
+              "Raise the setting and restart PostgreSQL."),
+          new Rule(
+              true,
+              "select 'large objects' where exists (select from pg_largeobject_metadata)",
+              "Halcyon has no large objects",
+              "Move them into bytea columns, or leave them out with --exclude 'large objects'."),
+          new Rule(
+              true,
+              """
+              select n.nspname || '.' || c.relname || ' ' || t.tgname
+              from pg_trigger t join pg_class c on c.oid = t.tgrelid
+                join pg_namespace n on n.oid = c.relnamespace
+              where t.tgenabled in ('A', 'R') and t.tgname <> 'halcyon_migration_fence'
+              """,
+              "the trigger also fires on replicated changes, so the stream back would repeat its writes",
+              "Make it an ordinary one with ALTER TABLE … ENABLE TRIGGER."),
+          new Rule(
+              false,
+              "select 'encoding ' || current_setting('server_encoding')"
+                  + " where current_setting('server_encoding') <> 'UTF8'",
+              "Halcyon stores UTF-8; bytes that are invalid in the source stop the copy, and"
+                  + " characters that its encoding lacks stop the stream back",
+              "Correct such text, and write no such characters until you finish the migration."),
+          new Rule(
+              false,
+              "select 'role ' || rolname from pg_authid where rolpassword like 'md5%'",
+              "its password is an MD5 hash, which is not copied",
+              "Before the cutover, set it again in PostgreSQL with password_encryption = 'scram-sha-256'."),
+          new Rule(
+              false,
+              "select schemaname || '.' || matviewname from pg_matviews",
+              "a materialized view is computed once in Halcyon, and not replicated",
+              "Refresh it after a cutover or rollback."),
+          new Rule(
+              false,
+              "select 'subscription ' || subname from pg_subscription s join pg_database d"
+                  + " on d.oid = s.subdbid where datname = current_database()"
+                  + " and subname !~ '^halcyon_migration_'",
+              "it is not copied",
+              "Disable it before the cutover, and create it in Halcyon afterwards."),
+          new Rule(
+              false,
+              "select 'publication ' || pubname from pg_publication"
+                  + " where pubname !~ '^halcyon_migration_'",
+              "it is not copied; if it is FOR ALL TABLES, it also publishes the schema halcyon_migration",
+              "Make its subscribers accept that schema's tables, and create it in Halcyon for the cutover."));
+
+  private ServerChecks() {}
+
+  static List<Finding> run(Database source, Set<String> excluded) {
+    List<Finding> findings = new ArrayList<>();
+    for (Rule rule : RULES) {
+      for (String object : source.texts(rule.query())) {
+        if (!object.equals("large objects") || !excluded.contains(object)) {
+          findings.add(new Finding(rule.blocking(), object, rule.problem(), rule.remedy()));
+        }
+      }
+    }
+    DatabaseLocale locale = DatabaseLocale.of(source);
+    if (!locale.icu() && !locale.sortsByCodePoint()) {
+      findings.add(
+          Finding.warning(
+              "collation " + locale.name(),
+              "Halcyon implements it with ICU, which may sort punctuation and spaces differently",
+              "Test the queries that depend on that order."));
+    }
+    return findings;
+  }
+}

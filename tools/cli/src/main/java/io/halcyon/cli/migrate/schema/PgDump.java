@@ -1,0 +1,135 @@
+package io.halcyon.cli.migrate.schema;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.halcyon.cli.migrate.database.Address;
+import io.halcyon.cli.migrate.database.Database;
+import io.halcyon.cli.migrate.database.MigrationException;
+import io.halcyon.cli.migrate.database.Sql;
+import io.halcyon.cli.sql.ScriptStatements;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Reads the source's schema with the user's `pg_dump`.
+///
+/// @param program its path, or its name on the `PATH`
+public record PgDump(String program) {
+  private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) (\\d+)");
+  private static final Pattern HEADER =
+      Pattern.compile("-- Name: (.*); Type: ([A-Z ]+); Schema: (.*); Owner: .*");
+
+  /// Returns the objects in an order in which they can be created.
+  ///
+  /// @param excluded labels; a table among them is left out with its indexes and constraints
+  /// @throws MigrationException if the program is missing or too old, or fails
+  List<SchemaObject> read(Database source, Set<String> excluded) {
+    requireVersion(source.row("show server_version_num").number(0) / 10_000);
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "--schema-only",
+                "--no-password",
+                "--no-publications",
+                "--no-subscriptions",
+                "--no-tablespaces",
+                "--no-security-labels",
+                "--encoding=UTF8",
+                "--lock-wait-timeout=60s",
+                "--exclude-schema=" + Sql.STATE_SCHEMA,
+                "--dbname=" + source.address().withPassword("").connectionString()));
+    source
+        .query(
+            """
+            select n.nspname, c.relname from pg_class c join pg_namespace n on n.oid = c.relnamespace
+            where n.nspname || '.' || c.relname = any (%s)
+            """
+                .formatted(Sql.array(excluded)))
+        .forEach(row -> arguments.add("--exclude-table=" + Sql.name(row.text(0), row.text(1))));
+    return parse(run(arguments, source.address()));
+  }
+
+  private void requireVersion(long serverMajor) {
+    String remedy =
+        "install the client programs of PostgreSQL %d or later, or name their pg_dump with --pg-dump"
+            .formatted(serverMajor);
+    Matcher version;
+    try {
+      version = VERSION.matcher(output(new ProcessBuilder(program, "--version")));
+    } catch (IOException e) {
+      throw new MigrationException("cannot run %s: %s".formatted(program, remedy), e);
+    }
+    if (!version.find()) {
+      throw new MigrationException("%s is not pg_dump: %s".formatted(program, remedy));
+    }
+    if (Long.parseLong(version.group(1)) < serverMajor) {
+      throw new MigrationException(
+          "%s is of PostgreSQL %s, which is older than the source: %s"
+              .formatted(program, version.group(1), remedy));
+    }
+  }
+
+  private String run(List<String> arguments, Address source) {
+    ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(List.of(program)));
+    builder.command().addAll(arguments);
+    // The dump's literals must mean the same in the session that runs them.
+    builder.environment().put("PGOPTIONS", "-c standard_conforming_strings=on");
+    if (!source.password().isEmpty()) {
+      builder.environment().put("PGPASSWORD", source.password());
+    }
+    try {
+      return output(builder);
+    } catch (IOException e) {
+      throw new MigrationException("cannot run %s: %s".formatted(program, e.getMessage()), e);
+    }
+  }
+
+  private String output(ProcessBuilder builder) throws IOException {
+    Process process = builder.start();
+    try (InputStream out = process.getInputStream();
+        InputStream err = process.getErrorStream()) {
+      FutureTask<byte[]> errors = new FutureTask<>(err::readAllBytes);
+      Thread.ofVirtual().start(errors);
+      String text = new String(out.readAllBytes(), UTF_8);
+      if (process.waitFor() != 0) {
+        throw new MigrationException(
+            "%s failed: %s".formatted(program, new String(errors.get(), UTF_8).strip()));
+      }
+      return text;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MigrationException("interrupted", e);
+    } catch (ExecutionException e) {
+      throw new IOException(e);
+    } finally {
+      process.destroy();
+    }
+  }
+
+  /// Groups a plain dump's statements by the comments that name their objects. The dump's `SET`s
+  /// are left out, because the session that runs the statements has its own.
+  static List<SchemaObject> parse(String dump) {
+    List<SchemaObject> objects = new ArrayList<>();
+    for (ScriptStatements.Commented statement : ScriptStatements.of(dump)) {
+      for (String comment : statement.comments()) {
+        Matcher header = HEADER.matcher(comment);
+        if (header.matches()) {
+          String schema = header.group(3).equals("-") ? "" : header.group(3);
+          objects.add(
+              new SchemaObject(header.group(2), schema, header.group(1), new ArrayList<>()));
+        }
+      }
+      if (!objects.isEmpty() && !statement.sql().startsWith("SET default_")) {
+        objects.getLast().statements().add(statement.sql());
+      }
+    }
+    objects.removeIf(object -> object.statements().isEmpty());
+    return objects;
+  }
+}

@@ -1,0 +1,56 @@
+package io.halcyon.cli.migrate.schema;
+
+import java.util.List;
+import java.util.Set;
+
+/// An object of the source, and the statements that create it in Halcyon.
+///
+/// @param kind pg_dump's, such as `TABLE` or `FK CONSTRAINT`, or one of this package's
+/// @param schema empty for an object outside of schemas
+/// @param name pg_dump's; that of a constraint, trigger or default begins with its table's
+public record SchemaObject(String kind, String schema, String name, List<String> statements) {
+  public static final String SETTING = "SETTING";
+  static final String PREDEFINED_MEMBERSHIP = "PREDEFINED ROLE MEMBERSHIP";
+
+  private static final Set<String> OPTIONAL =
+      Set.of(SETTING, PREDEFINED_MEMBERSHIP, "COMMENT", "STATISTICS");
+
+  SchemaObject(String kind, String name, String statement) {
+    this(kind, "", name, List.of(statement));
+  }
+
+  /// Returns the name for messages and `--exclude`.
+  public String label() {
+    return schema.isEmpty() ? name : schema + "." + name;
+  }
+
+  /// Returns whether a migration leaves the object out if Halcyon refuses it.
+  public boolean isOptional() {
+    return OPTIONAL.contains(kind);
+  }
+
+  /// Returns whether it is the comment or the privileges of another object.
+  public boolean isAnnotation() {
+    return kind.equals("COMMENT") || kind.equals("ACL");
+  }
+
+  /// Returns whether one of the names is the object's own, its schema's, or that of the object
+  /// which it annotates. An annotation's name is like `FUNCTION f(integer)`.
+  boolean isNamedIn(Set<String> labels) {
+    String annotated = name.replaceFirst("^([A-Z]+ )+", "").replace("\"", "");
+    return labels.contains(label())
+        || (!schema.isEmpty() && labels.contains(schema))
+        || (isAnnotation()
+            && labels.contains(schema.isEmpty() ? annotated : schema + "." + annotated));
+  }
+
+  boolean isPrimaryKey() {
+    return kind.equals("CONSTRAINT") && primaryKeyClause() >= 0;
+  }
+
+  /// Returns where `CONSTRAINT name PRIMARY KEY` begins in the first statement, or -1.
+  int primaryKeyClause() {
+    var clause = PrimaryKeys.CLAUSE.matcher(statements.getFirst());
+    return clause.find() ? clause.start(1) : -1;
+  }
+}
