@@ -46,7 +46,7 @@ initialize() { # options of initdb
 # Texts compare by code points, and case is mapped for all of Unicode, as in Halcyon.
 start_reference() {
   initialize --encoding=UTF8 --lc-collate=C --lc-ctype=C.UTF-8
-  server p "$port" "-c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off -c jit=off"
+  server p "$port" "-c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off -c jit=off -c wal_level=logical"
 }
 
 start() {
