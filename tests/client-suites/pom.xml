@@ -24,6 +24,12 @@
     <dependency><groupId>io.debezium</groupId><artifactId>debezium-connector-postgres</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <!-- Only so that it is built before: MigrationUnderLoadIT runs the command from its class path. -->
+      <groupId>io.halcyon</groupId><artifactId>cli</artifactId><version>${project.version}</version><type>pom</type>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 
   <build>

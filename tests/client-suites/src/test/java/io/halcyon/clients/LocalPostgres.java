@@ -55,7 +55,7 @@ public final class LocalPostgres implements AutoCloseable {
         "--lc-ctype=C.UTF-8",
         "--lc-messages=C");
     String settings =
-        "-p %d -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off -c timezone=UTC"
+        "-p %d -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off -c timezone=UTC -c wal_level=logical"
             .formatted(server.port);
     server.run("pg_ctl", "-D", "data", "-l", "log", "-w", "-o", settings, "start");
     return server;

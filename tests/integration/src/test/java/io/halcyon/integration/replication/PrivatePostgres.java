@@ -85,6 +85,7 @@ public final class PrivatePostgres implements AutoCloseable {
         wal_level = logical
         max_replication_slots = 40
         max_wal_senders = 40
+        max_prepared_transactions = 5
         fsync = off
         shared_buffers = 32MB
         timezone = UTC
