@@ -93,6 +93,7 @@ final class StatusCommand implements Callable<Integer> {
 
   /// Returns whether the heartbeat has arrived.
   private boolean addLag(ChangeStream stream, Row row, List<String> lines, List<String> problems) {
+    // The time to connect is not lag.
     stream.migration().database(Side.TARGET);
     long beat = stream.beat();
     Deadline deadline = Deadline.after(timeout);

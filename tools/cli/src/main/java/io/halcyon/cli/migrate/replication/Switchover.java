@@ -54,6 +54,8 @@ public final class Switchover {
       migration.setPhase(phase);
     }
     if (phase == Phase.steady(to)) {
+      // An interrupted command may have left a fence, a reserved slot or triggers.
+      reopen(to);
       return Optional.empty();
     }
     if (phase == Phase.draining(from)) {
@@ -78,7 +80,8 @@ public final class Switchover {
     return Optional.of(took);
   }
 
-  /// Fences and drains the old side. After a failure, that side takes writes again.
+  /// Fences the old side and makes the other equal to it, sequences included. After a failure, the
+  /// old side takes writes again.
   private void stopWrites(Phase phase) {
     try {
       if (phase.isSteady()) {
@@ -92,6 +95,8 @@ public final class Switchover {
       listener.step("waiting for the last transactions");
       migration.streamFrom(from).drain(outage);
       migration.requireNoSchemaChanges(from);
+      listener.step("setting the sequences");
+      Sequences.copy(migration.database(from), migration.database(to));
     } catch (MigrationException e) {
       try {
         reopen(from);
@@ -156,8 +161,6 @@ public final class Switchover {
   }
 
   private void reverseStream() {
-    listener.step("setting the sequences");
-    Sequences.copy(migration.database(from), migration.database(to));
     listener.step("starting the stream to " + from.product());
     migration.streamFrom(from).drop();
     ChangeStream back = migration.streamFrom(to);
