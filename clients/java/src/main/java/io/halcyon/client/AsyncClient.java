@@ -1,5 +1,6 @@
 package io.halcyon.client;
 
+import io.halcyon.client.rpc.UnaryMethod;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
@@ -82,6 +83,33 @@ public final class AsyncClient {
     return submitWrite(id -> RequestEncoders.put(key, value, ttl, id));
   }
 
+  /// Writes a key. The options can attach it to a lease, fence the write, or request the previous
+  /// value. The future fails with `WrongValue` if the lease has ended or the fencing token is
+  /// stale.
+  public CompletableFuture<PutResult> put(byte[] key, byte[] value, WriteOptions options) {
+    return encoding(() -> submitUnary(KeyWrites.put(key, value, options, session.nextRequestId())));
+  }
+
+  public CompletableFuture<PutResult> put(String key, String value, WriteOptions options) {
+    return encoding(() -> put(Text.utf8(key), Text.utf8(value), options));
+  }
+
+  /// Deletes a key. The options can fence the delete or request the previous value; a lease is
+  /// `Invalid`.
+  public CompletableFuture<DeleteRangeResult> delete(byte[] key, WriteOptions options) {
+    return encoding(() -> submitUnary(KeyWrites.delete(key, options, session.nextRequestId())));
+  }
+
+  public CompletableFuture<DeleteRangeResult> delete(String key, WriteOptions options) {
+    return encoding(() -> delete(Text.utf8(key), options));
+  }
+
+  /// Deletes all keys of a range atomically. The range may contain at most 100,000 keys.
+  public CompletableFuture<DeleteRangeResult> deleteRange(KeyRange range, WriteOptions options) {
+    return encoding(
+        () -> submitUnary(KeyWrites.deleteRange(range, options, session.nextRequestId())));
+  }
+
   public CompletableFuture<DeleteResult> delete(byte[] key) {
     return submitWrite(id -> RequestEncoders.delete(key, id));
   }
@@ -128,7 +156,7 @@ public final class AsyncClient {
             Text.utf8(key), expected == null ? null : Text.utf8(expected), Text.utf8(value)));
   }
 
-  /// Runs a call that encodes text arguments, and turns an encoding error into a failed future.
+  /// Runs a call that encodes its arguments, and turns an encoding error into a failed future.
   private static <T> CompletableFuture<T> encoding(Supplier<CompletableFuture<T>> call) {
     try {
       return call.get();
@@ -146,15 +174,23 @@ public final class AsyncClient {
 
   /// Runs a whole transaction in one request; see {@link Program}.
   public CompletableFuture<ProgramResult> execute(Program program) {
-    OneShotRequest message;
-    try {
-      message =
+    return encoding(() -> {
+      boolean writes = program.writes();
+      OneShotRequest message =
           ProgramMessages.request(
-              program, program.writes() ? Optional.of(session.nextRequestId()) : Optional.empty());
-    } catch (HalcyonException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    return session.submit(message, timeout);
+              program, writes ? Optional.of(session.nextRequestId()) : Optional.empty());
+      UnaryCall.Kind kind = writes ? UnaryCall.Kind.PROGRAM : UnaryCall.Kind.READ;
+      return submitUnary(
+          new UnaryCall<>(UnaryMethod.EXECUTE, message, kind, ProgramMessages::result));
+    });
+  }
+
+  /// Runs a program. The options can fence it, or attach every key that it puts to a lease. The
+  /// future fails with `WrongValue` if the lease has ended or the fencing token is stale.
+  /// Requesting previous values is `Invalid`.
+  public CompletableFuture<ProgramResult> execute(Program program, WriteOptions options) {
+    return encoding(
+        () -> submitUnary(KeyWrites.execute(program, options, session.nextRequestId())));
   }
 
   /// Begins an explicit transaction. The client does not retry it.
@@ -256,6 +292,10 @@ public final class AsyncClient {
 
   Duration timeout() {
     return timeout;
+  }
+
+  private <Q, R, T> CompletableFuture<T> submitUnary(UnaryCall<Q, R, T> call) {
+    return session.submitUnary(call, timeout);
   }
 
   private <T> CompletableFuture<T> submitWrite(Function<RequestId, Request<T>> encoder) {

@@ -4,6 +4,7 @@ import io.halcyon.client.rpc.UnaryMethod;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.proto.v1.CountRequest;
 import io.halcyon.proto.v1.ProtectFeedRequest;
 import java.time.Duration;
 import java.util.List;
@@ -37,11 +38,9 @@ public final class HalcyonClient implements AutoCloseable {
   private final AsyncClient async;
   private final SqlClient sql;
   private final RetriedCalls calls;
-  private final KeyCalls keys;
 
   private HalcyonClient(Session session, AsyncClient async, SqlClient sql, RetriedCalls calls) {
     this.calls = calls;
-    this.keys = new KeyCalls(calls);
     this.session = session;
     this.async = async;
     this.sql = sql;
@@ -145,7 +144,7 @@ public final class HalcyonClient implements AutoCloseable {
   /// @throws HalcyonException with `WrongValue` if the lease has ended or the fencing token is
   ///   stale
   public PutResult put(byte[] key, byte[] value, WriteOptions options) {
-    return keys.put(key, value, options);
+    return calls.write(KeyWrites.put(key, value, options, session.nextRequestId()));
   }
 
   public PutResult put(String key, String value, WriteOptions options) {
@@ -155,7 +154,7 @@ public final class HalcyonClient implements AutoCloseable {
   /// Deletes a key. The options can fence the delete or request the previous value; a lease is
   /// `Invalid`.
   public DeleteRangeResult delete(byte[] key, WriteOptions options) {
-    return keys.delete(key, options);
+    return calls.write(KeyWrites.delete(key, options, session.nextRequestId()));
   }
 
   public DeleteRangeResult delete(String key, WriteOptions options) {
@@ -164,7 +163,7 @@ public final class HalcyonClient implements AutoCloseable {
 
   /// Deletes all keys of a range atomically. The range may contain at most 100,000 keys.
   public DeleteRangeResult deleteRange(KeyRange range, WriteOptions options) {
-    return keys.deleteRange(range, options);
+    return calls.write(KeyWrites.deleteRange(range, options, session.nextRequestId()));
   }
 
   public DeleteRangeResult deleteRange(KeyRange range) {
@@ -173,7 +172,12 @@ public final class HalcyonClient implements AutoCloseable {
 
   /// Counts the keys of a range, in one snapshot.
   public long count(KeyRange range) {
-    return keys.count(range);
+    CountRequest request =
+        CountRequest.newBuilder()
+            .setStart(KeyWrites.bound(range.start()))
+            .setEnd(KeyWrites.bound(range.end()))
+            .build();
+    return calls.bulk(UnaryMethod.COUNT, request, false).getCount();
   }
 
   public DeleteResult delete(byte[] key) {
@@ -275,7 +279,7 @@ public final class HalcyonClient implements AutoCloseable {
   /// @throws HalcyonException with `WrongValue` if the lease has ended or the fencing token is
   ///   stale
   public ProgramResult execute(Program program, WriteOptions options) {
-    return keys.execute(program, options);
+    return calls.write(KeyWrites.execute(program, options, session.nextRequestId()));
   }
 
   /// Returns the lease API, with this client's timeout.

@@ -29,8 +29,8 @@ public final class RangeWatch implements AutoCloseable {
     this.resolved = after.packed();
     WatchRangeRequest request =
         WatchRangeRequest.newBuilder()
-            .setStart(KeyCalls.bound(range.start()))
-            .setEnd(KeyCalls.bound(range.end()))
+            .setStart(KeyWrites.bound(range.start()))
+            .setEnd(KeyWrites.bound(range.end()))
             .setReturnPrevious(true)
             .build();
     this.stream =

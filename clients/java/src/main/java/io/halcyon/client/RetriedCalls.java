@@ -1,6 +1,5 @@
 package io.halcyon.client;
 
-import io.halcyon.client.rpc.TransactionStreams;
 import io.halcyon.client.rpc.UnaryMethod;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
@@ -45,6 +44,14 @@ final class RetriedCalls {
 
   <Q, R> R write(UnaryMethod<Q, R> method, Q request) {
     return write(method, request, Duration.ZERO);
+  }
+
+  <Q, R, T> T write(UnaryCall<Q, R, T> call) {
+    R response =
+        call.kind() == UnaryCall.Kind.BULK_WRITE
+            ? bulk(call.method(), call.request(), true)
+            : write(call.method(), call.request());
+    return call.decoder().apply(response);
   }
 
   /// @param wait how long the router may block the request by design; added to the timeouts
@@ -97,11 +104,7 @@ final class RetriedCalls {
         failure = e.failure();
         adaptive.onFailure(
             failure, attempts, routers, sent + Math.max(0, designedNanos), session.nowNanos());
-        boolean unanswered =
-            !TransactionStreams.answered(e)
-                && !(failure instanceof Failure.Unsupported)
-                && !(failure instanceof Failure.Denied);
-        open |= writes && RetryRules.leavesOpen(failure, unanswered);
+        open |= writes && RetryRules.unaryLeavesOpen(failure, e);
       }
       if (!RetryRules.mayRetryProgram(failure) || attempts >= session.retry().attemptsMax()) {
         throw ended(failure, open, false);
@@ -124,9 +127,6 @@ final class RetriedCalls {
     if (last instanceof Failure.WrongValue) {
       return new HalcyonException(last); // the recorded outcome, which holds for all attempts
     }
-    return new HalcyonException(
-        open && last instanceof Failure.OfTransaction
-            ? new Failure.Ambiguous(last.message())
-            : RetryRules.conclusion(last, open, timedOut));
+    return new HalcyonException(RetryRules.unaryConclusion(last, open, timedOut));
   }
 }

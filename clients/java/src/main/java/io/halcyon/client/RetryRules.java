@@ -1,5 +1,6 @@
 package io.halcyon.client;
 
+import io.halcyon.client.rpc.TransactionStreams;
 import io.halcyon.core.failure.Failure;
 
 /// Classifies the failure of an attempt for the retry loops. Stateless.
@@ -39,6 +40,24 @@ final class RetryRules {
   /// Returns whether the outcome of a failed write attempt is unknown.
   static boolean leavesOpen(Failure failure, boolean sent) {
     return sent || failure instanceof Failure.Ambiguous || failure instanceof Failure.Internal;
+  }
+
+  /// Like [#leavesOpen], for a unary call. Without a response from the router, the outcome is
+  /// unknown. A router that lacks the service or refuses the login has responded.
+  static boolean unaryLeavesOpen(Failure failure, Throwable thrown) {
+    boolean unanswered =
+        !TransactionStreams.answered(thrown)
+            && !(failure instanceof Failure.Unsupported)
+            && !(failure instanceof Failure.Denied);
+    return leavesOpen(failure, unanswered);
+  }
+
+  /// Like [#conclusion], for a unary call. A conflict in the last attempt does not rule out that an
+  /// earlier, unacknowledged attempt committed.
+  static Failure unaryConclusion(Failure last, boolean open, boolean timedOut) {
+    return open && last instanceof Failure.OfTransaction
+        ? ambiguous(last)
+        : conclusion(last, open, timedOut);
   }
 
   /// Returns the failure to report to the caller after the last attempt.

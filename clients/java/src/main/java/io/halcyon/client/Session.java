@@ -10,7 +10,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.trace.TraceHeader;
 import java.time.Duration;
@@ -150,8 +149,8 @@ final class Session implements AutoCloseable {
     return run.future();
   }
 
-  CompletableFuture<ProgramResult> submit(OneShotRequest program, Duration timeout) {
-    ProgramCall call = new ProgramCall(this, program, timeout);
+  <Q, R, T> CompletableFuture<T> submitUnary(UnaryCall<Q, R, T> unaryCall, Duration timeout) {
+    UnaryRun<Q, R, T> call = new UnaryRun<>(this, unaryCall, timeout);
     HalcyonException refused = enter();
     if (refused != null) {
       return CompletableFuture.failedFuture(refused);

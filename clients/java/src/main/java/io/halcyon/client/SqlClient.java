@@ -154,6 +154,22 @@ public final class SqlClient {
     return selfContained(sql, each -> each.update(sql, parameters));
   }
 
+  /// Runs one statement once for each list of parameters, in order, with far fewer round trips than
+  /// separate calls. All executions form one transaction, which is retried as by [#transact]. Rows
+  /// that the statement returns are discarded.
+  ///
+  /// ```java
+  /// sql.batch("INSERT INTO users VALUES ($1, $2)", List.of(List.of(1, "Ada"), List.of(2, "Grace")));
+  /// ```
+  ///
+  /// @param parameters for each execution, the values that [SqlSession#execute] takes
+  /// @return the row count of each execution
+  /// @throws SqlException for the first execution that fails; see [SqlException#batchIndex]
+  public long[] batch(String sql, List<? extends List<?>> parameters) {
+    SqlBatch batch = new SqlBatch(parameters);
+    return batch.isEmpty() ? new long[0] : transact(each -> each.batch(sql, batch));
+  }
+
   private <T> T selfContained(String sql, Function<SqlSession, T> call) {
     if (SqlText.needsOpenTransaction(sql)) {
       throw SqlException.of("25P01", "there is no transaction in progress" + USE_INSTEAD);

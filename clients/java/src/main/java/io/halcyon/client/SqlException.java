@@ -2,6 +2,7 @@ package io.halcyon.client;
 
 import io.halcyon.proto.v1.SqlErrorDetail;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// An error from a SQL statement, with PostgreSQL's error fields. Later statements of the same SQL
 /// string were not run.
@@ -13,9 +14,32 @@ public final class SqlException extends RuntimeException {
 
   private final transient SqlErrorDetail error;
 
+  /// Negative outside a batch.
+  private final int batchIndex;
+
   SqlException(SqlErrorDetail error) {
-    super(error.getMessage() + " (" + error.getCode() + ")");
+    this(error, -1);
+  }
+
+  private SqlException(SqlErrorDetail error, int batchIndex) {
+    super(
+        error.getMessage()
+            + " ("
+            + error.getCode()
+            + ")"
+            + (batchIndex < 0 ? "" : " at batch index " + batchIndex));
     this.error = error;
+    this.batchIndex = batchIndex;
+  }
+
+  SqlException inBatch(int index) {
+    return new SqlException(error, index);
+  }
+
+  /// Returns the zero-based index of the parameters with which a batch failed. It is empty outside
+  /// a batch, and for an error of the commit, such as that of a deferred constraint.
+  public OptionalInt batchIndex() {
+    return batchIndex < 0 ? OptionalInt.empty() : OptionalInt.of(batchIndex);
   }
 
   /// Creates an error that the client detected.

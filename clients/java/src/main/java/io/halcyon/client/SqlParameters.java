@@ -2,6 +2,7 @@ package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.proto.v1.SqlParameter;
+import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -14,8 +15,11 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
 import java.util.Collection;
+import java.util.HexFormat;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Converts Java values to statement parameters.
@@ -37,6 +41,27 @@ final class SqlParameters {
 
   /// The router infers the type from the parameter's context.
   private static final int ANY = 0;
+
+  /// The OIDs of array types, by the class of the elements.
+  private static final Map<Class<?>, Integer> ARRAY_TYPES =
+      Map.ofEntries(
+          Map.entry(Boolean.class, 1000),
+          Map.entry(byte[].class, 1001),
+          Map.entry(Short.class, 1005),
+          Map.entry(Integer.class, 1007),
+          Map.entry(Long.class, 1016),
+          Map.entry(Float.class, 1021),
+          Map.entry(Double.class, 1022),
+          Map.entry(LocalDateTime.class, 1115),
+          Map.entry(LocalDate.class, 1182),
+          Map.entry(LocalTime.class, 1183),
+          Map.entry(Instant.class, 1185),
+          Map.entry(OffsetDateTime.class, 1185),
+          Map.entry(ZonedDateTime.class, 1185),
+          Map.entry(Duration.class, 1187),
+          Map.entry(BigDecimal.class, 1231),
+          Map.entry(BigInteger.class, 1231),
+          Map.entry(UUID.class, 2951));
 
   private SqlParameters() {}
 
@@ -87,8 +112,12 @@ final class SqlParameters {
     if (value instanceof Temporal time) {
       return time(time);
     }
-    if (value instanceof Collection<?> elements) {
-      return text(ANY, array(elements));
+    if (value instanceof Enum<?> constant) {
+      return text(ANY, SqlConversions.label(constant));
+    }
+    Collection<?> elements = elementsOf(value);
+    if (elements != null) {
+      return text(arrayType(value.getClass()), array(elements, 1));
     }
     throw new IllegalArgumentException(
         "no SQL type for a parameter of "
@@ -119,23 +148,50 @@ final class SqlParameters {
         "no SQL type for a parameter of " + time.getClass().getName());
   }
 
-  /// Returns an array literal in PostgreSQL's text format. The router infers its type from the
-  /// context.
-  private static String array(Collection<?> elements) {
+  /// Returns the array type of a Java array's elements, or `ANY` if only the context can tell.
+  private static int arrayType(Class<?> type) {
+    Class<?> element = type;
+    while (element.isArray() && element != byte[].class) {
+      element = element.getComponentType();
+    }
+    return ARRAY_TYPES.getOrDefault(SqlConversions.boxed(element), ANY);
+  }
+
+  /// Returns the elements of a collection or a Java array; null for a scalar.
+  private static @Nullable Collection<?> elementsOf(Object value) {
+    if (value instanceof Collection<?> elements) {
+      return elements;
+    }
+    if (!value.getClass().isArray() || value instanceof byte[]) {
+      return null;
+    }
+    return IntStream.range(0, Array.getLength(value)).mapToObj(i -> Array.get(value, i)).toList();
+  }
+
+  /// Returns an array literal in PostgreSQL's text format.
+  private static String array(Collection<?> elements, int dimension) {
+    if (dimension > SqlArrayText.DIMENSIONS_MAX) {
+      throw SqlException.of(
+          "54000",
+          "an array parameter has more than " + SqlArrayText.DIMENSIONS_MAX + " dimensions");
+    }
     StringJoiner text = new StringJoiner(",", "{", "}");
     for (Object element : elements) {
-      if (element == null) {
-        text.add("NULL");
-      } else if (element instanceof Collection<?> nested) {
-        text.add(array(nested));
-      } else if (element instanceof byte[]) {
-        throw new IllegalArgumentException("an array of bytea is not supported");
-      } else {
-        String value = of(element).getText();
-        text.add('"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"');
-      }
+      text.add(element == null ? "NULL" : element(element, dimension));
     }
     return text.toString();
+  }
+
+  private static String element(Object element, int dimension) {
+    Collection<?> nested = elementsOf(element);
+    if (nested != null) {
+      return array(nested, dimension + 1);
+    }
+    String value =
+        element instanceof byte[] bytes
+            ? "\\x" + HexFormat.of().formatHex(bytes)
+            : of(element).getText();
+    return '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
   private static SqlParameter text(int type, String text) {

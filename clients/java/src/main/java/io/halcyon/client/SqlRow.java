@@ -7,31 +7,20 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// One row of a result. A column is identified by its zero-based index or by its name. Names are
 /// case-sensitive, and a duplicate name refers to the first such column.
 ///
-/// {@link #get} and {@link #getString} return null for NULL. The typed getters throw
-/// `IllegalStateException` if the value is NULL or cannot be converted. Immutable.
+/// `get`, `getString` and `getList` return null for NULL, and `getOptional` an empty result. The
+/// getters that name a type, such as `getLong`, throw `IllegalStateException` for NULL. All throw
+/// it for a value that cannot be converted. Immutable.
 public final class SqlRow {
-  private static final DateTimeFormatter LOCAL =
-      new DateTimeFormatterBuilder()
-          .append(DateTimeFormatter.ISO_LOCAL_DATE)
-          .appendLiteral(' ')
-          .append(DateTimeFormatter.ISO_LOCAL_TIME)
-          .toFormatter(java.util.Locale.ROOT);
-  private static final DateTimeFormatter ZONED =
-      new DateTimeFormatterBuilder()
-          .append(LOCAL)
-          .appendOffset("+HH:mm:ss", "+00")
-          .toFormatter(java.util.Locale.ROOT);
-
   private final List<SqlColumn> columns;
   private final SqlRows batch;
   private final int row;
@@ -75,6 +64,53 @@ public final class SqlRow {
 
   public @Nullable Object get(String column) {
     return get(index(column));
+  }
+
+  /// Returns a value as an instance of a class; null for NULL.
+  ///
+  /// @param type `String`, `Boolean`, `Short`, `Integer`, `Long`, `Float`, `Double`, `BigInteger`,
+  ///   `BigDecimal`, `byte[]`, `UUID`, `LocalDate`, `LocalTime`, `LocalDateTime`, `OffsetDateTime`,
+  ///   `Instant`, an enum (see [SqlEnum]), or an array class such as `long[]` or `String[][]`
+  /// @throws IllegalArgumentException for any other class
+  public <T> @Nullable T get(int column, Class<T> type) {
+    SqlConversions.requireSupported(type);
+    Class<T> boxed = SqlConversions.boxed(type);
+    Object value = get(column);
+    if (value == null || boxed.isInstance(value)) {
+      return boxed.cast(value);
+    }
+    if (boxed.equals(byte[].class) && !columns.get(column).typeName().equals("bytea")) {
+      throw wrong(column, "bytes");
+    }
+    return converted(column, boxed, "of class " + type.getSimpleName());
+  }
+
+  public <T> @Nullable T get(String column, Class<T> type) {
+    return get(index(column), type);
+  }
+
+  /// Like [#get(int, Class)], with an empty result for NULL.
+  public <T> Optional<T> getOptional(int column, Class<T> type) {
+    return Optional.ofNullable(get(column, type));
+  }
+
+  public <T> Optional<T> getOptional(String column, Class<T> type) {
+    return getOptional(index(column), type);
+  }
+
+  /// Returns an array as an unmodifiable list, in which a NULL element is null; null for NULL.
+  ///
+  /// @param element a class that [#get(int, Class)] takes; an array class for further dimensions
+  @SuppressWarnings("unchecked") // the array's component type is E
+  public <E> @Nullable List<@Nullable E> getList(int column, Class<E> element) {
+    var array = (E[]) get(column, SqlConversions.boxed(element).arrayType());
+    return array == null
+        ? null
+        : Collections.<@Nullable E>unmodifiableList(Arrays.<@Nullable E>asList(array));
+  }
+
+  public <E> @Nullable List<@Nullable E> getList(String column, Class<E> element) {
+    return getList(index(column), element);
   }
 
   /// Returns a value as text; null for NULL.
@@ -139,8 +175,7 @@ public final class SqlRow {
   }
 
   public BigDecimal getBigDecimal(int column) {
-    String text = text(column);
-    return parsed(column, text, "a number", () -> new BigDecimal(text));
+    return converted(column, BigDecimal.class, "a number");
   }
 
   public BigDecimal getBigDecimal(String column) {
@@ -172,39 +207,30 @@ public final class SqlRow {
   }
 
   public UUID getUuid(String column) {
-    int at = index(column);
-    String text = text(at);
-    return parsed(at, text, "a UUID", () -> UUID.fromString(text));
+    return converted(index(column), UUID.class, "a UUID");
   }
 
   public LocalDate getLocalDate(String column) {
-    int at = index(column);
-    String text = text(at);
-    return parsed(at, text, "a date", () -> LocalDate.parse(text));
+    return converted(index(column), LocalDate.class, "a date");
   }
 
   public LocalTime getLocalTime(String column) {
-    int at = index(column);
-    String text = text(at);
-    return parsed(at, text, "a time of day", () -> LocalTime.parse(text));
+    return converted(index(column), LocalTime.class, "a time of day");
   }
 
   /// Returns a `timestamp`.
   public LocalDateTime getLocalDateTime(String column) {
-    int at = index(column);
-    String text = text(at);
-    return parsed(at, text, "a timestamp", () -> LocalDateTime.parse(text, LOCAL));
+    return converted(index(column), LocalDateTime.class, "a timestamp");
   }
 
   /// Returns a `timestamp with time zone`.
   public Instant getInstant(String column) {
-    int at = index(column);
-    String text = text(at);
-    return parsed(
-        at,
-        text,
-        "a timestamp with time zone",
-        () -> OffsetDateTime.parse(text, ZONED).toInstant());
+    return converted(index(column), Instant.class, "a timestamp with time zone");
+  }
+
+  private <T> T converted(int column, Class<T> type, String wanted) {
+    String text = text(column);
+    return parsed(column, text, wanted, () -> type.cast(SqlConversions.convert(text, type)));
   }
 
   private String text(int column) {
@@ -216,7 +242,8 @@ public final class SqlRow {
     Object value = get(column);
     if (value == null) {
       throw new IllegalStateException(
-          "column \"%s\" is NULL; ask isNull() first".formatted(columns.get(column).name()));
+          "column \"%s\" is NULL; ask isNull() first, or use get(column, class)"
+              .formatted(columns.get(column).name()));
     }
     return value;
   }
@@ -230,8 +257,13 @@ public final class SqlRow {
       return parsing.parse();
     } catch (ArithmeticException | IllegalArgumentException | java.time.DateTimeException e) {
       throw new IllegalStateException(
-          "column \"%s\" (%s) is not %s here: %s"
-              .formatted(columns.get(column).name(), columns.get(column).typeName(), wanted, text),
+          "column \"%s\" (%s) is not %s here: %s (%s)"
+              .formatted(
+                  columns.get(column).name(),
+                  columns.get(column).typeName(),
+                  wanted,
+                  text,
+                  e.getMessage()),
           e);
     }
   }

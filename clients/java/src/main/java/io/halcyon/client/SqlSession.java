@@ -11,6 +11,7 @@ import io.halcyon.proto.v1.SqlEnd;
 import io.halcyon.proto.v1.SqlErrorDetail;
 import io.halcyon.proto.v1.SqlExecute;
 import io.halcyon.proto.v1.SqlOpen;
+import io.halcyon.proto.v1.SqlParameterRow;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
 import io.halcyon.proto.v1.SqlSetting;
@@ -150,8 +151,9 @@ public final class SqlSession implements AutoCloseable {
   /// @param parameters the values of `$1`, `$2` and so on: null, `Short`, `Integer`, `Long`,
   ///   `Float`, `Double`, `BigInteger`, `BigDecimal`, `Boolean`, `String` or `Character` (whose SQL
   ///   type is inferred from the context), `byte[]`, `UUID`, `LocalDate`, `LocalTime`,
-  ///   `LocalDateTime`, `OffsetDateTime`, `ZonedDateTime`, `Instant`, `Duration`, or a collection
-  ///   for an array
+  ///   `LocalDateTime`, `OffsetDateTime`, `ZonedDateTime`, `Instant`, `Duration`, an enum (see
+  ///   [SqlEnum]), or a collection or Java array of these for an array. Cast an array of objects to
+  ///   `Object` if it is the only parameter; Java otherwise passes its elements as the parameters
   /// @throws IllegalArgumentException if a parameter has any other type
   public SqlResult execute(String sql, @Nullable Object... parameters) {
     return run(sql, false, deadline, parameters);
@@ -193,6 +195,59 @@ public final class SqlSession implements AutoCloseable {
       long count = result.rowCount();
       result.finish();
       return count;
+    }
+  }
+
+  /// Runs one statement once for each list of parameters, in order, with far fewer round trips than
+  /// separate calls. The batch joins the open transaction. Without one it runs in a transaction of
+  /// its own, which is not retried. Rows that the statement returns are discarded.
+  ///
+  /// @param parameters for each execution, the values that [#execute] takes
+  /// @return the row count of each execution
+  /// @throws SqlException for the first execution that fails; see [SqlException#batchIndex]
+  public long[] batch(String sql, List<? extends List<?>> parameters) {
+    return batch(sql, new SqlBatch(parameters));
+  }
+
+  long[] batch(String sql, SqlBatch batch) {
+    abandonAnswer();
+    SqlDeadline within = deadline.started();
+    if (transaction != Transaction.NONE || batch.isEmpty()) {
+      return batch.run(rows -> runEach(sql, rows, within));
+    }
+    control("BEGIN", within);
+    try {
+      long[] counts = batch.run(rows -> runEach(sql, rows, within));
+      control("COMMIT", within);
+      return counts;
+    } catch (RuntimeException e) {
+      rollBackAfter(e);
+      throw e;
+    }
+  }
+
+  private SqlResult runEach(String sql, List<SqlParameterRow> rows, SqlDeadline within) {
+    SqlRequest.Builder request = request(sql);
+    request
+        .getExecuteBuilder()
+        .addAllParameters(rows.get(0).getParametersList())
+        .addAllMoreExecutions(rows.subList(1, rows.size()));
+    return new SqlResult(ask(request, mayChange(sql), within));
+  }
+
+  private void control(String sql, SqlDeadline within) {
+    new SqlResult(ask(request(sql), mayChange(sql), within)).finish();
+  }
+
+  private void rollBackAfter(RuntimeException cause) {
+    try {
+      abandonAnswer();
+      if (transaction != Transaction.NONE && !isClosed()) {
+        control("ROLLBACK", deadline.forCleanup());
+      }
+    } catch (SqlException | HalcyonException e) {
+      cause.addSuppressed(e);
+      close(); // the router then rolls back
     }
   }
 

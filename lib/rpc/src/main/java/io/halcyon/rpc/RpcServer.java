@@ -34,6 +34,7 @@ public final class RpcServer implements AutoCloseable {
   private final Server server;
   private final int port;
   private final HealthStatusManager health;
+  private final List<String> serviceNames;
   private final List<FrameServer> frameServers;
   private final @Nullable ExecutorService blockingExecutor;
   private final Duration closeGrace;
@@ -43,6 +44,8 @@ public final class RpcServer implements AutoCloseable {
     this.server = server;
     this.port = server.getPort();
     this.health = health;
+    this.serviceNames =
+        server.getServices().stream().map(each -> each.getServiceDescriptor().getName()).toList();
     this.frameServers = List.copyOf(builder.frameServers);
     this.blockingExecutor = builder.blockingExecutor;
     this.closeGrace = builder.config.closeGrace();
@@ -57,11 +60,12 @@ public final class RpcServer implements AutoCloseable {
     return port;
   }
 
-  /// Sets the status that the health service reports. The initial status is serving.
-  public void serving(boolean serving) {
-    health.setStatus(
-        HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
-        serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+  /// Sets the status that the health service reports, for the server and for each of its services
+  /// by name. The initial status is serving.
+  public synchronized void serving(boolean serving) {
+    ServingStatus status = serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+    serviceNames.forEach(name -> health.setStatus(name, status));
+    health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
   }
 
   /// Shuts down gracefully. The health service reports not serving, streams are drained, and calls
@@ -188,7 +192,9 @@ public final class RpcServer implements AutoCloseable {
       if (tls != null) {
         builder.sslContext(GrpcSecurity.serverContext(tls));
       }
-      return new RpcServer(builder.build().start(), health, this);
+      RpcServer started = new RpcServer(builder.build().start(), health, this);
+      started.serving(true);
+      return started;
     }
 
     private InetSocketAddress bindAddress() throws IOException {

@@ -126,6 +126,17 @@ class RpcServerIT {
   }
 
   @Test
+  void healthKnowsTheServicesByName() {
+    HealthGrpc.HealthBlockingStub health = HealthGrpc.newBlockingStub(channel);
+    HealthCheckRequest kv = HealthCheckRequest.newBuilder().setService("halcyon.v1.Kv").build();
+    assertThat(health.check(kv).getStatus()).isEqualTo(ServingStatus.SERVING);
+    server.serving(false);
+    assertThat(health.check(kv).getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
+    assertThatThrownBy(() -> health.check(kv.toBuilder().setService("halcyon.v1.Sql").build()))
+        .hasMessageContaining("NOT_FOUND");
+  }
+
+  @Test
   void malformedAddressesAreRefused() {
     for (String address : new String[] {"", "host", ":1", "host:", "host:x", "host:70000"}) {
       assertThatThrownBy(() -> Channels.open(address, loops))

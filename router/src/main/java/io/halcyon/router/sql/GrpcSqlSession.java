@@ -356,7 +356,9 @@ public final class GrpcSqlSession implements OpenSession.Control {
   }
 
   private void execute(SqlExecute execute, SqlSession session, MessageClient client) {
-    if (execute.getParametersCount() == 0) {
+    if (execute.getMoreExecutionsCount() > 0) {
+      BatchRequest.run(execute, session, statements, client);
+    } else if (execute.getParametersCount() == 0) {
       session.query(execute.getSql(), client);
     } else {
       Parameters parameters = new Parameters(execute.getParametersList());

@@ -30,6 +30,7 @@ final class MessageClient implements Client {
   private long id;
   private boolean asText;
   private boolean confirmBeforeWriting;
+  private boolean discardsRows;
 
   /// @param requests blocks until the client's next request arrives
   MessageClient(
@@ -43,7 +44,8 @@ final class MessageClient implements Client {
   void respondTo(SqlRequest request) {
     id = request.getId();
     asText = request.getExecute().getAsText();
-    confirmBeforeWriting = request.getExecute().getAskBeforeWriting();
+    discardsRows = request.getExecute().getMoreExecutionsCount() > 0;
+    confirmBeforeWriting = request.getExecute().getAskBeforeWriting() && !discardsRows;
   }
 
   @Override
@@ -65,13 +67,17 @@ final class MessageClient implements Client {
 
   @Override
   public void columns(List<OutputColumn> columns) {
-    send(SqlResponse.newBuilder().setColumns(RowMessages.describe(columns)));
+    if (!discardsRows) {
+      send(SqlResponse.newBuilder().setColumns(RowMessages.describe(columns)));
+    }
   }
 
   @Override
   public void rows(List<OutputColumn> columns, Batch rows) {
-    new RowMessages(columns, asText, context.get())
-        .send(rows, message -> send(SqlResponse.newBuilder().setRows(message)));
+    if (!discardsRows) {
+      new RowMessages(columns, asText, context.get())
+          .send(rows, message -> send(SqlResponse.newBuilder().setRows(message)));
+    }
   }
 
   @Override

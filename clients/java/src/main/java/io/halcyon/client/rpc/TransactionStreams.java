@@ -2,19 +2,15 @@ package io.halcyon.client.rpc;
 
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.StreamObserver;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.proto.v1.OneShotRequest;
-import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.TransactionsGrpc;
 import io.halcyon.proto.v1.TxnStatusRequest;
 import io.halcyon.proto.v1.TxnStatusResponse;
 import io.halcyon.rpc.Failures;
-import io.halcyon.rpc.trace.TraceHeader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Opens transaction sessions, runs programs, and looks up the status of requests. Thread-safe.
+/// Opens transaction sessions and looks up the status of requests. Thread-safe.
 public final class TransactionStreams {
   private final RouterChannels channels;
 
@@ -36,18 +32,8 @@ public final class TransactionStreams {
   /// Looks up a request's outcome at a router. The future fails with a {@link HalcyonException}.
   public CompletableFuture<TxnStatusResponse> status(
       int router, TxnStatusRequest request, long timeoutMillis) {
-    Answered<TxnStatusResponse> answered = new Answered<>();
+    UnaryAnswer<TxnStatusResponse> answered = new UnaryAnswer<>("transactions");
     stub(router, timeoutMillis).status(request, answered);
-    return answered.future;
-  }
-
-  /// Runs a whole transaction at a router; the future fails with a {@link HalcyonException}.
-  public CompletableFuture<OneShotResponse> execute(
-      int router, OneShotRequest request, long timeoutMillis, String traceparent) {
-    Answered<OneShotResponse> answered = new Answered<>();
-    TransactionsGrpc.newStub(TraceHeader.attach(ready(router), traceparent))
-        .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
-        .execute(request, answered);
     return answered.future;
   }
 
@@ -62,26 +48,6 @@ public final class TransactionStreams {
   private TransactionsGrpc.TransactionsStub stub(int router, long timeoutMillis) {
     return TransactionsGrpc.newStub(ready(router))
         .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
-  }
-
-  /// Completes a future with the response of a unary call.
-  private static final class Answered<R> implements StreamObserver<R> {
-    private final CompletableFuture<R> future = new CompletableFuture<>();
-
-    @Override
-    public void onNext(R response) {
-      future.complete(response);
-    }
-
-    @Override
-    public void onError(Throwable thrown) {
-      future.completeExceptionally(new HalcyonException(TransactionStream.failure(thrown), thrown));
-    }
-
-    @Override
-    public void onCompleted() {
-      future.completeExceptionally(new HalcyonException(TransactionStream.ENDED));
-    }
   }
 
   private ManagedChannel ready(int router) {

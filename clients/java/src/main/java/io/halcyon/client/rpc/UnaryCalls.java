@@ -1,14 +1,16 @@
 package io.halcyon.client.rpc;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.rpc.trace.TraceHeader;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Makes single attempts of blocking calls of the key-value, lease and lock services. Thread-safe.
+/// Makes single attempts of unary calls. Thread-safe.
 public final class UnaryCalls {
   private final RouterChannels channels;
 
@@ -22,15 +24,33 @@ public final class UnaryCalls {
   ///   router reported the failure
   public <Q, R> R call(
       int router, UnaryMethod<Q, R> method, Q request, long timeoutNanos, String traceparent) {
-    ManagedChannel channel = channels.channel(router);
-    channel.resetConnectBackoff(); // the caller applies its own backoff
-    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
     try {
       return ClientCalls.blockingUnaryCall(
-          TraceHeader.attach(channel, traceparent), method.descriptor, options, request);
+          channel(router, traceparent), method.descriptor, within(timeoutNanos), request);
     } catch (StatusRuntimeException e) {
       throw new HalcyonException(
           TransactionStream.failure(e, method.descriptor.getFullMethodName()), e);
     }
+  }
+
+  /// Like [#call], without blocking. The future fails with a [HalcyonException].
+  public <Q, R> CompletableFuture<R> start(
+      int router, UnaryMethod<Q, R> method, Q request, long timeoutNanos, String traceparent) {
+    UnaryAnswer<R> answer = new UnaryAnswer<>(method.descriptor.getFullMethodName());
+    ClientCalls.asyncUnaryCall(
+        channel(router, traceparent).newCall(method.descriptor, within(timeoutNanos)),
+        request,
+        answer);
+    return answer.future;
+  }
+
+  private Channel channel(int router, String traceparent) {
+    ManagedChannel channel = channels.channel(router);
+    channel.resetConnectBackoff(); // the caller applies its own backoff
+    return TraceHeader.attach(channel, traceparent);
+  }
+
+  private static CallOptions within(long timeoutNanos) {
+    return CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
   }
 }

@@ -12,6 +12,7 @@ import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -63,10 +64,68 @@ public final class ReusableStatement {
       Function<List<SqlType>, @Nullable Object[]> parameters,
       long bytes,
       Client client) {
-    session
-        .statistics()
-        .begin(statement, text)
-        .run(() -> execute(session, parameters, bytes, client));
+    counted(session, () -> execute(session, parameters, bytes, client));
+  }
+
+  /// Runs the statement once for each set of parameters, as a driver's batch does
+  /// (docs/internals/sql-execution.md#batches). The caller must then commit the implicit
+  /// transaction, or report a failure to the session.
+  ///
+  /// @param executions each returns the parameter values, as for [#run]
+  public void runEach(
+      SqlSession session,
+      List<Function<List<SqlType>, @Nullable Object[]>> executions,
+      Client client) {
+    Prepared bound = session.prepare(statement, declared);
+    if (bound == null) {
+      UtilityStatements utility = session.utilityStatements();
+      List<SqlType> types = utility.parameters(statement, declared);
+      for (var each : executions) {
+        counted(
+            session, () -> utility.run(statement, text, types, each.apply(types), client, false));
+      }
+      return;
+    }
+    List<@Nullable Object[]> values = new ArrayList<>();
+    SqlError invalid = null;
+    try {
+      executions.forEach(each -> values.add(each.apply(bound.parameters())));
+    } catch (SqlError e) {
+      invalid = e; // raised in its turn, since an earlier execution may fail first
+    }
+    runEach(session, bound, values, client);
+    if (invalid != null) {
+      throw invalid;
+    }
+  }
+
+  private void runEach(
+      SqlSession session, Prepared bound, List<@Nullable Object[]> values, Client client) {
+    BatchExecution rest = null;
+    for (int i = 0; i < values.size(); i++) {
+      // The engine combines only executions that follow one in the same transaction.
+      if (i == 1 && values.size() > 2 && bound.isBatchable()) {
+        try (var _ = session.startStatementTimeout()) {
+          rest = session.executeEach(bound, values.subList(1, values.size()));
+        }
+      }
+      BatchExecution batch = rest;
+      int index = i - 1;
+      PortalExecution execution =
+          session.portal(
+              bound, text, values.get(i), false, () -> batch == null ? null : batch.result(index));
+      counted(
+          session,
+          () -> {
+            try (var _ = session.startStatementTimeout()) {
+              var _ = execution.fetch(Long.MAX_VALUE, client);
+            }
+          });
+    }
+  }
+
+  private void counted(SqlSession session, Runnable execution) {
+    session.statistics().begin(statement, text).run(execution);
   }
 
   private void execute(

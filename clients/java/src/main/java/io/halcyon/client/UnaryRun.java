@@ -1,44 +1,40 @@
 package io.halcyon.client;
 
-import io.halcyon.client.rpc.TransactionStreams;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.wire.MalformedFrameException;
-import io.halcyon.proto.v1.OneShotRequest;
-import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.rpc.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// The retry loop of one program. It makes attempts with the same request ID until it gets a
-/// response, a non-retryable failure, or reaches the deadline.
+/// The retry loop of one asynchronous unary call. It makes attempts with the same request ID until
+/// it gets a response, a non-retryable failure, or reaches the deadline.
 ///
 /// Only one attempt is in flight at a time, so the state needs no lock. The channel and the timers
 /// hand the object safely between threads.
-final class ProgramCall implements Session.Call {
+final class UnaryRun<Q, R, T> implements Session.Call {
   private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final Session session;
   private final String traceparent;
-  private final OneShotRequest request;
+  private final UnaryCall<Q, R, T> call;
   private final long deadlineNanos;
-  private final CompletableFuture<ProgramResult> future = new CompletableFuture<>();
+  private final CompletableFuture<T> future = new CompletableFuture<>();
   private int router;
   private int attempts;
   private long sentNanos;
   private boolean open;
 
-  /// @param request has no request ID if the program is read-only
-  ProgramCall(Session session, OneShotRequest request, Duration timeout) {
+  UnaryRun(Session session, UnaryCall<Q, R, T> call, Duration timeout) {
     this.session = session;
     this.traceparent = session.traceparent();
-    this.request = request;
+    this.call = call;
     this.deadlineNanos = session.nowNanos() + timeout.toNanos();
     this.router = session.anyRouter();
   }
 
-  CompletableFuture<ProgramResult> future() {
+  CompletableFuture<T> future() {
     return future;
   }
 
@@ -50,16 +46,19 @@ final class ProgramCall implements Session.Call {
     }
     attempts++;
     sentNanos = session.nowNanos();
-    long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - sentNanos);
-    if (session.transactions().routers() > 1) {
-      millis =
-          Math.min(
-              millis, TimeUnit.NANOSECONDS.toMillis(session.attemptTimeout().nanos(sentNanos)));
+    long nanos = deadlineNanos - sentNanos;
+    if (session.transactions().routers() > 1 && call.kind() != UnaryCall.Kind.BULK_WRITE) {
+      nanos = Math.min(nanos, session.attemptTimeout().nanos(sentNanos));
     }
     var ignored =
         session
-            .transactions()
-            .execute(router, request, Math.max(1, millis), traceparent)
+            .unary()
+            .start(
+                router,
+                call.method(),
+                call.request(),
+                Math.max(PAUSE_NANOS_MIN, nanos),
+                traceparent)
             .whenComplete((response, thrown) -> {
               if (thrown == null) {
                 answered(response);
@@ -69,12 +68,15 @@ final class ProgramCall implements Session.Call {
             });
   }
 
-  private void answered(OneShotResponse response) {
-    session.attemptTimeout().onResponse(sentNanos, session.nowNanos());
+  private void answered(R response) {
+    // The time of a bulk write says nothing about the cluster's latency.
+    if (call.kind() != UnaryCall.Kind.BULK_WRITE) {
+      session.attemptTimeout().onResponse(sentNanos, session.nowNanos());
+    }
     session.succeeded();
-    ProgramResult result;
+    T result;
     try {
-      result = ProgramMessages.result(response);
+      result = call.decoder().apply(response);
     } catch (MalformedFrameException e) {
       end(new Failure.Internal("unreadable answer: " + e.getMessage()));
       return;
@@ -92,11 +94,7 @@ final class ProgramCall implements Session.Call {
         .attemptTimeout()
         .onFailure(
             failure, attempts, session.transactions().routers(), sentNanos, session.nowNanos());
-    // Without a response from the router, the attempt's outcome is unknown. `Unsupported` from a
-    // router that lacks the service counts as a response.
-    boolean unanswered =
-        !TransactionStreams.answered(thrown) && !(failure instanceof Failure.Unsupported);
-    open |= request.hasRequestId() && RetryRules.leavesOpen(failure, unanswered);
+    open |= call.kind() != UnaryCall.Kind.READ && RetryRules.unaryLeavesOpen(failure, thrown);
     if (RetryRules.blamesRouter(failure)) {
       router = (router + 1) % session.transactions().routers();
     }
@@ -125,12 +123,10 @@ final class ProgramCall implements Session.Call {
     end(conclusion(failure, false));
   }
 
-  /// A conflict in the last attempt does not rule out that an earlier, unacknowledged attempt
-  /// committed.
   private Failure conclusion(Failure last, boolean timedOut) {
-    return open && last instanceof Failure.OfTransaction
-        ? new Failure.Ambiguous(last.message())
-        : RetryRules.conclusion(last, open, timedOut);
+    return last instanceof Failure.WrongValue && call.kind() != UnaryCall.Kind.PROGRAM
+        ? last
+        : RetryRules.unaryConclusion(last, open, timedOut);
   }
 
   private void end(Failure failure) {

@@ -1,0 +1,156 @@
+package io.halcyon.integration.sql.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.halcyon.client.Fence;
+import io.halcyon.client.HalcyonClient;
+import io.halcyon.client.HeldLock;
+import io.halcyon.client.KeyRange;
+import io.halcyon.client.Lease;
+import io.halcyon.client.Program;
+import io.halcyon.client.SqlClient;
+import io.halcyon.client.SqlEnum;
+import io.halcyon.client.SqlException;
+import io.halcyon.client.SqlRow;
+import io.halcyon.client.SqlSession;
+import io.halcyon.client.Write;
+import io.halcyon.client.WriteOptions;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.testkit.SharedCluster;
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// The Java client's NULLs, arrays, enums, batches and asynchronous writes with options.
+class ClientValuesIT {
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+
+  private final SqlClient sql = CLUSTER.sql();
+
+  enum Mood implements SqlEnum {
+    SAD,
+    SO_SO;
+
+    @Override
+    public String label() {
+      return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+  }
+
+  @Test
+  void nullIsReadWithoutAnException() {
+    SqlRow row = sql.query("SELECT NULL::int AS n, 7::bigint AS seven, NULL::int[] AS a").get(0);
+    assertThat(row.get("n", Integer.class)).isNull();
+    assertThat(row.getOptional("n", long.class)).isEmpty();
+    assertThat(row.getList("a", Integer.class)).isNull();
+    assertThat(row.getOptional("seven", Integer.class)).hasValue(7);
+    assertThatThrownBy(() -> row.getInt("n")).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> row.get("n", Thread.class)).hasMessageContaining("java.lang.Thread");
+  }
+
+  @Test
+  void arraysAndEnumsComeBackAsTheyWere() {
+    sql.update("CREATE TYPE mood AS ENUM ('sad', 'so so')");
+    sql.update(
+        "CREATE TABLE kinds (t text[], g bigint[], b bytea[], z timestamptz[], m mood, ms mood[], d text)");
+    List<?> texts = Arrays.asList("", "NULL", null, "a,b", "{\"\\}", " ü ");
+    byte[][] blobs = {{0, -1, '\\', 'a'}, {}};
+    Instant[] moments = {Instant.parse("2024-02-29T12:34:56.789Z")};
+    sql.update(
+        "INSERT INTO kinds VALUES ($1, $2, $3, $4, $5, $6, $7)",
+        texts,
+        new int[][] {{1, 2}, {3, 4}},
+        blobs,
+        moments,
+        Mood.SO_SO,
+        Mood.values(),
+        DayOfWeek.MONDAY);
+
+    SqlRow row = sql.query("SELECT * FROM kinds WHERE m = ANY($1)", List.of(Mood.SO_SO)).get(0);
+    assertThat(row.getList("t", String.class)).isEqualTo(texts);
+    assertThat(row.get("g", long[][].class)).isDeepEqualTo(new long[][] {{1, 2}, {3, 4}});
+    assertThat(row.get("b", byte[][].class)).isDeepEqualTo(blobs);
+    assertThat(row.get("z", Instant[].class)).containsExactly(moments);
+    assertThat(row.get("m", Mood.class)).isEqualTo(Mood.SO_SO);
+    assertThat(row.get("ms", Mood[].class)).containsExactly(Mood.SAD, Mood.SO_SO);
+    assertThat(row.get("d", DayOfWeek.class)).isEqualTo(DayOfWeek.MONDAY);
+    assertThatThrownBy(() -> row.get("m", DayOfWeek.class)).hasMessageContaining("so so");
+    assertThatThrownBy(() -> row.get("g", long[].class)).hasMessageContaining("dimensions");
+    assertThat(sql.query("SELECT unnest($1)", new long[] {5, 6})).hasSize(2);
+    SqlRow odd = sql.query("SELECT '[0:1]={t,NULL}'::bool[]").get(0);
+    assertThat(odd.getList(0, Boolean.class)).containsExactly(true, null);
+    assertThatThrownBy(() -> odd.get(0, boolean[].class)).hasMessageContaining("element is NULL");
+  }
+
+  @Test
+  void aBatchIsOneTransactionAndNamesTheExecutionThatFailed() {
+    sql.update("CREATE TABLE items (id int PRIMARY KEY, n bigint)");
+    String insert = "INSERT INTO items VALUES ($1, $2)";
+    List<List<?>> rows = new ArrayList<>();
+    for (int id = 0; id < 2_100; id++) {
+      rows.add(Arrays.asList(id, id % 3 == 0 ? null : id));
+    }
+    for (List<?> bad : List.<List<?>>of(List.of(5, 5), List.of("x", 5), List.of(1))) {
+      List<List<?>> failing = new ArrayList<>(rows);
+      failing.set(1_500, bad);
+      assertThat(
+              catchThrowableOfType(SqlException.class, () -> sql.batch(insert, failing))
+                  .batchIndex())
+          .hasValue(1_500);
+      assertThat(sql.query("TABLE items")).isEmpty();
+    }
+
+    assertThat(sql.batch(insert, rows)).hasSize(2_100).containsOnly(1);
+    assertThat(sql.query("SELECT count(n) FROM items").get(0).getLong(0)).isEqualTo(1_400);
+    try (SqlSession session = sql.open()) {
+      String delete = "DELETE FROM items WHERE id < $1 RETURNING id";
+      assertThat(session.batch(delete, List.of(List.of(2), List.of(2L), List.of(5))))
+          .containsExactly(2, 0, 3);
+      assertThatThrownBy(() -> session.batch(insert, List.of(List.of(1, 1), List.of(9, 9))))
+          .hasMessageContaining("23505");
+      assertThat(session.transaction()).isEqualTo(SqlSession.Transaction.NONE);
+    }
+    assertThat(sql.query("TABLE items")).hasSize(2_095);
+  }
+
+  @Test
+  void asynchronousWritesTakeLeasesAndFences() {
+    try (HalcyonClient client = HalcyonClient.connect(CLUSTER.routerAddress())) {
+      var async = client.async();
+      WriteOptions fenced;
+      try (Lease lease = client.leases().grant(Duration.ofMinutes(1));
+          HeldLock lock = client.locks().lock("values/lock", lease.id())) {
+        Fence fence = lock.fence();
+        fenced = WriteOptions.DEFAULT.withFence(fence);
+        async.put("values/a", "1", fenced.withLease(lease.id())).join();
+        async.execute(Program.of(Write.put("values/b", "2")), fenced.withLease(lease.id())).join();
+        async.put("values/c", "3", fenced).join();
+        assertThat(client.count(KeyRange.prefix("values/"))).isEqualTo(3);
+      }
+      for (CompletableFuture<?> stale :
+          List.of(
+              async.put("values/c", "4", fenced),
+              async.delete("values/c", fenced),
+              async.deleteRange(KeyRange.prefix("values/"), fenced),
+              async.execute(Program.of(Write.delete("values/c")), fenced))) {
+        assertThatThrownBy(stale::join)
+            .cause()
+            .isInstanceOfSatisfying(
+                HalcyonException.class,
+                e -> assertThat(e.failure()).isInstanceOf(Failure.WrongValue.class));
+      }
+      var left = async.deleteRange(KeyRange.prefix("values/"), WriteOptions.DEFAULT.withPrevious());
+      assertThat(left.join().previous()).extracting(entry -> entry.text()).containsExactly("3");
+    }
+  }
+}
