@@ -101,6 +101,9 @@ public interface ClusterDriver extends AutoCloseable {
   /// Returns the routers' client addresses, in order.
   List<String> routerAddresses();
 
+  /// Returns the addresses at which the routers serve the PostgreSQL protocol, in order.
+  List<String> routerPostgresAddresses();
+
   /// Returns descriptions of the processes that have exited unexpectedly since the cluster started.
   List<String> unexpectedExits();
 

@@ -330,6 +330,11 @@ public final class LocalCluster implements ClusterDriver {
   }
 
   @Override
+  public List<String> routerPostgresAddresses() {
+    return numbered(spec.routers(), ServerId::router).stream().map(this::postgresAddress).toList();
+  }
+
+  @Override
   public List<String> routerAddresses() {
     return List.copyOf(routerAddresses);
   }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// Runs workloads against a dedicated cluster while injecting faults. It checks the clients'
@@ -38,6 +39,18 @@ public final class ChaosRun {
     this.watcher = watcher;
   }
 
+  /// Lists all routers, so that a subscription fails over between them.
+  private String connectionString() {
+    StringJoiner hosts = new StringJoiner(",");
+    StringJoiner ports = new StringJoiner(",");
+    for (String address : cluster.routerPostgresAddresses()) {
+      int colon = address.lastIndexOf(':');
+      hosts.add(address.substring(0, colon));
+      ports.add(address.substring(colon + 1));
+    }
+    return "host=%s port=%s user=halcyon".formatted(hosts, ports);
+  }
+
   /// @throws IllegalStateException if the cluster does not become ready, or a fault cannot be
   ///   injected
   /// @throws HalcyonException if no router responds at the start
@@ -52,7 +65,11 @@ public final class ChaosRun {
       Chaos chaos = new Chaos(spec, cluster, admin, Optional.ofNullable(monitor));
       Verification verification;
       try (ClientDatabase database =
-          new ClientDatabase(Endpoints.plain(cluster.routerAddresses()), PREFIX, spec.timeout())) {
+          new ClientDatabase(
+              Endpoints.plain(cluster.routerAddresses()),
+              PREFIX,
+              spec.timeout(),
+              connectionString())) {
         verification =
             new Runner(spec.traffic(), database, SystemClock.INSTANCE, watcher)
                 .run(spec.workloads(), chaos, checker);

@@ -85,6 +85,14 @@ public final class VerifyCommand implements Callable<Integer> {
   private List<String> workloads = List.of();
 
   @Option(
+      names = "--source",
+      paramLabel = "SETTINGS",
+      description =
+          "How the routers reach this cluster's PostgreSQL port, as in 'host=r1,r2 port=7432 user=halcyon'."
+              + " The workload subscription needs it, and is otherwise not among all.")
+  private String source = "";
+
+  @Option(
       names = "--time",
       paramLabel = "TIME",
       defaultValue = "30s",
@@ -175,8 +183,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<WorkloadKind> kinds =
-        named("--workload", workloads, WorkloadKind::named, WorkloadKind.values(), titles());
+    List<WorkloadKind> kinds = kinds();
     List<FaultKind> faultKinds =
         named("--fault", faults, FaultKind::named, FaultKind.values(), FaultKind.titles());
     long chosen = seed == null ? Randomness.identity() >>> 16 : seed;
@@ -201,6 +208,18 @@ public final class VerifyCommand implements Callable<Integer> {
         Runtime.getRuntime().removeShutdownHook(release);
       }
     }
+  }
+
+  private List<WorkloadKind> kinds() {
+    List<WorkloadKind> kinds =
+        named("--workload", workloads, WorkloadKind::named, WorkloadKind.values(), titles());
+    if (!source.isBlank()) {
+      return kinds;
+    }
+    if (workloads.contains(WorkloadKind.SUBSCRIPTION.title())) {
+      throw wrong("--workload subscription needs --source");
+    }
+    return kinds.stream().filter(kind -> kind != WorkloadKind.SUBSCRIPTION).toList();
   }
 
   private static List<String> titles() {
@@ -282,7 +301,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
   private ClientDatabase database(Endpoints routers, String range) {
     try {
-      return new ClientDatabase(routers, range, timeout);
+      return new ClientDatabase(routers, range, timeout, source);
     } catch (IllegalArgumentException e) {
       throw wrong(String.valueOf(e.getMessage()));
     }

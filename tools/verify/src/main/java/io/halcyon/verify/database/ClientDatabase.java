@@ -30,6 +30,7 @@ public final class ClientDatabase implements Database {
 
   private final List<HalcyonClient> connections = new ArrayList<>();
   private final String prefix;
+  private final String source;
   private final SqlOptions options;
   private final Set<SqlSchema> schemas = ConcurrentHashMap.newKeySet();
 
@@ -39,6 +40,13 @@ public final class ClientDatabase implements Database {
   /// @param timeout of each call, retries included
   /// @throws IllegalArgumentException if an address or the timeout is wrong
   public ClientDatabase(Endpoints routers, String prefix, Duration timeout) {
+    this(routers, prefix, timeout, "");
+  }
+
+  /// @param source the connection string by which the routers reach the cluster's own PostgreSQL
+  ///   ports; only {@link #publishingSession} needs it
+  public ClientDatabase(Endpoints routers, String prefix, Duration timeout, String source) {
+    this.source = source;
     this.prefix = prefix;
     this.options = SERIALIZABLE.withStatementTimeout(timeout);
     for (int i = 0; i < routers.addresses().size(); i++) {
@@ -80,6 +88,15 @@ public final class ClientDatabase implements Database {
     return rows(number, prefix + "shadowed", Lookup.BY_KEY);
   }
 
+  @Override
+  public Session publishingSession(int number) {
+    if (source.isBlank()) {
+      throw new IllegalStateException("a subscription needs the cluster's connection string");
+    }
+    String name = prefix + "published";
+    return rows(number, name, SqlSchema.of(name).publishedAt(source), Lookup.BY_KEY);
+  }
+
   private Session rows(int number, String name, Lookup lookup) {
     return rows(number, name, SqlSchema.of(name), lookup);
   }
@@ -113,6 +130,9 @@ public final class ClientDatabase implements Database {
   /// @return how many keys there were
   public long erase() {
     HalcyonClient client = connections.getFirst();
+    schemas.stream()
+        .filter(schema -> schema.source() != null)
+        .forEach(schema -> new SqlLedger(client.sql().withoutDeadline(), schema).remove());
     schemas.forEach(schema ->
         schema.removal().forEach(statement -> client.sql().withoutDeadline().update(statement)));
     long erased = 0;

@@ -22,6 +22,9 @@ public interface Database extends AutoCloseable {
   /// Returns the same over tables of their own, which {@link Tables#shadow} may be done to.
   Session shadowedSession(int number);
 
+  /// Returns the same over tables of their own, with a {@link Tables#ledger}.
+  Session publishingSession(int number);
+
   /// Returns whether transactions over several keys are served.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that cannot be found out

@@ -2,19 +2,26 @@ package io.halcyon.verify.database;
 
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// The schema that contains all SQL objects of one run.
 ///
 /// @param pinned whether its pairs are {@link PinnedPairs}, in a tablespace of the same name
-record SqlSchema(String name, boolean pinned) {
+/// @param source the connection string by which the subscriber of its {@link SqlLedger} reaches the
+///   cluster; null if it has none
+record SqlSchema(String name, boolean pinned, @Nullable String source) {
   /// @param prefix of the run's keys, as `verify/mwx0ht9x/`
   static SqlSchema of(String prefix) {
     String word = prefix.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "_");
-    return new SqlSchema("scratch_" + word.replaceAll("_$", ""), false);
+    return new SqlSchema("scratch_" + word.replaceAll("_$", ""), false, null);
   }
 
   SqlSchema pinning() {
-    return new SqlSchema(name, true);
+    return new SqlSchema(name, true, source);
+  }
+
+  SqlSchema publishedAt(String connection) {
+    return new SqlSchema(name, pinned, connection);
   }
 
   /// Qualifies the names in a statement: `@x` stands for the schema's `x`.

@@ -107,6 +107,11 @@ final class SqlTables implements Tables {
   }
 
   @Override
+  public Ledger ledger() {
+    return new SqlLedger(sql, schema);
+  }
+
+  @Override
   public BulkCounter bulkCounter() {
     return new SqlBulkCounter(sql, schema);
   }

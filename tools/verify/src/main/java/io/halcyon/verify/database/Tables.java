@@ -46,6 +46,9 @@ public interface Tables {
 
   BulkCounter bulkCounter();
 
+  /// Only the tables of {@link Database#publishingSession} have one.
+  Ledger ledger();
+
   /// Returns a counter of a few rows whose reads may be stale up to a bound.
   BulkCounter staleCounter(Duration bound);
 

@@ -15,6 +15,7 @@ import io.halcyon.checker.workloads.MonotonicCheck;
 import io.halcyon.checker.workloads.QueueCheck;
 import io.halcyon.checker.workloads.SequenceCheck;
 import io.halcyon.checker.workloads.SetCheck;
+import io.halcyon.checker.workloads.SubscriberCheck;
 import io.halcyon.checker.workloads.WorkloadCheck;
 import io.halcyon.checker.workloads.WorkloadVerdict;
 import io.halcyon.checker.workloads.WriteSkewCheck;
@@ -71,6 +72,7 @@ public final class HistoryChecker {
           List.of(promise(history, new QueueCheck(QueueWorkload.QUEUE, QueueWorkload.TAKEN, true)));
       case SEQUENCE -> List.of(promise(history, new SequenceCheck(SequenceWorkload.GIVEN, true)));
       case FEED, SQL_FEED -> List.of(promise(history, new EmptyListCheck(FeedWorkload.WRONG)));
+      case SUBSCRIPTION -> List.of(promise(history, new SubscriberCheck()));
       case FENCING -> List.of(promise(history, new FencingCheck()));
       case BOOKINGS -> List.of(promise(history, new EmptyListCheck(BookingsWorkload.WRONG)));
       case CONSTRAINTS, TRIGGERS ->

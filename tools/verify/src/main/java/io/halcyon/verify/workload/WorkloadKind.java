@@ -40,7 +40,11 @@ public enum WorkloadKind {
   BULK("bulk", "an update of thousands of indexed rows is atomic and is not lost", true),
   FENCING(
       "fencing", "the write of a paused lock holder is refused once it has lost the lock", true),
-  STALE_READS("stale-reads", "a stale read sees one snapshot, no older than its bound", true);
+  STALE_READS("stale-reads", "a stale read sees one snapshot, no older than its bound", true),
+  SUBSCRIPTION(
+      "subscription",
+      "a subscriber shows only states that its publisher had, and catches up",
+      true);
 
   private final String title;
   private final String promise;
@@ -100,6 +104,7 @@ public enum WorkloadKind {
           case BOOKINGS -> new BookingsWorkload(context);
           case BULK -> new BulkWorkload(context);
           case STALE_READS -> new StaleReadsWorkload(context);
+          case SUBSCRIPTION -> new SubscriptionWorkload(context);
           case JOBS, PINNED -> new JobsWorkload(new ListAppendWorkload(context));
           case SCANS -> new ScansWorkload(new ListAppendWorkload(context));
         };
@@ -143,7 +148,8 @@ public enum WorkloadKind {
           TRIGGERS,
           BOOKINGS,
           BULK,
-          STALE_READS ->
+          STALE_READS,
+          SUBSCRIPTION ->
           true;
     };
   }
@@ -154,6 +160,7 @@ public enum WorkloadKind {
         switch (this) {
           case JOBS -> database.reshapedSession(number);
           case PINNED -> database.pinnedSession(number);
+          case SUBSCRIPTION -> database.publishingSession(number);
           case SCANS -> database.scanningSession(number);
           case TRIGGERS -> database.shadowedSession(number);
           default -> overSql() ? database.sqlSession(number) : database.session(number);

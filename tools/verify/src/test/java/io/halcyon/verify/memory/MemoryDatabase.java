@@ -64,6 +64,11 @@ public final class MemoryDatabase implements Database {
   }
 
   @Override
+  public Session publishingSession(int number) {
+    return sqlSession(number);
+  }
+
+  @Override
   public Session shadowedSession(int number) {
     return schema("shadowed").session(number);
   }

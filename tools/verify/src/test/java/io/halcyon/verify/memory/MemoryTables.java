@@ -1,6 +1,7 @@
 package io.halcyon.verify.memory;
 
 import io.halcyon.verify.database.BulkCounter;
+import io.halcyon.verify.database.Ledger;
 import io.halcyon.verify.database.PaddedSession;
 import io.halcyon.verify.database.Session;
 import io.halcyon.verify.database.Tables;
@@ -60,6 +61,11 @@ final class MemoryTables implements Tables {
       txn.put("sequence", Long.toString(next));
       return next;
     });
+  }
+
+  @Override
+  public Ledger ledger() {
+    return new MemoryLedger(new PaddedSession(session));
   }
 
   @Override
