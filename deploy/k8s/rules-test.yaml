@@ -17,6 +17,11 @@ tests:
       - {series: 'halcyon_router_backup_age_seconds', values: 90000x30}
       - {series: 'halcyon_router_backup_continuous_lag_seconds', values: 60x30}
       - {series: 'halcyon_router_history_protected_ratio', values: 0.4x30}
+      - {series: 'halcyon_router_subscriptions_stopped', values: 0x30}
+      - {series: 'halcyon_router_subscriptions_retrying', values: 0x27 1x2}
+      - {series: 'halcyon_router_subscriptions_lag_seconds', values: 30x30}
+      - {series: 'halcyon_router_slots_lag_seconds', values: 3000x30}
+      - {series: 'halcyon_router_slots_lost', values: 0x30}
       - {series: 'halcyon_router_erasure_pending_seconds', values: 600x30}
       - {series: 'halcyon_router_placement_rules_unmet', values: 0x25 1x4}
     promql_expr_test:
@@ -39,6 +44,11 @@ tests:
       - {series: 'halcyon_router_backup_age_seconds', values: 95000x30}
       - {series: 'halcyon_router_backup_continuous_lag_seconds', values: 30+60x30}
       - {series: 'halcyon_router_history_protected_ratio', values: 0.8x30}
+      - {series: 'halcyon_router_subscriptions_stopped', values: 1x30}
+      - {series: 'halcyon_router_subscriptions_retrying', values: 1x30}
+      - {series: 'halcyon_router_subscriptions_lag_seconds', values: 30+60x30}
+      - {series: 'halcyon_router_slots_lag_seconds', values: 4000x30}
+      - {series: 'halcyon_router_slots_lost', values: 1x30}
       - {series: 'halcyon_router_erasure_pending_seconds', values: 22000x30}
       - {series: 'halcyon_router_placement_rules_unmet', values: 1x30}
     promql_expr_test:
@@ -56,5 +66,10 @@ tests:
           - {labels: '{alertname="HalcyonBackupTooOld"}', value: 1}
           - {labels: '{alertname="HalcyonContinuousBackupLag"}', value: 1}
           - {labels: '{alertname="HalcyonProtectedHistoryNearBound"}', value: 1}
+          - {labels: '{alertname="HalcyonSubscriptionStopped"}', value: 1}
+          - {labels: '{alertname="HalcyonSubscriptionRetrying"}', value: 1}
+          - {labels: '{alertname="HalcyonSubscriptionLag"}', value: 1}
+          - {labels: '{alertname="HalcyonReplicationSlotLag"}', value: 1}
+          - {labels: '{alertname="HalcyonReplicationSlotLost"}', value: 1}
           - {labels: '{alertname="HalcyonErasureStalled"}', value: 1}
           - {labels: '{alertname="HalcyonPlacementRuleUnmet"}', value: 1}

@@ -164,8 +164,43 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: A backup or change feed has used {{ $value | humanizePercentage }} of the time for which its history is protected.
+          summary: A backup, change feed or replication slot has used {{ $value | humanizePercentage }} of the time for which its history is protected.
           runbook: docs/operate/runbooks.md#halcyonprotectedhistorynearbound
+      - alert: HalcyonSubscriptionStopped
+        expr: max by (namespace) (halcyon_router_subscriptions_stopped > 0)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "An error has stopped {{ $value }} subscriptions."
+          runbook: docs/operate/runbooks.md#halcyonsubscriptionstopped
+      - alert: HalcyonSubscriptionRetrying
+        expr: max by (namespace) (halcyon_router_subscriptions_retrying > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} subscriptions cannot read from their source."
+          runbook: docs/operate/runbooks.md#halcyonsubscriptionretrying
+      - alert: HalcyonSubscriptionLag
+        expr: max by (namespace) (halcyon_router_subscriptions_lag_seconds > 60)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A subscription is {{ $value | humanizeDuration }} behind its source.
+          runbook: docs/operate/runbooks.md#halcyonsubscriptionlag
+      - alert: HalcyonReplicationSlotLag
+        expr: max by (namespace) (halcyon_router_slots_lag_seconds > 3600)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A replication slot holds {{ $value | humanizeDuration }} of history.
+          runbook: docs/operate/runbooks.md#halcyonreplicationslotlag
+      - alert: HalcyonReplicationSlotLost
+        expr: max by (namespace) (halcyon_router_slots_lost > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} replication slots are lost."
+          runbook: docs/operate/runbooks.md#halcyonreplicationslotlost
       - alert: HalcyonErasureStalled
         expr: max by (namespace) (halcyon_router_erasure_pending_seconds) > 6 * 3600
         for: 15m

@@ -1,7 +1,13 @@
 package io.halcyon.router;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.router.activity.CarrierScheduler;
 import io.halcyon.router.admin.ClusterSummary;
+import io.halcyon.router.health.RecentReplicationStatus;
+import io.halcyon.router.health.ReplicationStatus;
+import io.halcyon.router.health.ReplicationStatus.Slot;
+import io.halcyon.router.health.ReplicationStatus.Subscription;
+import io.halcyon.router.health.SqlCheck;
 import io.halcyon.router.history.HistoryGauges;
 import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.kv.Admission;
@@ -73,6 +79,53 @@ final class RouterGauges {
         "halcyon.router.room.evictions",
         "Stalled clients whose memory reservation was revoked",
         pool::evictions);
+  }
+
+  static void register(
+      RouterMetrics metrics, SqlCheck.Queries queries, ClusterView view, PhysicalClock clock) {
+    var recent =
+        new RecentReplicationStatus(
+            () ->
+                ReplicationStatus.appliesTo(view.current().state())
+                    ? ReplicationStatus.read(queries)
+                    : ReplicationStatus.NONE,
+            clock);
+    metrics.gauge(
+        "halcyon.router.subscriptions.stopped",
+        "Subscriptions that an error has stopped or disabled",
+        () ->
+            recent.measure(
+                all -> all.subscriptions().stream().filter(Subscription::isStopped).count()));
+    metrics.gauge(
+        "halcyon.router.subscriptions.retrying",
+        "Subscriptions whose source or cluster is unavailable",
+        () ->
+            recent.measure(
+                all -> all.subscriptions().stream().filter(Subscription::isRetrying).count()));
+    metrics.gauge(
+        "halcyon.router.subscriptions.lag.seconds",
+        "Greatest lag of an enabled subscription",
+        () ->
+            recent.measure(all ->
+                all.subscriptions().stream()
+                    .filter(each -> !each.isDisabled())
+                    .mapToDouble(Subscription::lagSeconds)
+                    .max()
+                    .orElse(0)));
+    metrics.gauge(
+        "halcyon.router.slots.lost",
+        "Replication slots whose history has expired",
+        () -> recent.measure(all -> all.slots().stream().filter(Slot::lost).count()));
+    metrics.gauge(
+        "halcyon.router.slots.lag.seconds",
+        "Greatest lag of a replication slot that is not lost, which is the history that slots hold",
+        () ->
+            recent.measure(all ->
+                all.slots().stream()
+                    .filter(each -> !each.lost())
+                    .mapToDouble(Slot::lagSeconds)
+                    .max()
+                    .orElse(0)));
   }
 
   static void register(RouterMetrics metrics, ProcessMemory memory) {

@@ -82,6 +82,8 @@ public final class Console {
                     clock,
                     SHORT_LIFETIME,
                     () -> HotKeysJson.of(admin.cluster(), activity.keys()::of)),
+            "/subscriptions.json", new CachedPage(clock, SHORT_LIFETIME, sql::subscriptions),
+            "/slots.json", new CachedPage(clock, SHORT_LIFETIME, sql::slots),
             "/jobs.json", new CachedPage(clock, SHORT_LIFETIME, sql::jobs));
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.router.activity.Redaction;
+import io.halcyon.router.health.ReplicationStatus;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.sql.SystemQueries;
 import io.halcyon.router.sql.SystemQueries.Result;
@@ -84,8 +85,23 @@ public final class SqlReports {
     return Json.object(json -> write(json, queries.run(DatabaseDescriptor.FIRST, JOBS)));
   }
 
+  String subscriptions() {
+    return listing(ReplicationStatus.SUBSCRIPTION_COLUMNS, "halcyon_subscriptions");
+  }
+
+  String slots() {
+    return listing(ReplicationStatus.SLOT_COLUMNS, "pg_replication_slots");
+  }
+
+  private String listing(String columns, String view) {
+    String query =
+        "SELECT %s, count(*) OVER () AS total FROM %s ORDER BY 2, 1 LIMIT 200"
+            .formatted(columns, view);
+    return Json.object(json -> write(json, queries.run(DatabaseDescriptor.FIRST, query)));
+  }
+
   /// Runs a query of a health check; see `SqlCheck.Queries`.
-  List<Map<String, String>> check(String sql) {
+  public List<Map<String, String>> check(String sql) {
     try {
       return queries.run(DatabaseDescriptor.FIRST, sql).rows().stream()
           .map(row ->

@@ -196,7 +196,7 @@ public final class Erasure {
         var _ = cluster.change(HistoryChange.newBuilder().setRelease(protection.getName()));
       } else {
         obstacles.add(
-            "'%s' protects older history (run that backup or feed now, or use --force)"
+            "'%s' protects older history (run that backup or feed now, advance or drop that slot, or use --force)"
                 .formatted(protection.getName()));
       }
     }

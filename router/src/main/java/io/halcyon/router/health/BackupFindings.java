@@ -61,7 +61,7 @@ final class BackupFindings {
     return audience == Audience.PUBLIC ? "backup" : "backup " + backup.getPlace();
   }
 
-  private static String text(Duration age) {
+  static String text(Duration age) {
     return (age.toHours() == 0 ? "" : age.toHours() + " h ") + age.toMinutesPart() + " min";
   }
 }

@@ -25,7 +25,9 @@ public final class HealthChecks {
     // SQL would wait for a shard that has no leader.
     if (findings.stream().noneMatch(each -> each.severity() == Finding.Severity.CRITICAL)) {
       for (SqlCheck check : SqlCheck.values()) {
-        findings.addAll(sql.apply(check));
+        if (check != SqlCheck.REPLICATION || ReplicationStatus.appliesTo(cluster.getState())) {
+          findings.addAll(sql.apply(check));
+        }
       }
     }
     findings.sort(Comparator.comparing(Finding::severity));

@@ -9,7 +9,8 @@ import java.util.Map;
 /// The health checks that query system views.
 public enum SqlCheck {
   LOCKS,
-  INDEXES;
+  INDEXES,
+  REPLICATION;
 
   /// Runs queries with a superuser's privileges.
   @FunctionalInterface
@@ -26,6 +27,7 @@ public enum SqlCheck {
       return switch (this) {
         case LOCKS -> BlockedSessions.of(queries, audience);
         case INDEXES -> IndexFindings.of(queries, audience);
+        case REPLICATION -> ReplicationFindings.of(ReplicationStatus.read(queries), audience);
       };
     } catch (HalcyonException e) {
       return notChecked(audience == Audience.PUBLIC ? "the query failed" : e.failure().message());
@@ -41,7 +43,7 @@ public enum SqlCheck {
             "not checked: " + why,
             switch (this) {
               case LOCKS -> "see halcyon admin txn list --blocked";
-              case INDEXES -> "run halcyon doctor again later";
+              case INDEXES, REPLICATION -> "run halcyon doctor again later";
             }));
   }
 }

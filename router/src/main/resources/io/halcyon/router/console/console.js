@@ -2,7 +2,7 @@
 import { showCluster } from "./cluster.js";
 import { $, element } from "./dom.js";
 import { showHistory } from "./history.js";
-import { showActivity, showConnections, showHotKeys, showJobs, showStatements, showTables } from "./sql.js";
+import { showActivity, showConnections, showHotKeys, showJobs, showSlots, showStatements, showSubscriptions, showTables } from "./sql.js";
 
 const TIMEOUT_MILLIS = 20e3;
 const links = [...document.querySelectorAll("nav a")];
@@ -27,6 +27,8 @@ const sources = [
   { path: "tables.json", query: () => "?database=" + encodeURIComponent($("database").value), pages: ["tables"], seconds: 10, show: showTables },
   { path: "hot-keys.json", pages: ["tables"], seconds: 4, show: showHotKeys },
   { path: "jobs.json", pages: ["jobs"], seconds: 2, show: showJobs },
+  { path: "subscriptions.json", pages: ["replication"], seconds: 2, show: showSubscriptions },
+  { path: "slots.json", pages: ["replication"], seconds: 2, show: showSlots },
 ];
 const isNeeded = source => !source.pages || source.pages.includes(page);
 

@@ -1,4 +1,4 @@
-// Statements, connections, tables and jobs: the pages for superusers.
+// Statements, connections, tables, jobs and replication: the pages for superusers.
 import { $, clockTime, code, column, count, duration, element, note, numeric, parent, size, table } from "./dom.js";
 
 const SQL = column("Statement", "sql", text => parent("div", "clipped", code(text)), "wide");
@@ -109,3 +109,25 @@ export const showJobs = listing("job-list", "unfinished and recent ones", "No sc
   column("Job", "id"), column("Status", "status", status), name("Table, user", "table", "user"), SQL,
   column("Progress", "fraction", value => element("progress", null, { value, title: `${Math.round(100 * value)} %` })),
   numeric("Rows", "rows"), column("Started", "createdMillis", at => new Date(at).toLocaleString(), "soft"), numeric("Time", "millis", duration)]);
+
+// ---- replication
+
+const seconds = value => duration(1000 * Math.max(0, value));
+
+function subscriptionState(text, { errorCode, errorTable }) {
+  const kind = { following: "good", stopped: "bad", retrying: "warn", disabled: errorCode ? "bad" : "soft" }[text] ?? "";
+  const error = errorCode ? `${errorCode}${errorTable ? ` in ${errorTable}` : ""}; halcyon_subscriptions has the error` : "";
+  return [element("span", text, { class: kind }), note(error)];
+}
+export const showSubscriptions = listing("subscription-list", "the first by database and name", "No subscriptions.", [
+  name("Subscription, database", "name", "database"), column("State", "state", subscriptionState, "wide"),
+  numeric("Lag", "lagSeconds", seconds), numeric("Tables copied", "tablesCopied", (copied, row) => `${count(copied)} of ${count(row.tables)}`),
+  numeric("Transactions", "transactions")]);
+
+function slotState(status, { active }) {
+  const [text, kind] = status === "lost" ? ["lost", "bad"] : active ? ["active", "good"] : ["no reader", "warn"];
+  return element("span", text, { class: kind });
+}
+export const showSlots = listing("slot-list", "the first by database and name", "No replication slots.", [
+  name("Slot, database", "name", "database"), column("State", "status", slotState, "wide"),
+  numeric("Lag and held history", "lagSeconds", seconds), numeric("Lost in", "secondsLeft", seconds)]);

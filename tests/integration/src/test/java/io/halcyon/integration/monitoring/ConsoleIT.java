@@ -62,7 +62,9 @@ class ConsoleIT {
           "connections",
           "tables",
           "hot-keys",
-          "jobs");
+          "jobs",
+          "subscriptions",
+          "slots");
   private static EmbeddedCluster cluster;
   private static String guarded;
 

@@ -1,0 +1,52 @@
+package io.halcyon.router.health;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads the replication status on demand for gauges, which must answer while SQL is unavailable.
+/// Thread-safe.
+public final class RecentReplicationStatus {
+  private static final Logger log = LoggerFactory.getLogger(RecentReplicationStatus.class);
+  private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long WAIT_MILLIS = 500;
+
+  private final Supplier<ReplicationStatus> read;
+  private final PhysicalClock clock;
+  private volatile @Nullable ReplicationStatus latest;
+  private @Nullable CompletableFuture<Boolean> run; // guarded by this
+  private long startedNanos; // guarded by this
+
+  public RecentReplicationStatus(Supplier<ReplicationStatus> read, PhysicalClock clock) {
+    this.read = read;
+    this.clock = clock;
+  }
+
+  /// Returns a figure of the status; NaN before the first reading and after a failed one. Blocks
+  /// for half a second at most.
+  public synchronized double measure(ToDoubleFunction<ReplicationStatus> figure) {
+    if (run == null || (run.isDone() && clock.monotonicNanos() - startedNanos > LIFETIME_NANOS)) {
+      startedNanos = clock.monotonicNanos();
+      run = CompletableFuture.supplyAsync(this::refresh, Thread::startVirtualThread);
+      var _ = run.copy().completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
+    }
+    ReplicationStatus status = latest;
+    return status == null ? Double.NaN : figure.applyAsDouble(status);
+  }
+
+  private boolean refresh() {
+    try {
+      latest = read.get();
+    } catch (HalcyonException e) {
+      latest = null;
+      log.atDebug().setCause(e).log("the replication status is unavailable");
+    }
+    return true;
+  }
+}
