@@ -1,10 +1,15 @@
 package io.halcyon.sql.engine.schemachange;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
+import io.halcyon.sql.restore.TableRestore;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,5 +98,54 @@ class ContainerTypesTest {
     sql.toCopy.clear();
     sql.toCopy.add("(-1)\n".getBytes(StandardCharsets.UTF_8));
     assertThat(state("copy t from stdin")).isEqualTo("! 23514");
+  }
+
+  @Test
+  void shardsFilterRowsThatHaveSuchColumns() {
+    sql.run(
+        """
+        create type mood as enum ('low', 'high'); create type span as range (subtype = uuid);
+        create type pair as (m mood, tags text[]); create table t (id int primary key, n int, s span[]);
+        insert into t select i, i % 50, '{empty}' from generate_series(1, 200) i;
+        alter table t add p pair default '(high,{x})'
+        """);
+    String query = "select p::text || s::text from t where n = 7";
+    assertThat(sql.run(query)).hasSize(4).containsOnly("(high,{x}){empty}");
+    storage.evaluates = false;
+    assertThat(sql.run(query)).hasSize(4).containsOnly("(high,{x}){empty}");
+  }
+
+  @Test
+  void aRestoredTableBringsItsTypes() {
+    sql.run(
+        """
+        create type span as range (subtype = time); create domain d as int;
+        create type pair as (gone int, n d, m span_multirange); alter type pair drop attribute gone;
+        create table r (x int);
+        create table t (p pair[], r r, a time, b time, exclude using gist (span(a, b) with &&))
+        """);
+    SavedCatalog saved =
+        SavedCatalog.read(
+            storage.committed().entrySet().stream()
+                .filter(row -> SavedCatalog.contains(row.getKey()))
+                .map(row -> new SavedCatalog.Row(row.getKey(), row.getValue()))
+                .toList());
+    sql.run("drop table r, t; drop type pair");
+    assertThatThrownBy(() -> new TableRestore(saved, List.of("t")).begin(storage))
+        .hasMessageContaining("restore both");
+    TableRestore restore = new TableRestore(saved, List.of("t", "r"));
+    sql.run("create type pair as (n d, m span_multirange)");
+    assertThatThrownBy(() -> restore.begin(storage)).hasMessageContaining("defined differently");
+    sql.run("drop type pair, span");
+
+    Map<Integer, Integer> numbers = restore.begin(storage);
+    storage.update(
+        transaction -> assertThat(restore.finish(transaction, storage.level, numbers)).hasSize(2));
+
+    assertThat(
+            new SessionRunner(storage)
+                .run(
+                    "insert into t (p[1].m, r.x, a, b) values ('{}', 1, '01:00', '02:00') returning t::text"))
+        .containsExactly("(\"{\"\"(,{})\"\"}\",\"(1)\",01:00:00,02:00:00)");
   }
 }
