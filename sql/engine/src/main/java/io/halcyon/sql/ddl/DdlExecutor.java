@@ -25,6 +25,7 @@ import io.halcyon.sql.ddl.database.ExtensionDdlExecutor;
 import io.halcyon.sql.ddl.database.SchemaDdlExecutor;
 import io.halcyon.sql.ddl.dependency.DependencyValidator;
 import io.halcyon.sql.ddl.drop.CollationRemover;
+import io.halcyon.sql.ddl.drop.CustomObjectRemover;
 import io.halcyon.sql.ddl.drop.DropExecutor;
 import io.halcyon.sql.ddl.drop.FunctionRemover;
 import io.halcyon.sql.ddl.drop.TruncateExecutor;
@@ -44,6 +45,7 @@ import io.halcyon.sql.ddl.relation.PartitionRules;
 import io.halcyon.sql.ddl.relation.SequenceDdlExecutor;
 import io.halcyon.sql.ddl.routine.CreateAggregateExecutor;
 import io.halcyon.sql.ddl.routine.CreateFunctionExecutor;
+import io.halcyon.sql.ddl.routine.CustomObjectEditor;
 import io.halcyon.sql.ddl.routine.FunctionEditor;
 import io.halcyon.sql.ddl.routine.PolicyDdlExecutor;
 import io.halcyon.sql.ddl.routine.TriggerDdlExecutor;
@@ -185,6 +187,7 @@ public final class DdlExecutor {
           new DatabaseDdlExecutor(editor).refreshCollation(refresh.object());
       case ObjectStatement.RefreshCollation refresh ->
           new CollationDdlExecutor(editor).refresh(refresh.object());
+      case ObjectStatement.Custom custom -> new CustomObjectEditor(editor).define(custom);
       case ObjectStatement.Drop drop -> drop(drop);
       case ObjectStatement.Rename rename -> rename(rename);
       case ObjectStatement.SetSchema move -> new Renamer(editor).move(move);
@@ -224,6 +227,8 @@ public final class DdlExecutor {
       case POLICY -> new PolicyDdlExecutor(editor).drop(drop);
       case PUBLICATION -> new PublicationDdlExecutor(editor).drop(drop);
       case COLLATION -> new CollationRemover(editor).drop(drop);
+      case OPERATOR, CAST, TEXT_SEARCH_CONFIGURATION, TEXT_SEARCH_DICTIONARY ->
+          new CustomObjectRemover(editor).drop(drop);
       case TYPE, DOMAIN -> new TypeRemover(editor).drop(drop);
       default -> new DropExecutor(editor).drop(drop);
     };
@@ -239,6 +244,8 @@ public final class DdlExecutor {
       case PUBLICATION -> new PublicationDdlExecutor(editor).rename(rename);
       case COLLATION ->
           new CollationDdlExecutor(editor).move(rename.object(), null, rename.newName());
+      case TEXT_SEARCH_CONFIGURATION, TEXT_SEARCH_DICTIONARY ->
+          new CustomObjectEditor(editor).move(rename.object(), null, rename.newName());
       default -> new Renamer(editor).rename(rename);
     };
   }
@@ -253,6 +260,8 @@ public final class DdlExecutor {
       case POLICY -> new PolicyDdlExecutor(editor).comment(comment);
       case PUBLICATION -> new PublicationDdlExecutor(editor).comment(comment);
       case COLLATION -> new CollationDdlExecutor(editor).comment(comment);
+      case OPERATOR, CAST, TEXT_SEARCH_CONFIGURATION, TEXT_SEARCH_DICTIONARY ->
+          new CustomObjectEditor(editor).comment(comment);
       default -> new Renamer(editor).comment(comment);
     };
   }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.pgcatalog;
 
+import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.error.SqlError;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -11,6 +12,11 @@ public enum ObjectClass {
   TYPE("pg_type", "typname", "typnamespace", ""),
   FUNCTION("pg_proc", "proname", "pronamespace", ""),
   COLLATION("pg_collation", "collname", "collnamespace", ""),
+  OPERATOR("pg_operator", "oprname", "oprnamespace", ""),
+  CAST("pg_cast", "castsource", "", "casttarget"),
+  TEXT_SEARCH_CONFIGURATION("pg_ts_config", "cfgname", "cfgnamespace", ""),
+  TEXT_SEARCH_DICTIONARY("pg_ts_dict", "dictname", "dictnamespace", ""),
+  TEXT_SEARCH_TEMPLATE("pg_ts_template", "tmplname", "tmplnamespace", ""),
   CONSTRAINT("pg_constraint", "conname", "connamespace", "conrelid"),
   DEFAULT_VALUE("pg_attrdef", "adnum", "", "adrelid"),
   RULE("pg_rewrite", "rulename", "", "ev_class"),
@@ -46,6 +52,13 @@ public enum ObjectClass {
         .filter(each -> each.oid() == oid)
         .findAny()
         .orElseThrow(() -> SqlError.unsupported("object class " + oid));
+  }
+
+  public static ObjectClass of(CustomObject object) {
+    return Stream.of(values())
+        .filter(each -> each.table.equals(object.systemTable()))
+        .findAny()
+        .orElseThrow();
   }
 
   /// Returns the OID of its catalog.

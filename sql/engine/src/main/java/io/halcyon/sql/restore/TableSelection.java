@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
@@ -26,6 +27,7 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
+import io.halcyon.sql.ddl.dependency.StoredMeaning;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
@@ -158,6 +160,17 @@ final class TableSelection {
   private void selectReferencedBy(Descriptor user, String name) {
     Lists.filter(saved.ofKind(CollationDescriptor.class), each -> each.usedBy(user, saved))
         .forEach(this::collation);
+    for (CustomObject needed : saved.customObjects().all()) {
+      if (StoredMeaning.differs(user, saved, saved.with(List.of(), List.of(needed.id())))
+          && !Lists.any(
+              target.customObjects().all(),
+              each -> qualified(each, target).equals(qualified(needed, saved)))) {
+        throw new SqlError(
+            SqlState.UNDEFINED_OBJECT,
+            "%s uses the %s, which the cluster does not have: create it first"
+                .formatted(name, needed.described(saved)));
+      }
+    }
     for (List<String> parts : typeNames(user)) {
       UserDefinedType type = ownType(saved, parts);
       if (type != null && ownType(target, parts) == null) {
@@ -169,6 +182,10 @@ final class TableSelection {
         function(name, function);
       }
     }
+  }
+
+  private static List<String> qualified(CustomObject object, CatalogSnapshot catalog) {
+    return List.of(catalog.schemaName(object.namespace()), object.described(catalog));
   }
 
   /// The cluster's collation of that name is used if it has the same order.

@@ -1,11 +1,11 @@
 package io.halcyon.sql.session;
 
-import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionRandom;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
@@ -65,8 +65,7 @@ public final class RoutineSession implements RoutineHost {
     this.identity = identity;
     this.sessions = sessions;
     this.inputs = inputs;
-    LongSupplier fresh = Randomness.unseeded()::nextLong;
-    this.random = () -> inputs.next(RecordedInputs.Source.RANDOM, fresh);
+    this.random = new SessionRandom(inputs);
     this.notices = new Notices(settings);
     this.transaction =
         new SessionTransaction(

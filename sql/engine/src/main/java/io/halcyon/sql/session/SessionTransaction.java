@@ -1,6 +1,7 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.TransactionId;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.plpgsql.Step;
@@ -36,6 +37,7 @@ final class SessionTransaction {
   private final Supplier<Timeouts.Watch> statementTimeout;
   private final LongSupplier nowMicros;
   private final Listener listener;
+  private final TransactionId id = new TransactionId();
   private SessionState state = SessionState.IDLE;
   // Whether the transaction has failed to commit, and so ends with its error.
   private boolean commitFailed;
@@ -67,6 +69,10 @@ final class SessionTransaction {
 
   SessionState state() {
     return state;
+  }
+
+  TransactionId id() {
+    return id;
   }
 
   /// Returns how many transactions have ended. A {@link #restart} ends none.
@@ -103,6 +109,7 @@ final class SessionTransaction {
     statementMicros = nowMicros.getAsLong();
     if (state == SessionState.IDLE) {
       transactionMicros = statementMicros;
+      id.onTransactionEnd();
     }
   }
 
@@ -222,6 +229,7 @@ final class SessionTransaction {
     commitFailed = false;
     abandonedFor = null;
     endedCount++;
+    id.onTransactionEnd();
     listener.onEnd(committed);
     settings.end(committed);
     state = state.end();
@@ -283,6 +291,7 @@ final class SessionTransaction {
   boolean restart() {
     notices.clear();
     boolean locksKept = engine.restart();
+    id.onReplay();
     commitFailed = false;
     if (state != SessionState.IDLE) {
       listener.onEnd(false);

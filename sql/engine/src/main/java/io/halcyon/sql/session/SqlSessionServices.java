@@ -11,6 +11,7 @@ import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.Sessions;
+import io.halcyon.sql.context.TransactionId;
 import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
@@ -210,6 +211,16 @@ final class SqlSessionServices implements DeparsingServices {
   }
 
   @Override
+  public void info(String message) {
+    notices.add("INFO", new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
+  }
+
+  @Override
+  public TransactionId transactionIdHolder() {
+    return session.transaction().id();
+  }
+
+  @Override
   public Sessions sessions() {
     return sessions;
   }
@@ -228,16 +239,6 @@ final class SqlSessionServices implements DeparsingServices {
       locks = sessions.locks();
     }
     return locks;
-  }
-
-  /// Layout: `start in milliseconds since 2000 (41 bits) | process id (18) | transaction count
-  /// (4)`.
-  @Override
-  public long transactionId() {
-    SessionTransaction transaction = session.transaction();
-    return ((transaction.transactionMicros() / 1_000) << 22)
-        | ((identity.processId() & 0x3FFFFL) << 4)
-        | (transaction.endedCount() & 0xF);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.auth.privilege.SetRole;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.SessionNotifications;
@@ -61,7 +62,12 @@ final class TransactionalStatements {
     // SET is rolled back if a later statement of the message fails; a transaction mode applies to
     // those statements.
     transaction.beginImplicit();
-    String value = set.values().isEmpty() ? null : SettingText.of(name, set.values());
+    String written = set.values().isEmpty() ? null : SettingText.of(name, set.values());
+    String value =
+        written != null && SettingValues.namesUserConfiguration(name, written)
+            ? executor.lookUp(context ->
+                SearchObjects.of(context.services().lastCatalogView()).settingValue(written))
+            : written;
     PlpgsqlSettings.requirePrivilege(
         name, value, () -> executor.lookUp(context -> context.services().superuser()));
     if (ReplicationRole.isReplica(name, value)) {

@@ -1,6 +1,8 @@
 package io.halcyon.sql.settings;
 
 import io.halcyon.sql.auth.privilege.ReplicationRole;
+import io.halcyon.sql.catalog.SearchConfigurationDescriptor;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.ReplicationSlots;
 import io.halcyon.sql.context.VectorSettings;
 import io.halcyon.sql.error.SqlError;
@@ -294,7 +296,9 @@ public final class SettingValues {
           parseBoolean(name, text);
       case "default_transaction_isolation", "transaction_isolation" -> isolation(name, text);
       case "extra_float_digits" -> digits(text);
-      case Configuration.SETTING -> "pg_catalog." + Configuration.named(text).sqlName();
+      // A user-defined configuration is checked by SET, and otherwise when it is used.
+      case Configuration.SETTING ->
+          isBuiltInConfiguration(text) ? SearchObjects.BUILT_IN.settingValue(text) : text;
       case Trigrams.THRESHOLD -> parseFraction(name, text);
       case "hnsw.iterative_scan" -> oneOf(name, text, "off", "relaxed_order", "strict_order");
       case "ivfflat.iterative_scan" -> oneOf(name, text, "off", "relaxed_order");
@@ -462,5 +466,15 @@ public final class SettingValues {
     }
     return new SqlError(
         SqlState.SUCCESSFUL_COMPLETION, "parameter \"%s\" has no effect here".formatted(name));
+  }
+
+  static boolean isBuiltInConfiguration(String name) {
+    return SearchObjects.BUILT_IN.find(SearchConfigurationDescriptor.class, QuotedName.parts(name))
+        != null;
+  }
+
+  /// Returns whether a setting's value must be looked up in the session's catalog.
+  public static boolean namesUserConfiguration(String name, String value) {
+    return name.equalsIgnoreCase(Configuration.SETTING) && !isBuiltInConfiguration(value);
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.settings;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.catalog.CatalogVersionGate;
@@ -95,6 +96,12 @@ public final class StoredSettings {
     }
     if (clusterVersion < ALL_SETTINGS
         && after.entrySet().stream().anyMatch(each -> isNew(each.getKey(), each.getValue()))) {
+      throw CatalogVersionGate.versionTooLow();
+    }
+    if (clusterVersion < CatalogVersionGate.LOGICAL_REPLICATION
+        && Lists.any(
+            after.entrySet(),
+            each -> SettingValues.namesUserConfiguration(each.getKey(), each.getValue()))) {
       throw CatalogVersionGate.versionTooLow();
     }
     return Map.copyOf(after);

@@ -1,6 +1,7 @@
 package io.halcyon.sql.settings;
 
 import io.halcyon.sql.auth.privilege.ReplicationRole;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.Objects;
@@ -36,6 +37,10 @@ public final class SystemSettingRules {
   /// @throws SqlError 22023 if it is invalid; otherwise as {@link #requireAlterable}
   public static String checked(String name, String text) {
     requireAlterable(name);
+    if (SettingValues.namesUserConfiguration(name, text)) {
+      // User-defined configurations belong to one database.
+      return SearchObjects.BUILT_IN.settingValue(text);
+    }
     return SettingValues.checked(name, text, Objects.requireNonNull(SettingValues.defaultOf(name)));
   }
 

@@ -10,6 +10,7 @@ import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -55,6 +56,7 @@ public final class TableLayout {
   private final Map<Integer, VectorIndex> vectorIndexes = new ConcurrentHashMap<>();
   private final List<Integer> keyColumns;
   private final boolean callsFunctions;
+  private final boolean needsCatalog;
   private final boolean formatsBySettings;
   // The constraints of domain-typed columns, by ordinal.
   private final Map<Integer, List<BoundExpression>> domains;
@@ -83,6 +85,7 @@ public final class TableLayout {
             .distinct()
             .toList();
     this.callsFunctions = !UserCalls.in(invariants()).isEmpty();
+    this.needsCatalog = callsFunctions || Lists.any(invariants(), SearchObjects::mayNeedCatalog);
     this.formatsBySettings =
         Lists.any(
             invariants(),
@@ -109,7 +112,7 @@ public final class TableLayout {
 
   /// Returns the context in which a statement evaluates the {@link #invariants}.
   public EvaluationContext invariantContext(EvaluationContext statement) {
-    if (callsFunctions) {
+    if (needsCatalog) {
       return statement.in(statement.session().services().sealed(table));
     }
     SessionServices services = statement.session().services();

@@ -47,6 +47,9 @@ public final class AnswerCorpus {
   /// Sessions whose statements go on from each other, from an empty database to an empty one.
   public static final List<String> SESSIONS =
       List.of(
+          "user-operators",
+          "search-configurations",
+          "samples",
           "actions",
           "lookalikes",
           "catalogs",

@@ -187,7 +187,7 @@ final class CallBinder {
     boolean isCast = operand.type().equals(Types.UNKNOWN);
     if (!isCast) {
       Casts.@Nullable Pathway pathway =
-          Casts.pathway(operand.type(), target, Cast.Context.EXPLICIT);
+          Casts.pathway(operand.type(), target, Cast.Context.EXPLICIT, coercion.custom.casts());
       isCast =
           pathway instanceof Casts.Pathway.Relabel
               || (pathway instanceof Casts.Pathway.InputOutput
@@ -230,12 +230,13 @@ final class CallBinder {
         return candidate.target();
       }
     }
-    List<Candidate<Choice>> matching = CandidateChoice.matching(actual, candidates);
+    List<Candidate<Choice>> matching =
+        CandidateChoice.matching(actual, candidates, coercion.custom.casts());
     if (matching.size() == 1) {
       return matching.getFirst().target();
     }
     @Nullable Candidate<Choice> best =
-        matching.isEmpty() ? null : CandidateChoice.best(actual, matching);
+        matching.isEmpty() ? null : CandidateChoice.best(actual, matching, coercion.custom.casts());
     if (best == null) {
       throw CallErrors.notFound(catalog, kind, name, given, !matching.isEmpty(), at, call);
     }

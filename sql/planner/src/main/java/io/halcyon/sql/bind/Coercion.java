@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
@@ -12,7 +13,9 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Casts;
 import io.halcyon.sql.function.Casts.Pathway;
+import io.halcyon.sql.function.Coercibility;
 import io.halcyon.sql.function.CommonType;
+import io.halcyon.sql.function.UserCasts;
 import io.halcyon.sql.text.CheckedNames;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
@@ -32,6 +35,7 @@ final class Coercion {
   private final ParameterTypes parameters;
   private final Catalog catalog;
   final Collations collations;
+  final CustomNames custom;
   private BiConsumer<String, BoundExpression.Constant> literals = (_, _) -> {};
 
   /// Parameters of these types accept a value without conversion.
@@ -52,6 +56,7 @@ final class Coercion {
   Coercion(Catalog catalog, SessionContext session, ParameterTypes parameters) {
     this.catalog = catalog;
     this.collations = new Collations(catalog);
+    this.custom = catalog.customNames();
     this.session = session;
     this.parameters = parameters;
   }
@@ -62,8 +67,8 @@ final class Coercion {
   }
 
   /// Returns whether a cast exists in the given context.
-  static boolean possible(SqlType from, SqlType to, Cast.Context context) {
-    return io.halcyon.sql.function.Coercibility.possible(from, to, context);
+  boolean possible(SqlType from, SqlType to, Cast.Context context) {
+    return Coercibility.possible(from, to, context, custom.casts());
   }
 
   /// Converts to a type and modifier, or returns null if no cast exists.
@@ -129,9 +134,19 @@ final class Coercion {
               fields(row.fields(), to, context),
               Lists.map(type.fields(), TypeDetails.Field::name));
       default -> {
-        Pathway pathway = untyped ? new Pathway.InputOutput() : Casts.pathway(from, type, context);
+        Pathway pathway =
+            untyped
+                ? new Pathway.InputOutput()
+                : Casts.pathway(from, type, context, custom.casts());
         if (pathway == null) {
           throw impossible(from, to);
+        }
+        UserCasts.Defined defined =
+            pathway instanceof Pathway.Elements
+                ? custom.casts().find(Types.elementOf(from), Types.elementOf(type))
+                : custom.casts().find(from, type);
+        if (defined != null) {
+          custom.chosen(defined.id(), to.at());
         }
         yield to.along(pathway, value);
       }
@@ -190,10 +205,17 @@ final class Coercion {
     }
     try {
       String text = (String) constant.value();
-      Object value =
-          Types.namesObjects(target) && !isOfDefinition(constant)
-              ? CheckedNames.read(target, given, text, session)
-              : TextFormats.read(target, given, text, session);
+      Integer own = custom.searchObject(target, text);
+      Object value;
+      if (own != null) {
+        custom.chosen(own, constant.at());
+        value = own.longValue();
+      } else {
+        value =
+            Types.namesObjects(target) && !isOfDefinition(constant)
+                ? CheckedNames.read(target, given, text, session)
+                : TextFormats.read(target, given, text, session);
+      }
       var meant = new BoundExpression.Constant(constant.at(), target, given, value);
       literals.accept(text, meant);
       return meant;
@@ -241,7 +263,7 @@ final class Coercion {
   /// Chooses the common type of several operands.
   SqlType commonType(List<BoundExpression> operands, String construct) {
     CommonType.Choice choice =
-        CommonType.choose(operands.stream().map(BoundExpression::type).toList());
+        CommonType.choose(operands.stream().map(BoundExpression::type).toList(), custom.casts());
     if (choice.type() == null) {
       BoundExpression other = operands.get(choice.conflicting());
       throw new SqlError(

@@ -12,6 +12,7 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Cast;
+import io.halcyon.sql.function.Coercibility;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -101,7 +102,7 @@ final class FrameBinder {
     List<Function> possible =
         all.stream()
             .filter(function ->
-                Coercion.possible(
+                Coercibility.possible(
                     offset.type(), function.arguments().get(2), Cast.Context.IMPLICIT))
             .toList();
     for (Function function : possible) {

@@ -7,6 +7,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.ColumnUse;
 import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.bound.Policies.Command;
 import io.halcyon.sql.bound.RelationDescriptor;
@@ -168,9 +169,7 @@ final class FromBinder {
   }
 
   private BoundQuery relation(TableRef.Relation relation) {
-    if (relation.sample() != null) {
-      throw SqlError.unsupported("TABLESAMPLE", relation.at());
-    }
+    TableRef.Sample sample = relation.sample();
     List<String> name = relation.name().parts();
     @Nullable String alias = aliasName(relation.alias());
     String known = alias == null ? name.getLast() : alias;
@@ -178,6 +177,9 @@ final class FromBinder {
       BoundQuery common = queries.commonTable(name.getFirst(), relation.at(), scope);
       common = common == null ? context.transitionTable(name) : common;
       if (common != null) {
+        if (sample != null) {
+          throw SampleBinder.notSampled(relation);
+        }
         locking.refuse(
             known,
             common instanceof BoundQuery.TransitionTable ? "a named tuplestore" : "a WITH query");
@@ -202,6 +204,9 @@ final class FromBinder {
           "relation \"" + String.join(".", name) + "\" does not exist",
           relation.at());
     }
+    if (sample != null && (found.definition() != null || found.kind().computed())) {
+      throw SampleBinder.notSampled(relation);
+    }
     RelationDescriptor scanned = context.systemColumns.scanned(found);
     List<OutputColumn> columns = scanned.outputs();
     context.expansion.countAllocated(1 + columns.size(), relation.at());
@@ -212,35 +217,41 @@ final class FromBinder {
     if (columns.size() > found.columns().size()) {
       scope.storedValuesAt(found.columns().size());
     }
-    scope.reportReads(context.catalog.columnUse(found, context.view, Command.SELECT));
+    ColumnUse reads = context.catalog.columnUse(found, context.view, Command.SELECT);
+    scope.reportReads(reads);
     RowLock lock = locking.of(known);
     if (lock != null) {
       context.catalog.locked(found, context.view);
     }
-    return switch (found.kind()) {
-      case TABLE ->
-          only(
-              relation,
-              found,
-              new PolicyBinder(context, found, context.view)
-                  .read(new BoundQuery.Scan(scanned, named, lock)));
-      case VIRTUAL -> new BoundQuery.Scan(scanned, named, lock);
-      case MATERIALIZED, UNPOPULATED, SEQUENCE -> {
-        if (lock != null) {
-          throw new SqlError(
-              SqlState.WRONG_OBJECT_TYPE,
-              "cannot lock rows in %s \"%s\""
-                  .formatted(
-                      found.kind().computed() ? "sequence" : "materialized view", found.name()));
-        }
-        yield new BoundQuery.Scan(scanned, named, null);
-      }
-      case VIEW ->
-          queries.view(
-              found.id(),
-              locking.pushInto(Objects.requireNonNull(found.definition()), known),
-              named);
-    };
+    BoundQuery rows =
+        switch (found.kind()) {
+          case TABLE ->
+              only(
+                  relation,
+                  found,
+                  new PolicyBinder(context, found, context.view)
+                      .read(new BoundQuery.Scan(scanned, named, lock)));
+          case VIRTUAL -> new BoundQuery.Scan(scanned, named, lock);
+          case MATERIALIZED, UNPOPULATED, SEQUENCE -> {
+            if (lock != null) {
+              throw new SqlError(
+                  SqlState.WRONG_OBJECT_TYPE,
+                  "cannot lock rows in %s \"%s\""
+                      .formatted(
+                          found.kind().computed() ? "sequence" : "materialized view",
+                          found.name()));
+            }
+            yield new BoundQuery.Scan(scanned, named, null);
+          }
+          case VIEW ->
+              queries.view(
+                  found.id(),
+                  locking.pushInto(Objects.requireNonNull(found.definition()), known),
+                  named);
+        };
+    return sample == null
+        ? rows
+        : new SampleBinder(context, queries, scope).sampled(rows, found, sample, reads);
   }
 
   private BoundQuery subquery(TableRef.Subquery subquery) {

@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -14,10 +15,13 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Polymorphism;
+import io.halcyon.sql.function.UserCasts;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -66,12 +70,27 @@ final class OperatorBinder {
   }
 
   Resolved resolveTypes(OperatorName name, List<SqlType> types, Position at) {
-    Operator operator = find(name, types, at);
-    List<SqlType> declared =
-        operator.left() == null
-            ? List.of(operator.right())
-            : List.of(operator.left(), operator.right());
+    // Stored SQL qualifies user-defined operators, so a new one cannot change its meaning.
+    List<CustomNames.Offered> offered =
+        at.stored() && name.schema().isEmpty()
+            ? List.of()
+            : coercion.custom.operators(name.schema(), name.symbol(), types.size() == 1);
+    Operator operator = find(name, types, offered, at);
+    List<SqlType> declared = operands(operator);
     @Nullable Function function = Functions.find(operator.function());
+    for (CustomNames.Offered each : offered) {
+      if (each.operator().id() == operator.id()) {
+        function = each.function();
+        if (function == null) {
+          throw new SqlError(
+              SqlState.UNDEFINED_FUNCTION,
+              "operator is only a shell: " + described(name.symbol(), declared),
+              at);
+        }
+        declared = Lists.map(declared, type -> type.declaredAs(null));
+        coercion.custom.chosen(operator.id(), at);
+      }
+    }
     if (function == null) {
       throw SqlError.unsupported("operator " + described(name.symbol(), types), at);
     }
@@ -84,7 +103,14 @@ final class OperatorBinder {
     };
   }
 
-  private Operator find(OperatorName name, List<SqlType> types, Position at) {
+  private static List<SqlType> operands(Operator operator) {
+    return operator.left() == null
+        ? List.of(operator.right())
+        : List.of(operator.left(), operator.right());
+  }
+
+  private Operator find(
+      OperatorName name, List<SqlType> types, List<CustomNames.Offered> offered, Position at) {
     boolean prefix = types.size() == 1;
     // Stored SQL text may name the schema that an extension was in when the text was written.
     boolean ofExtension = Lists.any(types, Extension::has) || name.symbol().matches("%|<->");
@@ -95,31 +121,77 @@ final class OperatorBinder {
           "schema \"" + name.schema().getFirst() + "\" does not exist",
           at);
     }
-    List<Operator> candidates =
+    List<Operator> system =
         plausible(catalog.operators(name.schema(), name.symbol(), prefix), types);
+    // Unless its schema is named, an untrusted role's operator takes only the calls that no other
+    // operator accepts.
+    List<Operator> fitting =
+        fitting(
+            merged(
+                system,
+                Lists.filter(offered, each -> each.trusted() || !name.schema().isEmpty()),
+                types),
+            types);
+    if (fitting.isEmpty() && !offered.isEmpty()) {
+      fitting = fitting(merged(system, offered, types), types);
+    }
+    if (fitting.size() != 1) {
+      throw notFound(name.symbol(), types, !fitting.isEmpty(), at);
+    }
+    return fitting.getFirst();
+  }
+
+  /// Returns the candidates in search path order. Each hides later ones with the same operand
+  /// types. An operator on domains comes first if the operands are of those domains, and otherwise
+  /// last.
+  private static List<Operator> merged(
+      List<Operator> system, List<CustomNames.Offered> offered, List<SqlType> types) {
+    if (offered.isEmpty()) {
+      return system;
+    }
+    List<Operator> before = new ArrayList<>();
+    List<Operator> after = new ArrayList<>(system);
+    List<Operator> last = new ArrayList<>();
+    List<Operator> ordered = new ArrayList<>();
+    for (CustomNames.Offered each : offered) {
+      List<SqlType> declared = operands(each.operator());
+      if (!Lists.any(declared, type -> type.domain() != null)) {
+        (each.beforeSystem() ? before : after).add(each.operator());
+      } else {
+        (isDeclaredAlike(declared, types) ? ordered : last).add(each.operator());
+      }
+    }
+    List.of(before, after, last).forEach(ordered::addAll);
+    Map<List<SqlType>, Operator> visible = new LinkedHashMap<>();
+    ordered.forEach(each -> visible.putIfAbsent(operands(each), each));
+    return List.copyOf(visible.values());
+  }
+
+  private static boolean isDeclaredAlike(List<SqlType> declared, List<SqlType> types) {
+    for (int i = 0; i < types.size(); i++) {
+      SqlType given =
+          types.get(i).equals(Types.UNKNOWN) ? types.get(types.size() - 1 - i) : types.get(i);
+      if (given.declaredOid() != declared.get(i).declaredOid()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Returns the best candidate, all that accept the types if none is best, or none.
+  private List<Operator> fitting(List<Operator> candidates, List<SqlType> types) {
     @Nullable Operator exact =
-        prefix ? exact(candidates, types) : exactAssumingAlike(candidates, types);
+        types.size() == 1 ? exact(candidates, types) : exactAssumingAlike(candidates, types);
     if (exact != null) {
-      return exact;
+      return List.of(exact);
     }
-    List<Candidate<Operator>> all = new ArrayList<>();
-    for (Operator operator : candidates) {
-      List<SqlType> arguments =
-          operator.left() == null
-              ? List.of(operator.right())
-              : List.of(operator.left(), operator.right());
-      all.add(new Candidate<>(operator, arguments));
-    }
-    List<Candidate<Operator>> matching = CandidateChoice.matching(types, all);
-    if (matching.size() == 1) {
-      return matching.getFirst().target();
-    }
+    UserCasts casts = coercion.custom.casts();
+    List<Candidate<Operator>> matching =
+        CandidateChoice.matching(
+            types, Lists.map(candidates, each -> new Candidate<>(each, operands(each))), casts);
     @Nullable Candidate<Operator> best =
-        matching.isEmpty() ? null : CandidateChoice.best(types, matching);
-    if (best == null) {
-      throw notFound(name.symbol(), types, matching.size() > 1, at);
-    }
-    return best.target();
+        matching.size() < 2 ? null : CandidateChoice.best(types, matching, casts);
+    return best == null ? Lists.map(matching, Candidate::target) : List.of(best.target());
   }
 
   /// The `hstore` operators are always available, and must not make `jsonb` operators ambiguous for

@@ -7,6 +7,7 @@ import io.halcyon.sql.bind.OperatorBinder.Resolved;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -99,6 +100,10 @@ final class PredicateBinder {
       RowFields.requireWidth(rows, fields.size(), at);
       // Raises the errors that a comparison with a single row would raise.
       var _ = rows(operator, fields, RowFields.columnsOf(rows, at), at);
+      List<BoundExpression> columns = RowFields.columnsOf(rows, at);
+      for (int i = 0; i < fields.size(); i++) {
+        requireBuiltIn(operator, fields.get(i), columns.get(i), at);
+      }
       return RowMembership.test(fields, operator.symbol(), all, rows, coercion, at);
     }
     return operators.quantified(
@@ -341,6 +346,9 @@ final class PredicateBinder {
             at);
       }
       pairs.add(pair);
+      if (left.size() > 1 && !operator.symbol().matches("=|<>")) {
+        requireBuiltIn(operator, left.get(i), right.get(i), at);
+      }
     }
     return switch (operator.symbol()) {
       case "=" -> combined(pairs, true, at);
@@ -356,6 +364,19 @@ final class PredicateBinder {
               .withHint(
                   "Row comparison operators must be associated with btree operator families.");
     };
+  }
+
+  /// The comparison of whole rows follows the built-in order of their fields.
+  private void requireBuiltIn(
+      OperatorName operator, BoundExpression left, BoundExpression right, Position at) {
+    Resolved resolved = operators.resolve(operator, List.of(left, right), at);
+    if (resolved.operator().id() >= CatalogSnapshot.FIRST_USER_ID) {
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "could not determine interpretation of row comparison operator " + operator.symbol(),
+              at)
+          .withHint("Row comparison operators must be associated with btree operator families.");
+    }
   }
 
   private BoundExpression ordered(OperatorName operator, List<BoundExpression> pairs, Position at) {

@@ -8,6 +8,7 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -97,9 +98,11 @@ final class SortKeys {
   private static boolean descends(
       OperatorName operator, BoundExpression key, Position at, BindContext context) {
     String symbol = operator.symbol();
-    if (!symbol.equals("<") && !symbol.equals(">")) {
-      var _ = context.operators.resolve(operator, List.of(key, key), at);
-      if (!PATTERN_OPERATORS.contains(symbol)) {
+    boolean usual = symbol.equals("<") || symbol.equals(">");
+    if (!usual || !context.coercion.custom.operators(operator.schema(), symbol, false).isEmpty()) {
+      int chosen = context.operators.resolve(operator, List.of(key, key), at).operator().id();
+      if (chosen >= CatalogSnapshot.FIRST_USER_ID
+          || !(usual || PATTERN_OPERATORS.contains(symbol))) {
         throw new SqlError(
                 SqlState.WRONG_OBJECT_TYPE,
                 "operator " + symbol + " is not a valid ordering operator",

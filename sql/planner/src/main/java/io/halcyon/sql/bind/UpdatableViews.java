@@ -134,6 +134,11 @@ public final class UpdatableViews {
       case Query.Body _ when query.limit() != null -> "containing LIMIT or OFFSET";
       case Query.Table _ -> null;
       case Query.Select select
+          when select.from().size() == 1
+              && select.from().getFirst() instanceof TableRef.Relation from
+              && from.sample() != null ->
+          "containing TABLESAMPLE";
+      case Query.Select select
           when select.from().size() == 1 && select.from().getFirst() instanceof TableRef.Relation ->
           null;
       case Query.Body _ -> NOT_ONE_TABLE;

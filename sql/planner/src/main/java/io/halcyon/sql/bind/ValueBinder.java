@@ -341,7 +341,7 @@ final class ValueBinder {
       BoundExpression step = expressions.bind(expression);
       boolean toInteger = isInteger(step.type());
       SqlType wanted = toInteger ? Types.INT4 : Types.TEXT;
-      if (!Coercion.possible(step.type(), wanted, Cast.Context.IMPLICIT)) {
+      if (!coercion.possible(step.type(), wanted, Cast.Context.IMPLICIT)) {
         throw new SqlError(
                 SqlState.DATATYPE_MISMATCH,
                 "subscript type " + step.type() + " is not supported",

@@ -130,8 +130,12 @@ public interface Catalog {
   /// Called for each call of a user-defined aggregate, including those in views.
   default void aggregated(Function aggregate) {}
 
-  /// Returns the candidate operators for a symbol.
+  /// Returns the built-in candidate operators for a symbol.
   List<Operator> operators(List<String> schema, String symbol, boolean prefix);
+
+  default CustomNames customNames() {
+    return CustomNames.NONE;
+  }
 
   /// Returns whether a schema exists.
   boolean hasSchema(String name);

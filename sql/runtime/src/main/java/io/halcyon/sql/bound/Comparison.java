@@ -130,6 +130,7 @@ public record Comparison(
       case BoundExpression.Call call
           when call.function().volatility() == Function.Volatility.VOLATILE ->
           false;
+      case BoundExpression _ when UserCalls.hasVolatileOperator(expression) -> false;
       default -> BoundTrees.allChildren(expression, Comparison::isFixed);
     };
   }

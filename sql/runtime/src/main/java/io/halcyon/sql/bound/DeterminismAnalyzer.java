@@ -67,6 +67,7 @@ public final class DeterminismAnalyzer {
       case BoundExpression.Call call
           when call.function().volatility() == Function.Volatility.VOLATILE ->
           true;
+      case BoundExpression _ when UserCalls.hasVolatileOperator(expression) -> true;
       case BoundExpression.Aggregate call when call.function().hasVolatileSteps() -> true;
       case BoundExpression.WindowCall call when call.function().hasVolatileSteps() -> true;
       default -> BoundTrees.anyChild(expression, each -> depends(each, includeTransientRows));

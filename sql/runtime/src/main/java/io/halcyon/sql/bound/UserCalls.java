@@ -31,11 +31,30 @@ public final class UserCalls {
           case BoundExpression.Call call -> call.function();
           case BoundExpression.Aggregate call -> call.function();
           case BoundExpression.WindowCall call -> call.function();
-          default -> null;
+          default -> ofOperator(expression);
         };
     if (called != null && called.isOfUsers()) {
       ids.add(called.id());
     }
+  }
+
+  /// Returns the user-defined function of the operator in `ANY`, `ALL`, `IS DISTINCT FROM` or
+  /// `NULLIF`; null for any other expression.
+  public static @Nullable Function ofOperator(BoundExpression expression) {
+    Function function =
+        switch (expression) {
+          case BoundExpression.QuantifiedArray quantified -> quantified.function();
+          case BoundExpression.DistinctFrom distinct -> distinct.equality();
+          case BoundExpression.NullIf nullIf -> nullIf.equality();
+          default -> null;
+        };
+    return function != null && function.isOfUsers() ? function : null;
+  }
+
+  /// Returns whether there is a function {@link #ofOperator}, and it is volatile.
+  public static boolean hasVolatileOperator(BoundExpression expression) {
+    Function function = ofOperator(expression);
+    return function != null && function.volatility() == Function.Volatility.VOLATILE;
   }
 
   /// Visits all expressions of a query, recursively.

@@ -52,6 +52,12 @@ public final class VolatileCalls {
         && !RANDOM.contains(call.function().implementation())) {
       calls.add(call);
     }
+    Function operator = UserCalls.ofOperator(expression);
+    if (operator != null && operator.volatility() == Function.Volatility.VOLATILE) {
+      calls.add(
+          new BoundExpression.Call(
+              expression.at(), operator, operator.result(), -1, List.of(), false));
+    }
   }
 
   public boolean isEmpty() {

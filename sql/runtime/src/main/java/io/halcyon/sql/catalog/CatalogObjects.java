@@ -104,6 +104,8 @@ final class CatalogObjects {
       case Relation relation -> databaseOfSchema(relation.schema());
       case UserDefinedType type -> databaseOfSchema(type.schema());
       case CollationDescriptor collation -> databaseOfSchema(collation.schema());
+      case CastDescriptor cast -> cast.database();
+      case CustomObject custom -> databaseOfSchema(custom.namespace());
       case FunctionDescriptor function -> databaseOfSchema(function.schema());
       case RoleDescriptor _, DatabaseDescriptor _, TablespaceDescriptor _ ->
           CatalogSnapshot.CLUSTER;
@@ -164,6 +166,7 @@ final class CatalogObjects {
             each instanceof Relation
                 || each instanceof UserDefinedType
                 || each instanceof CollationDescriptor
+                || each instanceof CustomObject
                 || each instanceof FunctionDescriptor;
     objects.stream().filter(inSchema.negate()).forEach(this::add);
     BUILT_IN.forEach(this::addIfAbsent);

@@ -45,6 +45,7 @@ public final class CatalogSnapshot {
   private final CatalogObjects objects;
   private volatile @Nullable List<Descriptor> all;
   private volatile @Nullable List<RoleDescriptor> roles;
+  private volatile @Nullable CustomObjects customObjects;
   private final Map<Integer, RelationDescriptor> bound = new HashMap<>();
   private final Routines routines;
   private final PartitionTrees partitions;
@@ -289,6 +290,15 @@ public final class CatalogSnapshot {
 
   public Routines routines() {
     return routines;
+  }
+
+  public CustomObjects customObjects() {
+    CustomObjects known = customObjects;
+    if (known == null) {
+      known = new CustomObjects(this);
+      customObjects = known;
+    }
+    return known;
   }
 
   public Tablespaces tablespaces() {

@@ -164,6 +164,9 @@ public final class CatalogVersionGate {
       case TableDescriptor table when !table.replication().equals(TableReplication.DEFAULT) ->
           LOGICAL_REPLICATION;
       case Descriptor _ when ContainerTypeUse.in(object) -> CONTAINER_TYPES;
+      case CustomObject _ -> LOGICAL_REPLICATION;
+      case TableDescriptor table when types(table).anyMatch(CatalogVersionGate::isXid8) ->
+          LOGICAL_REPLICATION;
       case TablespaceDescriptor _ -> TABLESPACES;
       case TableDescriptor table when table.group() != 0 -> TABLESPACES;
       case DatabaseDescriptor database when database.tablespace() != 0 -> TABLESPACES;
@@ -277,6 +280,10 @@ public final class CatalogVersionGate {
               || Lists.any(function.parameters(), each -> isVector(each.type()));
       default -> false;
     };
+  }
+
+  private static boolean isXid8(int type) {
+    return type == Types.XID8_OID || type == Types.byOid(Types.XID8_OID).arrayOid();
   }
 
   private static boolean isVector(int type) {

@@ -3,6 +3,7 @@ package io.halcyon.sql.catalog;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.bound.Policies.Command;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -417,6 +418,13 @@ public final class CatalogView implements Catalog {
   @Override
   public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {
     return Catalog.BUILT_IN.operators(schema, symbol, prefix);
+  }
+
+  /// Without a role, only the operators of superusers and of the owners of their schema or the
+  /// database are trusted.
+  @Override
+  public CustomNames customNames() {
+    return CustomResolver.of(this, null, _ -> false, (_, _) -> {});
   }
 
   @Override

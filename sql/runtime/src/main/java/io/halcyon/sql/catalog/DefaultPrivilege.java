@@ -68,6 +68,7 @@ public record DefaultPrivilege(
         case SchemaDescriptor _ -> SCHEMAS;
         case Relation _ -> TABLES;
         case FunctionDescriptor _ -> FUNCTIONS;
+        case CustomObject _ -> null;
         case PublicationDescriptor _ -> null;
         case CollationDescriptor _, UserDefinedType _, RoleDescriptor _ -> null;
       };

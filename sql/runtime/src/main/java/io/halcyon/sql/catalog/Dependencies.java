@@ -221,6 +221,11 @@ public final class Dependencies {
     if (object instanceof CollationDescriptor collation) {
       ids.add(collation.schema());
     }
+    if (object instanceof CustomObject custom) {
+      ids.add(custom.namespace());
+      ids.addAll(Lists.filter(custom.needs(), id -> id >= CatalogSnapshot.FIRST_USER_ID));
+      ids.addAll(Lists.filter(Lists.map(custom.types(), RowTypes::relation), id -> id != 0));
+    }
     CollationDescriptor.in(object).stream()
         .map(Collation::oid)
         .filter(oid -> oid >= CatalogSnapshot.FIRST_USER_ID)
@@ -272,6 +277,7 @@ public final class Dependencies {
       if ((other instanceof FunctionDescriptor function
               && Lists.any(texts, text -> calls(text, function, catalog)))
           || (other instanceof CollationDescriptor collation && collation.namedIn(texts, catalog))
+          || (other instanceof CustomObject custom && custom.namedIn(texts, catalog))
           || (other instanceof UserDefinedType type
               && Lists.any(texts, text -> names(text, type)))) {
         ids.add(other.id());
@@ -297,6 +303,7 @@ public final class Dependencies {
       case RangeDescriptor range -> Stream.of(range.subtype());
       case MultirangeDescriptor multirange -> Stream.of(multirange.rangeId());
       case ViewDescriptor view -> view.types().stream();
+      case CustomObject custom -> custom.types().stream();
       case DomainDescriptor domain -> Stream.of(domain.type());
       case CompositeDescriptor composite ->
           composite.attributes().stream().map(CompositeDescriptor.Attribute::type);

@@ -31,6 +31,7 @@ public final class Dependents {
     found.addAll(catalog.referring(object.id()));
     if (object instanceof UserDefinedType
         || object instanceof FunctionDescriptor
+        || object instanceof CustomObject
         || object instanceof CollationDescriptor) {
       found.addAll(byName(object));
     }
@@ -68,7 +69,7 @@ public final class Dependents {
     // The object's schema may be gone from this version.
     boolean placed = catalog.find(Math.abs(ObjectName.within(object))) != null;
     int database = placed ? catalog.databaseOf(object) : catalog.database().id();
-    String word = Words.key(object.name());
+    String word = Words.key(object);
     List<Descriptor> found = catalog.lookUp(Lookup.TEXT_WORD, Lookup.hash(database, word));
     found.addAll(
         Lists.filter(

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = ViewDescriptor.class, name = "view"),
   @JsonSubTypes.Type(value = SequenceDescriptor.class, name = "sequence"),
   @JsonSubTypes.Type(value = CollationDescriptor.class, name = "collation"),
+  @JsonSubTypes.Type(value = OperatorDescriptor.class, name = "operator"),
+  @JsonSubTypes.Type(value = CastDescriptor.class, name = "cast"),
+  @JsonSubTypes.Type(value = SearchConfigurationDescriptor.class, name = "search_configuration"),
+  @JsonSubTypes.Type(value = SearchDictionaryDescriptor.class, name = "search_dictionary"),
   @JsonSubTypes.Type(value = EnumDescriptor.class, name = "enum"),
   @JsonSubTypes.Type(value = DomainDescriptor.class, name = "domain"),
   @JsonSubTypes.Type(value = CompositeDescriptor.class, name = "composite"),
@@ -33,6 +37,7 @@ public sealed interface Descriptor
         SequenceDescriptor,
         UserDefinedType,
         CollationDescriptor,
+        CustomObject,
         FunctionDescriptor,
         RoleDescriptor {
   /// Returns the object's id, which is also its OID and the number in its keys.

@@ -46,7 +46,8 @@ enum Lookup {
           object instanceof UserDefinedType
                   || object instanceof FunctionDescriptor
                   || object instanceof CollationDescriptor
-              ? List.of(hash(database, Words.key(object.name())))
+                  || (object instanceof CustomObject && !(object instanceof CastDescriptor))
+              ? List.of(hash(database, Words.key(object)))
               : List.of();
       case TEXT_WORD -> {
         Set<String> words = Words.in(object);

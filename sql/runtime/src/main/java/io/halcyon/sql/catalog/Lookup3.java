@@ -6,7 +6,7 @@ import java.util.Arrays;
 
 /// Bob Jenkins' public-domain hash function lookup3 (2006), in the seeded 64-bit variant whose
 /// results PostgreSQL shows on little-endian machines. One instance computes one hash.
-final class Lookup3 {
+public final class Lookup3 {
   private static final int BLOCK_BYTES = 12;
   private static final int[] MIX_ROTATIONS = {4, 6, 8, 16, 19, 4};
   private static final int[] FINAL_ROTATIONS = {14, 11, 25, 16, 4, 14, 24};
@@ -15,12 +15,14 @@ final class Lookup3 {
 
   private Lookup3() {}
 
-  /// @param seed not 0
-  static long hash(byte[] bytes, long seed) {
+  /// Returns the hash. With the seed 0, its lower half is the 32-bit hash.
+  public static long hash(byte[] bytes, long seed) {
     Lookup3 hash = new Lookup3();
     Arrays.fill(hash.state, 0x9e3779b9 + bytes.length + 3_923_095);
-    hash.add((int) (seed >>> 32), (int) seed, 0);
-    hash.mix();
+    if (seed != 0) {
+      hash.add((int) (seed >>> 32), (int) seed, 0);
+      hash.mix();
+    }
     int blocks = bytes.length / BLOCK_BYTES;
     ByteBuffer words =
         ByteBuffer.wrap(Arrays.copyOf(bytes, (blocks + 1) * BLOCK_BYTES))

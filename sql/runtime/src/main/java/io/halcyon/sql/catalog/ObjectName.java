@@ -17,6 +17,7 @@ public record ObjectName(int within, String name) {
       case Relation relation -> relation.schema();
       case UserDefinedType type -> type.schema();
       case CollationDescriptor collation -> collation.schema();
+      case CustomObject custom -> custom.namespace();
       case FunctionDescriptor function -> -function.schema();
       case RoleDescriptor _ -> ROLES;
       case DatabaseDescriptor _ -> DATABASES;

@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.function.Operators;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -9,6 +10,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,11 +59,12 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
   }
 
   private List<FunctionDescriptor> calledBy(List<String> texts) {
-    if (texts.isEmpty()) {
-      return List.of();
-    }
+    return texts.isEmpty() ? List.of() : withCallees(catalog.routines().calledIn(texts));
+  }
+
+  private List<FunctionDescriptor> withCallees(List<FunctionDescriptor> functions) {
     Set<FunctionDescriptor> found = new LinkedHashSet<>();
-    for (FunctionDescriptor function : catalog.routines().calledIn(texts)) {
+    for (FunctionDescriptor function : functions) {
       found.add(function);
       found.addAll(catalog.routines().calledBy(function));
     }
@@ -71,7 +74,67 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
   /// Returns a fingerprint of everything that determines the results of a table's pinned functions.
   /// It is equal in all catalogs where they are the same.
   public Set<String> meaning(TableDescriptor table) {
-    return meaning(of(table));
+    Set<String> meaning = meaning(of(table));
+    for (Stored each : stored(table)) {
+      searchObjects(table, each)
+          .forEach(used -> meaning.add(catalog.customObjects().meaning(used)));
+    }
+    return meaning;
+  }
+
+  /// Returns the text search objects that an index or a partition key uses directly. A generated
+  /// column pins none: as in PostgreSQL, it keeps its values until their rows are updated.
+  private List<CustomObject> searchObjects(TableDescriptor table, Stored stored) {
+    CustomObjects custom = catalog.customObjects();
+    if (stored.id() < 0 || custom.all().isEmpty()) {
+      return List.of();
+    }
+    boolean any =
+        Lists.any(columns(table, stored), each -> SearchObjects.kindOf(each.sqlType()) != null);
+    return any
+        ? custom.searchObjectsIn(List.of("regconfig"))
+        : Lists.filter(
+            custom.searchObjectsIn(stored.texts()),
+            each ->
+                each.namedIn(stored.texts(), catalog)
+                    || CustomObjects.mayComputeConfiguration(stored.texts()));
+  }
+
+  private static List<ColumnDescriptor> columns(TableDescriptor table, Stored stored) {
+    Set<String> words = Words.in(stored.texts());
+    return Lists.filter(table.columns(), each -> words.contains(Words.key(each.name())));
+  }
+
+  /// Returns the casts with functions that a stored expression may use.
+  private List<CastDescriptor> casts(TableDescriptor table, Stored stored) {
+    CustomObjects custom = catalog.customObjects();
+    Predicate<Descriptor> occurs =
+        type ->
+            type instanceof UserDefinedType own
+                && (Lists.any(columns(table, stored), own::isUsedBy)
+                    || Lists.any(stored.texts(), text -> Dependencies.names(text, own))
+                    || Lists.any(calledBy(stored.texts()), each -> each.has(own)));
+    return Lists.filter(
+        custom.casts(), each -> each.function() != 0 && custom.mayApply(each, occurs));
+  }
+
+  /// Returns whether an object that a stored expression uses directly works differently in another
+  /// catalog. A cast that has been dropped was not in use, or has taken the expression with it.
+  private boolean hasChanged(TableDescriptor table, Stored stored, PinnedFunctions theirs) {
+    CustomObjects ours = catalog.customObjects();
+    CustomObjects other = theirs.catalog.customObjects();
+    return Lists.any(
+            searchObjects(table, stored),
+            each ->
+                !(theirs.catalog.find(each.id()) instanceof CustomObject same
+                    && ours.meaning(each).equals(other.meaning(same))))
+        || Lists.any(
+            casts(table, stored),
+            each ->
+                theirs.catalog.find(each.id()) != null
+                    && !meaning(withCallees(ours.functionsOf(List.of(each))))
+                        .equals(
+                            theirs.meaning(theirs.withCallees(other.functionsOf(List.of(each))))));
   }
 
   private Set<String> meaning(List<FunctionDescriptor> functions) {
@@ -89,6 +152,14 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
                   new TreeMap<>(each.settings()),
                   each.aggregate() == null ? each.body() : each.aggregate())
               .toString());
+      CustomObjects custom = catalog.customObjects();
+      for (CustomObject used : custom.usedBy(each)) {
+        boolean trusted =
+            used instanceof OperatorDescriptor operator
+                && !Operators.named(operator.name(), operator.left() == 0).isEmpty()
+                && custom.isTrustedIn(each, operator);
+        meaning.add(custom.meaning(used) + " " + trusted);
+      }
     }
     return meaning;
   }
@@ -127,7 +198,17 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
           ? catalog.routines().all().stream()
           : was.objectsDifferingIn(is).stream()
               .flatMap(id -> Stream.ofNullable(catalog.find(id)))
-              .filter(FunctionDescriptor.class::isInstance);
+              .flatMap(each ->
+                  each instanceof OperatorDescriptor
+                      ? catalog.routines().all().stream()
+                      : each instanceof FunctionDescriptor function
+                          ? Stream.of(function)
+                          : Stream.<FunctionDescriptor>empty());
+    }
+    if (change.latest() instanceof CustomObject
+        || (old instanceof FunctionDescriptor && catalog.customObjects().hasOperatorsOrCasts())) {
+      // No index tells which bodies use these, or which tables take a configuration from a column.
+      return catalog.all().stream().filter(TableDescriptor.class::isInstance);
     }
     boolean anyMay =
         change.latest() instanceof CompositeDescriptor
@@ -156,8 +237,8 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
           && other.find(table.id()) instanceof TableDescriptor same) {
         Set<Integer> kept = Set.copyOf(Lists.map(stored(same), Stored::id));
         for (Stored each : Lists.filter(stored(table), each -> kept.contains(each.id()))) {
-          if (!meaning(calledBy(each.texts()))
-              .equals(theirs.meaning(theirs.calledBy(each.texts())))) {
+          if (!meaning(calledBy(each.texts())).equals(theirs.meaning(theirs.calledBy(each.texts())))
+              || hasChanged(table, each, theirs)) {
             return each.what();
           }
         }

@@ -62,8 +62,16 @@ public final class Routines {
 
   /// Returns the functions that stored SQL appears to call.
   public List<FunctionDescriptor> calledIn(List<String> texts) {
-    return Lists.filter(
-        namedIn(texts), each -> Lists.any(texts, text -> Dependencies.calls(text, each, catalog)));
+    CustomObjects custom = catalog.customObjects();
+    List<FunctionDescriptor> called =
+        new ArrayList<>(
+            custom.functionsOf(
+                Lists.filter(custom.operators(), each -> each.namedIn(texts, catalog))));
+    called.addAll(
+        Lists.filter(
+            namedIn(texts),
+            each -> Lists.any(texts, text -> Dependencies.calls(text, each, catalog))));
+    return called;
   }
 
   private List<FunctionDescriptor> namedIn(List<String> texts) {
@@ -256,8 +264,12 @@ public final class Routines {
   }
 
   private Collection<String> namesCalledBy(FunctionDescriptor function) {
+    CustomObjects custom = catalog.customObjects();
     return function.aggregate() == null
-        ? function.calls()
+        ? Stream.concat(
+                function.calls().stream(),
+                custom.functionsOf(custom.usedBy(function)).stream().map(Descriptor::name))
+            .toList()
         : function.supportFunctions().stream()
             .flatMap(id -> Stream.ofNullable(catalog.find(id)))
             .map(Descriptor::name)

@@ -23,6 +23,15 @@ final class Words {
     return Collections.max(in(List.of(name)), Comparator.comparingInt(String::length));
   }
 
+  /// Returns the word that every stored text has if it uses an object. Any text may use a cast.
+  static String key(Descriptor object) {
+    return switch (object) {
+      case OperatorDescriptor _ -> "operator";
+      case CastDescriptor _ -> "";
+      default -> key(object.name());
+    };
+  }
+
   /// Returns the words of texts in lower case, with the empty word if there is any text.
   static Set<String> in(List<String> texts) {
     Set<String> words = new LinkedHashSet<>();

@@ -25,6 +25,8 @@ public final class RecordedInputs {
   /// The sources of which a session has one.
   public enum Source {
     RANDOM,
+    FRACTION,
+    SEED,
     SECRET,
     CLOCK,
     SLEEP,

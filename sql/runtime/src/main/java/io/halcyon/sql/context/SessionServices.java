@@ -71,6 +71,25 @@ public interface SessionServices {
   /// Sends a notice to the client, if the statement succeeds.
   default void notice(SqlError notice) {}
 
+  /// Sends an `INFO` message to the client, if the statement succeeds.
+  default void info(String message) {}
+
+  /// @throws SqlError 55000 if the cluster version is lower
+  default void requireClusterVersion(int version) {}
+
+  /// Returns the holder of the current transaction's id.
+  default TransactionId transactionIdHolder() {
+    throw SqlError.unsupported("a transaction ID outside of a session");
+  }
+
+  /// Returns the id of the current transaction.
+  ///
+  /// @param always whether a transaction that has neither an id nor writes gets one, instead of
+  ///   null
+  default @Nullable Long transactionId(boolean always) {
+    throw SqlError.unsupported("a transaction ID outside of a session");
+  }
+
   /// Checks that the user may qualify a name with a schema, if that schema exists.
   ///
   /// @throws SqlError 42501 if the session's user lacks `USAGE` on it
@@ -492,11 +511,6 @@ public interface SessionServices {
   /// Returns the locks of all routers, as of the statement's first call of this method.
   default ClusterLocks clusterLocks() {
     return sessions().locks();
-  }
-
-  /// Returns a label of the current transaction, for `pg_current_xact_id()`.
-  default long transactionId() {
-    throw SqlError.unsupported("a transaction outside of a session");
   }
 
   /// Returns the process id that a client needs to cancel the session's statement.

@@ -7,6 +7,7 @@ import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.TypeCodec;
 import io.halcyon.sql.bytes.ValueCodec;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
@@ -92,7 +93,8 @@ public final class ExpressionCodec {
     boolean own =
         switch (expression) {
           case BoundExpression.Column column -> column.levelsUp() == 0 && column.index() < width;
-          case BoundExpression.Call call -> !call.variadicArray();
+          case BoundExpression.Call call ->
+              !call.variadicArray() && !SearchObjects.needsCatalog(call);
           case BoundExpression.Constant constant ->
               constant.value() == null || ValueCodec.writes(constant.type());
           case BoundExpression.And _,
@@ -124,6 +126,8 @@ public final class ExpressionCodec {
     return function.volatility() == Function.Volatility.IMMUTABLE
         && !function.readsSettings()
         && !function.returnsSet()
+        // Nodes of release 0.2.0 know these functions, but cannot evaluate them.
+        && !function.implementation().startsWith("hashtext")
         && Kernels.has(function)
         // Password hashing is slow by design, and would stall a node.
         && !(Extension.needsVersion14(function) && Extension.of(function) == Extension.PGCRYPTO)

@@ -53,7 +53,7 @@ public final class KeyColumns {
     return switch (type.name()) {
       case "bool" -> Scalar.BOOL;
       case "int2", "int4", "date" -> Scalar.INT4;
-      case "int8", "time", "timestamp", "timestamptz" -> Scalar.INT8;
+      case "int8", "xid8", "time", "timestamp", "timestamptz" -> Scalar.INT8;
       case "float4", "float8" -> Scalar.FLOAT8;
       case "numeric" -> Scalar.NUMERIC;
       case "text", "varchar", "bpchar", "name", "char", "citext" -> Scalar.TEXT;

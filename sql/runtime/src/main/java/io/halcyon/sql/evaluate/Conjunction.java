@@ -3,6 +3,7 @@ package io.halcyon.sql.evaluate;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
@@ -84,6 +85,7 @@ public final class Conjunction {
 
   private static boolean callsUserFunction(BoundExpression expression) {
     return (expression instanceof BoundExpression.Call call && call.function().isOfUsers())
+        || UserCalls.ofOperator(expression) != null
         || BoundTrees.anyChild(expression, Conjunction::callsUserFunction);
   }
 

@@ -203,7 +203,8 @@ public final class Folding {
 
   private static boolean isFoldable(BoundExpression expression) {
     if (expression instanceof BoundExpression.Leaf
-        || expression instanceof BoundExpression.Aggregate) {
+        || expression instanceof BoundExpression.Aggregate
+        || UserCalls.ofOperator(expression) != null) {
       return false;
     }
     return !(expression instanceof BoundExpression.Call call)

@@ -20,15 +20,15 @@ public final class CandidateChoice {
 
   /// Returns the candidates to whose argument types the actual types can be cast implicitly.
   public static <T> List<Candidate<T>> matching(
-      List<SqlType> actual, List<Candidate<T>> candidates) {
+      List<SqlType> actual, List<Candidate<T>> candidates, UserCasts own) {
     return candidates.stream()
-        .filter(candidate -> Coercibility.implicit(actual, candidate.arguments()))
+        .filter(candidate -> Coercibility.implicit(actual, candidate.arguments(), own))
         .toList();
   }
 
   /// Returns the best candidate, or null if the call is ambiguous.
   public static <T> @Nullable Candidate<T> best(
-      List<SqlType> actual, List<Candidate<T>> candidates) {
+      List<SqlType> actual, List<Candidate<T>> candidates, UserCasts own) {
     List<Candidate<T>> left = mostPoints(candidates, c -> exactMatches(actual, c));
     if (left.size() == 1) {
       return left.getFirst();
@@ -44,7 +44,7 @@ public final class CandidateChoice {
     if (left.size() == 1) {
       return left.getFirst();
     }
-    return assumingUnknownsAreLikeTheRest(actual, left);
+    return assumingUnknownsAreLikeTheRest(actual, left, own);
   }
 
   /// Scores a candidate.
@@ -124,7 +124,7 @@ public final class CandidateChoice {
   }
 
   private static <T> @Nullable Candidate<T> assumingUnknownsAreLikeTheRest(
-      List<SqlType> actual, List<Candidate<T>> candidates) {
+      List<SqlType> actual, List<Candidate<T>> candidates, UserCasts own) {
     @Nullable SqlType known = null;
     for (SqlType type : actual) {
       if (type.equals(Types.UNKNOWN)) {
@@ -141,7 +141,7 @@ public final class CandidateChoice {
     List<SqlType> assumed = java.util.Collections.nCopies(actual.size(), known);
     @Nullable Candidate<T> only = null;
     for (Candidate<T> candidate : candidates) {
-      if (Coercibility.implicit(assumed, candidate.arguments())) {
+      if (Coercibility.implicit(assumed, candidate.arguments(), own)) {
         if (only != null) {
           return null;
         }

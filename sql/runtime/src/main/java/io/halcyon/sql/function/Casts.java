@@ -73,6 +73,12 @@ public final class Casts {
 
   /// Returns the coercion path between two types, or null if the context allows none.
   public static @Nullable Pathway pathway(SqlType source, SqlType target, Cast.Context context) {
+    return pathway(source, target, context, UserCasts.NONE);
+  }
+
+  /// Like the other `pathway`, with user-defined casts.
+  public static @Nullable Pathway pathway(
+      SqlType source, SqlType target, Cast.Context context, UserCasts own) {
     if (source.equals(target)) {
       return new Pathway.Relabel();
     }
@@ -85,6 +91,10 @@ public final class Casts {
           ? new Pathway.Call(RangeConstructors.cast(RangeType.of(source)))
           : null;
     }
+    UserCasts.Defined defined = own.find(source, target);
+    if (defined != null) {
+      return context.compareTo(defined.context()) >= 0 ? defined.pathway() : null;
+    }
     if (source.isComposite() && target.equals(Types.RECORD)) {
       return new Pathway.Relabel();
     }
@@ -94,7 +104,7 @@ public final class Casts {
     }
     if (target.isArray() && source.isArray() && !Types.isVector(target)) {
       @Nullable Pathway element =
-          pathway(Types.elementOf(source), Types.elementOf(target), context);
+          pathway(Types.elementOf(source), Types.elementOf(target), context, own);
       if (element != null) {
         return new Pathway.Elements(element);
       }

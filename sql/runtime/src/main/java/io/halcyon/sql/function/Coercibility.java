@@ -10,26 +10,33 @@ public final class Coercibility {
   private Coercibility() {}
 
   /// Returns whether all actual types can be coerced implicitly to the wanted types.
-  public static boolean implicit(List<SqlType> actual, List<SqlType> wanted) {
-    return all(actual, wanted, Cast.Context.IMPLICIT);
+  public static boolean implicit(List<SqlType> actual, List<SqlType> wanted, UserCasts own) {
+    return all(actual, wanted, Cast.Context.IMPLICIT, own);
   }
 
   /// Returns whether one type can be converted.
   public static boolean possible(SqlType actual, SqlType wanted, Cast.Context context) {
-    return all(List.of(actual), List.of(wanted), context);
+    return possible(actual, wanted, context, UserCasts.NONE);
   }
 
-  private static boolean all(List<SqlType> actual, List<SqlType> wanted, Cast.Context context) {
+  /// Like the other `possible`, with user-defined casts.
+  public static boolean possible(
+      SqlType actual, SqlType wanted, Cast.Context context, UserCasts own) {
+    return all(List.of(actual), List.of(wanted), context, own);
+  }
+
+  private static boolean all(
+      List<SqlType> actual, List<SqlType> wanted, Cast.Context context, UserCasts own) {
     return IntStream.range(0, actual.size())
-            .allMatch(i -> fits(actual.get(i), wanted.get(i), context))
+            .allMatch(i -> fits(actual.get(i), wanted.get(i), context, own))
         && (actual.equals(wanted) || Polymorphism.consistent(actual, wanted));
   }
 
   /// A polymorphic type accepts any single argument; the arguments are checked together afterwards.
-  private static boolean fits(SqlType from, SqlType to, Cast.Context context) {
+  private static boolean fits(SqlType from, SqlType to, Cast.Context context, UserCasts own) {
     return from.equals(Types.UNKNOWN)
         || to.equals(Types.ANY)
         || Polymorphism.isPolymorphic(to)
-        || Casts.pathway(from, to, context) != null;
+        || Casts.pathway(from, to, context, own) != null;
   }
 }

@@ -34,6 +34,11 @@ public final class CommonType {
 
   /// Chooses the type, without checking that all inputs can be coerced to it.
   public static Choice choose(List<SqlType> given) {
+    return choose(given, UserCasts.NONE);
+  }
+
+  /// Like the other `choose`, with user-defined casts.
+  public static Choice choose(List<SqlType> given, UserCasts own) {
     boolean declaredAlike =
         given.stream().mapToInt(SqlType::declaredOid).distinct().limit(2).count() == 1;
     // The result is a domain only if all inputs are of that domain.
@@ -58,8 +63,8 @@ public final class CommonType {
       } else if (chosen.category() != next.category()) {
         return new Choice(null, i, chosen);
       } else if (!chosen.preferred()
-          && Coercibility.possible(chosen, next, Cast.Context.IMPLICIT)
-          && !Coercibility.possible(next, chosen, Cast.Context.IMPLICIT)) {
+          && Coercibility.possible(chosen, next, Cast.Context.IMPLICIT, own)
+          && !Coercibility.possible(next, chosen, Cast.Context.IMPLICIT, own)) {
         chosen = next;
       }
     }

@@ -39,7 +39,7 @@ public final class Functions {
 
   /// Returns a function by its OID, or null.
   public static @Nullable Function find(int id) {
-    return BY_ID.get(id);
+    return id == SampleFunctions.HASH.id() ? SampleFunctions.HASH : BY_ID.get(id);
   }
 
   /// Returns the function of a name with exactly these argument types, or null.

@@ -1,5 +1,10 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.CustomObject;
+import io.halcyon.sql.catalog.CustomResolver;
+import io.halcyon.sql.catalog.OperatorDescriptor;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.RoutineText;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices.Measured;
@@ -43,17 +48,12 @@ final class CatalogFunctions {
           return own == null || own.isVisible();
         });
     // All objects of these kinds are in pg_catalog.
-    for (String kind :
-        List.of(
-            "operator",
-            "opclass",
-            "opfamily",
-            "conversion",
-            "ts_config",
-            "ts_dict",
-            "ts_parser",
-            "ts_template")) {
+    for (String kind : List.of("opclass", "opfamily", "conversion", "ts_parser", "ts_template")) {
+
       table.any("pg_" + kind + "_is_visible", (_, _) -> true);
+    }
+    for (String kind : List.of("operator", "ts_config", "ts_dict")) {
+      table.oneIn("pg_" + kind + "_is_visible", CatalogFunctions::isVisible);
     }
     sizes(table);
     table.any(
@@ -111,6 +111,16 @@ final class CatalogFunctions {
     table.oneIn("pg_get_userbyid", CatalogFunctions::roleName);
     table.twoIn("acldefault_sql", CatalogFunctions::defaultPrivileges);
     table.rows("pg_options_to_table", (a, _) -> options((SqlArray) of(a[0])));
+  }
+
+  private static boolean isVisible(Long oid, SessionContext session) {
+    CatalogView view = session.services().lastCatalogView();
+    if (view == null || !(view.snapshot().find(oid.intValue()) instanceof CustomObject own)) {
+      return true;
+    }
+    return own instanceof OperatorDescriptor operator
+        ? CustomResolver.isVisible(operator, view)
+        : SearchObjects.of(view).isVisible(own);
   }
 
   private static void inquiries(KernelTable table) {
@@ -203,6 +213,10 @@ final class CatalogFunctions {
                     "pg_constraint",
                     "pg_trigger",
                     "pg_policy",
+                    "pg_operator",
+                    "pg_cast",
+                    "pg_ts_config",
+                    "pg_ts_dict",
                     "pg_publication",
                     "pg_extension")
                 .flatMap(catalog ->

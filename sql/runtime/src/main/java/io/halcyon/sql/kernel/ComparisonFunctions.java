@@ -36,6 +36,7 @@ final class ComparisonFunctions {
           "int48",
           "int84",
           "oid",
+          "xid8",
           "date_",
           "time_",
           "timestamp_");

@@ -2,7 +2,6 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.numeric.Failures;
-import io.halcyon.sql.text.Unaccent;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -13,7 +12,7 @@ import org.apache.commons.codec.language.DoubleMetaphone;
 import org.apache.commons.codec.language.Soundex;
 import org.jspecify.annotations.Nullable;
 
-/// The functions of the extensions `fuzzystrmatch` and `unaccent`.
+/// The functions of the extension `fuzzystrmatch`.
 final class FuzzyMatchFunctions {
   private static final int LENGTH_MAX = 255;
   private static final int SOUNDEX_LENGTH = 4;
@@ -21,12 +20,6 @@ final class FuzzyMatchFunctions {
   private FuzzyMatchFunctions() {}
 
   static void define(KernelTable table) {
-    table.any(
-        "unaccent_dict",
-        (a, _) ->
-            Unaccent.apply(
-                a.length == 1 ? null : (Long) a[0],
-                (String) Objects.requireNonNull(a[a.length - 1])));
     for (String name : List.of("levenshtein", "levenshtein_less_equal")) {
       table.any(name, (a, _) -> bounded(distance(a, 1, 1, 1), a, 2));
       table.any(

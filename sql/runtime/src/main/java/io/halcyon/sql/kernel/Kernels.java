@@ -52,6 +52,7 @@ public final class Kernels {
     JsonRecordFunctions.define(TABLE);
     BytesFunctions.define(TABLE);
     DigestFunctions.define(TABLE);
+    HashFunctions.define(TABLE);
     UuidFunctions.define(TABLE);
     NetworkFunctions.define(TABLE);
     BitFunctions.define(TABLE);
@@ -61,6 +62,7 @@ public final class Kernels {
     RegexFunctions.define(TABLE);
     TrigramFunctions.define(TABLE);
     SearchFunctions.define(TABLE);
+    DictionaryFunctions.define(TABLE);
     CitextFunctions.define(TABLE);
     HstoreFunctions.define(TABLE);
     FuzzyMatchFunctions.define(TABLE);

@@ -32,7 +32,7 @@ final class ReplicationFunctions {
         List.of("pg_current_wal_lsn", "pg_current_wal_insert_lsn", "pg_current_wal_flush_lsn")) {
       table.any(name, (_, session) -> session.services().sessions().replicationSlots().current());
     }
-    table.any("pg_current_xact_id", (_, session) -> session.services().transactionId());
+
     table.any("pg_create_logical_replication_slot", ReplicationFunctions::create);
     table.oneIn("pg_drop_replication_slot", ReplicationFunctions::drop);
     table.twoIn("pg_replication_slot_advance", ReplicationFunctions::advance);

@@ -1,6 +1,8 @@
 package io.halcyon.sql.kernel;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -32,6 +34,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The functions and operators of full-text search.
 final class SearchFunctions {
+  private static volatile @Nullable Decoded lastDecoded;
+
+  private record Decoded(String text, Configuration configuration) {}
+
   private SearchFunctions() {}
 
   /// A function that takes a configuration as its first argument, or else uses the session's
@@ -58,12 +64,42 @@ final class SearchFunctions {
         (String text, String words, SessionContext session) ->
             Matching.matches(
                 usual(session).vector(text), QueryReader.words(words, usual(session), Joint.AND)));
-    table.any("get_current_ts_config", (_, session) -> usual(session).oid());
+    table.any("get_current_ts_config", (_, session) -> usualOid(session));
+  }
+
+  /// Looks at the session's catalog only for a user-defined object.
+  static SearchObjects objectsFor(long oid, SessionContext session) {
+    return oid < CatalogSnapshot.FIRST_USER_ID
+        ? SearchObjects.BUILT_IN
+        : SearchObjects.of(session.services().lastCatalogView());
+  }
+
+  static long usualOid(SessionContext session) {
+    String name =
+        Objects.requireNonNullElse(session.services().setting(Configuration.SETTING), "english");
+    SearchObjects objects =
+        name.startsWith("pg_catalog.")
+            ? SearchObjects.BUILT_IN
+            : SearchObjects.of(session.services().lastCatalogView());
+    return objects.configuration(name).id();
   }
 
   private static Configuration usual(SessionContext session) {
-    String name = session.services().setting(Configuration.SETTING);
-    return name == null ? Configuration.ENGLISH : Configuration.named(name);
+    return given(usualOid(session), session);
+  }
+
+  /// @param argument an OID or, at a shard, an {@linkplain Configuration#encoded encoded}
+  ///   definition
+  private static Configuration given(Object argument, SessionContext session) {
+    if (argument instanceof Long oid) {
+      return objectsFor(oid, session).compiled(oid);
+    }
+    Decoded last = lastDecoded;
+    if (last == null || !last.text().equals(argument)) {
+      last = new Decoded((String) argument, Configuration.decoded((String) argument));
+      lastDecoded = last;
+    }
+    return last.configuration();
   }
 
   private static void configured(
@@ -74,7 +110,7 @@ final class SearchFunctions {
         name + "_byid" + suffix,
         (a, session) ->
             function.apply(
-                Configuration.of((Long) Objects.requireNonNull(a[0])),
+                given(Objects.requireNonNull(a[0]), session),
                 Arrays.asList(a).subList(1, a.length),
                 session));
   }

@@ -2,12 +2,14 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionRandom;
 import io.halcyon.sql.context.SnapshotName;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.text.CheckedNames;
 import io.halcyon.sql.text.scalar.Encoding;
+import io.halcyon.sql.text.scalar.FloatText;
 import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -47,6 +49,11 @@ final class SessionFunctions {
     table.any("setval_oid", (a, session) -> set(session, a[0], a[1], true));
     table.any("setval3_oid", (a, session) -> set(session, a[0], a[1], (Boolean) of(a[2])));
     table.any("pg_export_snapshot", (_, session) -> SnapshotName.of(session.services().snapshot()));
+    table.any("pg_current_xact_id", (_, session) -> session.services().transactionId(true));
+    table.any(
+        "pg_current_xact_id_if_assigned", (_, session) -> session.services().transactionId(false));
+    table.one("xid8toxid", (Long id) -> id & 0xFFFF_FFFFL);
+    table.oneIn("setseed", SessionFunctions::seed);
     table.any("pg_backend_pid", (_, session) -> session.services().processId());
     table.any("pg_table_is_visible", (a, session) -> session.services().visible((Long) of(a[0])));
     table.any("pg_get_expr", (a, _) -> a[0]);
@@ -164,6 +171,20 @@ final class SessionFunctions {
           @Nullable String name = session.services().typeName(oid, modifier);
           return name != null ? name : oid == 0 ? "-" : "???";
         });
+  }
+
+  private static String seed(Double seed, SessionContext session) {
+    if (seed.isNaN() || Math.abs(seed) > 1) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "setseed parameter %s is out of allowed range [-1,1]"
+              .formatted(FloatText.writeDouble(seed, 1)));
+    }
+    if (!(session.random() instanceof SessionRandom random)) {
+      throw SqlError.unsupported("setseed outside of a session");
+    }
+    random.seed(seed);
+    return "";
   }
 
   private static String sleep(double seconds, SessionContext session) {

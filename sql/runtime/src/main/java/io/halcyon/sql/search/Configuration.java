@@ -1,114 +1,85 @@
 package io.halcyon.sql.search;
 
-import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.lexer.QuotedName;
-import io.halcyon.sql.search.Tokenizer.Kind;
+import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.search.Tokenizer.Token;
 import io.halcyon.sql.value.LetterCase;
 import io.halcyon.sql.value.TsVector;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ObjIntConsumer;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.tartarus.snowball.SnowballStemmer;
-import org.tartarus.snowball.ext.DanishStemmer;
-import org.tartarus.snowball.ext.DutchStemmer;
-import org.tartarus.snowball.ext.EnglishStemmer;
-import org.tartarus.snowball.ext.FinnishStemmer;
-import org.tartarus.snowball.ext.FrenchStemmer;
-import org.tartarus.snowball.ext.GermanStemmer;
-import org.tartarus.snowball.ext.HungarianStemmer;
-import org.tartarus.snowball.ext.ItalianStemmer;
-import org.tartarus.snowball.ext.NorwegianStemmer;
-import org.tartarus.snowball.ext.PortugueseStemmer;
-import org.tartarus.snowball.ext.RussianStemmer;
-import org.tartarus.snowball.ext.SpanishStemmer;
-import org.tartarus.snowball.ext.SwedishStemmer;
 
-/// A text search configuration, which turns the words of a language into lexemes. It drops stop
-/// words and stems the others with Snowball (Porter, "Snowball: a language for stemming
-/// algorithms", 2001). **Indexes store the lexemes, and columns the OIDs: neither may change.**
-/// Thread-safe.
-public enum Configuration {
-  /// Only converts to lower case.
-  SIMPLE(3_748, null),
-  DANISH(13001, DanishStemmer::new),
-  DUTCH(13002, DutchStemmer::new),
-  ENGLISH(13003, EnglishStemmer::new),
-  FINNISH(13004, FinnishStemmer::new),
-  FRENCH(13005, FrenchStemmer::new),
-  GERMAN(13006, GermanStemmer::new),
-  HUNGARIAN(13007, HungarianStemmer::new),
-  ITALIAN(13008, ItalianStemmer::new),
-  NORWEGIAN(13009, NorwegianStemmer::new),
-  PORTUGUESE(13010, PortugueseStemmer::new),
-  RUSSIAN(13011, RussianStemmer::new),
-  SPANISH(13012, SpanishStemmer::new),
-  SWEDISH(13013, SwedishStemmer::new);
-
+/// A text search configuration, which turns a text into lexemes. It offers each token to the
+/// dictionaries of its type in turn, until one recognizes it. **Indexes store the lexemes, so they
+/// must not change.** Thread-safe.
+public final class Configuration {
   /// The setting that names the default configuration.
   public static final String SETTING = "default_text_search_config";
 
-  /// Longer words belong to no language and are not stemmed.
-  private static final int STEMMED_MAX = 1_000;
+  /// Only converts to lower case.
+  public static final Configuration SIMPLE = ofWords(Dictionary.SIMPLE, Dictionary.SIMPLE);
 
-  private static final Map<Configuration, Set<String>> STOP_WORDS = new ConcurrentHashMap<>();
+  public static final Configuration ENGLISH = of(Language.ENGLISH);
 
-  private final long oid;
+  private final Map<TokenType, List<Dictionary>> mappings = new EnumMap<>(TokenType.class);
 
-  @SuppressWarnings("ImmutableEnumChecker") // a constructor
-  private final @Nullable Supplier<SnowballStemmer> stemmers;
+  /// What became of a token.
+  ///
+  /// @param consulted the position of the dictionary that recognized it; -1 if none did
+  /// @param lexeme as {@link Dictionary#lexeme}
+  public record Analysis(TokenType type, String token, int consulted, @Nullable String lexeme) {}
 
-  Configuration(long oid, @Nullable Supplier<SnowballStemmer> stemmers) {
-    this.oid = oid;
-    this.stemmers = stemmers;
+  public Configuration(Map<TokenType, List<Dictionary>> mappings) {
+    this.mappings.putAll(mappings);
   }
 
-  public long oid() {
-    return oid;
+  /// Returns the built-in configuration of a language. Russian texts have English words in ASCII.
+  public static Configuration of(Language language) {
+    return ofWords(
+        Dictionary.of(language == Language.RUSSIAN ? Language.ENGLISH : language),
+        Dictionary.of(language));
   }
 
-  public String sqlName() {
-    return name().toLowerCase(Locale.ROOT);
+  private static Configuration ofWords(Dictionary ascii, Dictionary other) {
+    Map<TokenType, List<Dictionary>> mappings = new EnumMap<>(TokenType.class);
+    for (TokenType type : TokenType.values()) {
+      if (!type.isMarkup()) {
+        mappings.put(
+            type, List.of(type.isAsciiWord() ? ascii : type.isWord() ? other : Dictionary.SIMPLE));
+      }
+    }
+    return new Configuration(mappings);
   }
 
-  public static Optional<Configuration> find(long oid) {
-    return Arrays.stream(values()).filter(each -> each.oid == oid).findAny();
+  public List<Dictionary> dictionariesOf(TokenType type) {
+    return mappings.getOrDefault(type, List.of());
   }
 
-  /// @throws SqlError 42704 if there is none
-  public static Configuration of(long oid) {
-    return find(oid).orElseThrow(() -> missing(Long.toString(oid)));
+  /// Returns the definition as a text for shards, which have no catalog.
+  public String encoded() {
+    return mappings.entrySet().stream()
+        .flatMap(each ->
+            each.getValue().stream()
+                .map(dictionary -> each.getKey().name() + "=" + dictionary.encoded()))
+        .collect(Collectors.joining(" "));
   }
 
-  /// @param name as in SQL, with or without `pg_catalog`
-  /// @throws SqlError 42704 if there is none
-  public static Configuration named(String name) {
-    List<String> parts = QuotedName.parts(name);
-    boolean own = parts.size() == 1 || parts.getFirst().equals("pg_catalog");
-    return Arrays.stream(values())
-        .filter(each -> own && each.sqlName().equals(parts.getLast()))
-        .findAny()
-        .orElseThrow(() -> missing(name));
-  }
-
-  private static SqlError missing(String name) {
-    return new SqlError(
-        SqlState.UNDEFINED_OBJECT,
-        "text search configuration \"%s\" does not exist".formatted(name));
+  /// Reads the result of {@link #encoded}.
+  public static Configuration decoded(String text) {
+    Map<TokenType, List<Dictionary>> mappings = new EnumMap<>(TokenType.class);
+    for (String mapping : text.split(" ", -1)) {
+      int sign = mapping.indexOf('=');
+      if (sign > 0) {
+        mappings
+            .computeIfAbsent(TokenType.valueOf(mapping.substring(0, sign)), _ -> new ArrayList<>())
+            .add(Dictionary.decoded(mapping.substring(sign + 1)));
+      }
+    }
+    return new Configuration(mappings);
   }
 
   /// Returns the vector of a document.
@@ -143,10 +114,10 @@ public enum Configuration {
     Tokenizer.forEach(
         text,
         token -> {
-          if (counts(token)) {
+          String lexeme = lexeme(token);
+          if (lexeme != null) {
             position[0]++;
-            String lexeme = lexeme(token);
-            if (lexeme != null) {
+            if (!lexeme.equals(Dictionary.STOP_WORD)) {
               taker.accept(lexeme, position[0]);
             }
           }
@@ -154,67 +125,66 @@ public enum Configuration {
     return position[0];
   }
 
-  /// Returns whether a token occupies a position.
-  static boolean counts(Token token) {
-    return token.kind().isIndexed()
-        && (token.text().length() <= TsVector.LEXEME_BYTES_MAX / 4
-            || LetterCase.lower(token.text()).getBytes(StandardCharsets.UTF_8).length
-                <= TsVector.LEXEME_BYTES_MAX);
-  }
-
-  /// Returns the lexeme of a token that {@link #counts}; null for a stop word.
+  /// Returns a token's lexeme, {@link Dictionary#STOP_WORD}, or null if the token occupies no
+  /// position.
   @Nullable String lexeme(Token token) {
-    String word = LetterCase.lower(token.text());
-    boolean ofLanguage = token.kind() == Kind.WORD || token.kind() == Kind.COMPOUND;
-    if (stemmers == null || !ofLanguage || word.length() > STEMMED_MAX) {
-      return word;
-    }
-    if (this == RUSSIAN && word.chars().allMatch(each -> each < 0x80)) {
-      return ENGLISH.lexeme(token);
-    }
-    if (STOP_WORDS.computeIfAbsent(this, Configuration::stopWords).contains(word)) {
+    String text = token.text();
+    List<Dictionary> dictionaries = dictionariesOf(mappedType(token));
+    if (dictionaries.isEmpty() || isTooLong(text)) {
       return null;
     }
-    SnowballStemmer stemmer = stemmers.get();
-    stemmer.setCurrent(word);
-    var _ = stemmer.stem();
-    return stemmer.getCurrent().isEmpty() ? word : stemmer.getCurrent();
-  }
-
-  /// Snowball's lists have one or more words on each line, and comments after a `|`.
-  private Set<String> stopWords() {
-    String path = "/org/apache/lucene/analysis/snowball/" + sqlName() + "_stop.txt";
-    Set<String> words = new HashSet<>();
-    try (InputStream in = SnowballStemmer.class.getResourceAsStream(path)) {
-      String list =
-          new String(Objects.requireNonNull(in, path).readAllBytes(), StandardCharsets.UTF_8);
-      words.addAll(List.of(list.replaceAll("\\|.*", "").strip().split("\\s+")));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    for (String word : departures().split(" ")) {
-      if (!words.remove(word)) {
-        words.add(word);
+    for (Dictionary dictionary : dictionaries) {
+      String lexeme = dictionary.lexeme(text);
+      if (lexeme != null && dictionary.template() != Dictionary.Template.UNACCENT) {
+        return lexeme;
+      }
+      if (lexeme != null) {
+        text = lexeme;
+        if (isTooLong(text)) {
+          return null;
+        }
       }
     }
-    return words;
+    return null;
   }
 
-  /// Returns the stop words in which PostgreSQL's list and Snowball's differ. Dumps contain vectors
-  /// that were built with PostgreSQL's list.
-  private String departures() {
-    return switch (this) {
-      case ENGLISH -> "can cannot could don just now ought s t will would";
-      case FINNISH -> "tallä tuota tuotä tällä";
-      case FRENCH ->
-          "as aura auras avions ayante ayantes ayants ceci cela celà cet cette est fût ici ils les"
-              + " leurs quel quelle quelles quels sans soi sommes son étante étantes étants été étés";
-      case RUSSIAN -> "говорил жизнь кажется сегодня сказал сказала сказать человек";
-      case SPANISH ->
-          "sentid sentida sentidas sentido sentidos sido siendo siente sintiendo vosotras vosotros"
-              + " vosostras vosostros";
-      case SWEDISH -> "sitt sitta";
-      default -> "";
-    };
+  /// The Russian configuration has always given a word to the English stemmer if its lower case is
+  /// ASCII, as that of `İ` is.
+  private TokenType mappedType(Token token) {
+    List<Dictionary> own = dictionariesOf(token.type());
+    boolean russian =
+        token.type().isWord() && own.size() == 1 && own.getFirst().stemmer() == Language.RUSSIAN;
+    return russian && Tokenizer.isAscii(LetterCase.lower(token.text()))
+        ? TokenType.ASCIIWORD
+        : token.type();
+  }
+
+  private static boolean isTooLong(String word) {
+    return word.length() > TsVector.LEXEME_BYTES_MAX / 4
+        && LetterCase.lower(word).getBytes(StandardCharsets.UTF_8).length
+            > TsVector.LEXEME_BYTES_MAX;
+  }
+
+  /// Returns each token of a text with the first dictionary that recognizes it, as `ts_debug` does.
+  public List<Analysis> analyze(String text) {
+    List<Analysis> all = new ArrayList<>();
+    Tokenizer.forEach(
+        text,
+        token -> {
+          ValueLimit.requireParts(2L * all.size());
+          all.add(analyze(token));
+        });
+    return all;
+  }
+
+  private Analysis analyze(Token token) {
+    List<Dictionary> dictionaries = dictionariesOf(token.type());
+    for (int i = 0; i < dictionaries.size(); i++) {
+      String lexeme = dictionaries.get(i).lexeme(token.text());
+      if (lexeme != null) {
+        return new Analysis(token.type(), token.text(), i, lexeme);
+      }
+    }
+    return new Analysis(token.type(), token.text(), -1, null);
   }
 }

@@ -2,7 +2,6 @@ package io.halcyon.sql.search;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.ValueLimit;
-import io.halcyon.sql.search.Tokenizer.Kind;
 import io.halcyon.sql.search.Tokenizer.Token;
 import io.halcyon.sql.value.TsQuery;
 import io.halcyon.sql.value.TsQuery.Term;
@@ -65,11 +64,12 @@ public final class Headline {
 
   private void add(Token token, Configuration configuration, Set<Term> terms) {
     ValueLimit.requireParts(2L * tokens.size());
-    if (Configuration.counts(token)) {
+    String lexeme = configuration.lexeme(token);
+    if (lexeme != null) {
       position = Math.min(position + 1, TsVector.POSITION_MAX);
-      String lexeme = configuration.lexeme(token);
       work.spend(terms.size());
-      List<Term> meant = Lists.filter(terms, term -> lexeme != null && term.means(lexeme));
+      List<Term> meant =
+          Lists.filter(terms, term -> !lexeme.equals(Dictionary.STOP_WORD) && term.means(lexeme));
       if (!meant.isEmpty()) {
         hits.add(position, meant);
         marked.set(tokens.size());
@@ -77,18 +77,20 @@ public final class Headline {
     }
     words.set(
         tokens.size(),
-        !isCompound(token) && token.kind() != Kind.BLANK && token.kind() != Kind.TAG);
+        !isCompound(token) && token.type() != TokenType.BLANK && token.type() != TokenType.TAG);
     tokens.add(token);
   }
 
   private static boolean isCompound(Token token) {
-    return token.kind() == Kind.COMPOUND || token.kind() == Kind.COMPOUND_NAME;
+    return token.type().isCompound();
   }
 
   private boolean isBadEnd(int at) {
     Token token = tokens.get(at);
     boolean good =
-        (token.kind() == Kind.WORD || token.kind() == Kind.NAME)
+        !token.type().isCompound()
+            && !token.type().isNumber()
+            && !token.type().isMarkup()
             && token.text().getBytes(StandardCharsets.UTF_8).length > options.shortWord();
     return !good && !marked.get(at);
   }
@@ -228,7 +230,7 @@ public final class Headline {
         out.append(options.delimiter());
       }
       Token token = tokens.get(at);
-      if (token.kind() == Kind.TAG && !options.all()) {
+      if (token.type() == TokenType.TAG && !options.all()) {
         out.append(' ');
       } else if (marked.get(at) && !isCompound(token)) {
         out.append(options.start()).append(token.text()).append(options.stop());

@@ -7,29 +7,7 @@ import java.util.regex.Pattern;
 /// Splits a text into words, numbers, addresses and separators, like the parser in section 12.5 of
 /// PostgreSQL's manual. **Indexes store its output, so it must not change.** Used for one text.
 final class Tokenizer {
-  /// The type of a token.
-  enum Kind {
-    /// Letters.
-    WORD,
-    /// Letters and digits, an address, a path.
-    NAME,
-    NUMBER,
-    /// A hyphenated word, whose parts follow as separate tokens.
-    COMPOUND,
-    /// A hyphenated word with digits, or a URL, whose host and path follow as separate tokens.
-    COMPOUND_NAME,
-    /// An HTML tag.
-    TAG,
-    /// An HTML entity, or the protocol of a URL.
-    MARK,
-    BLANK;
-
-    boolean isIndexed() {
-      return this != TAG && this != MARK && this != BLANK;
-    }
-  }
-
-  record Token(Kind kind, String text) {}
+  record Token(TokenType type, String text) {}
 
   /// The maximum lookahead for an address or path, in characters. It bounds the running time.
   private static final int REACH = 256;
@@ -97,7 +75,7 @@ final class Tokenizer {
 
   private boolean tag() {
     int from = at;
-    if (!take(Kind.TAG, end(TAG, at, TAG_REACH))) {
+    if (!take(TokenType.TAG, end(TAG, at, TAG_REACH))) {
       return false;
     }
     Matcher hiding = UNSEEN.matcher(text).region(from, at);
@@ -107,9 +85,9 @@ final class Tokenizer {
 
   private boolean marked(int first) {
     return switch (first) {
-      case '-', '+' -> take(Kind.NUMBER, SIGNED);
-      case '&' -> take(Kind.MARK, ENTITY);
-      case '/', '.', '~' -> take(Kind.NAME, ROOTED_PATH);
+      case '-', '+' -> number(SIGNED);
+      case '&' -> take(TokenType.ENTITY, ENTITY);
+      case '/', '.', '~' -> take(TokenType.FILE, ROOTED_PATH);
       default -> false;
     };
   }
@@ -119,7 +97,7 @@ final class Tokenizer {
     while (end < text.length() && !endsBlank(text.codePointAt(end))) {
       end = text.offsetByCodePoints(end, 1);
     }
-    var _ = take(Kind.BLANK, end);
+    var _ = take(TokenType.BLANK, end);
   }
 
   private boolean endsBlank(int next) {
@@ -129,53 +107,78 @@ final class Tokenizer {
 
   private void word() {
     int end = wordEnd(at);
-    Kind kind = kindOf(at, end);
+    TokenType type = typeOf(at, end);
     boolean goesOn = end < text.length() && ".-_@:/+".indexOf(text.charAt(end)) >= 0;
-    if (Character.isDigit(text.charAt(at)) && take(Kind.NUMBER, SCIENTIFIC)) {
+    if (Character.isDigit(text.charAt(at)) && take(TokenType.SFLOAT, SCIENTIFIC)) {
       return;
     }
-    if (!goesOn || !(address(end) || (kind != Kind.NUMBER && compound(end)))) {
-      var _ = take(kind, end);
+    if (!goesOn || !(address(end) || (type != TokenType.UINT && compound(end)))) {
+      var _ = take(type, end);
     }
   }
 
   /// Emits a token that extends beyond its first word, such as an address, if there is one.
   private boolean address(int wordEnd) {
-    if (take(Kind.NAME, EMAIL)
+    if (take(TokenType.EMAIL, EMAIL)
         || host()
-        || take(Kind.MARK, PROTOCOL)
-        || take(Kind.NUMBER, UNSIGNED)) {
+        || take(TokenType.PROTOCOL, PROTOCOL)
+        || number(UNSIGNED)) {
       return true;
     }
     int end = end(RELATIVE_PATH, at, REACH);
-    return end > wordEnd && take(Kind.NAME, end);
+    return end > wordEnd && take(TokenType.FILE, end);
   }
 
   private boolean host() {
     int end = end(HOST_NAME, at, REACH);
     int pathEnd = end < 0 ? -1 : end(URL_PATH, end, text.length());
     if (pathEnd < 0) {
-      return take(Kind.NAME, end);
+      return take(TokenType.HOST, end);
     }
-    taker.accept(new Token(Kind.COMPOUND_NAME, text.substring(at, pathEnd)));
-    return take(Kind.NAME, end) && take(Kind.NAME, pathEnd);
+    taker.accept(new Token(TokenType.URL, text.substring(at, pathEnd)));
+    return take(TokenType.HOST, end) && take(TokenType.URL_PATH, pathEnd);
+  }
+
+  private boolean number(Pattern pattern) {
+    int end = end(pattern, at, REACH);
+    if (end < 0) {
+      return false;
+    }
+    String number = text.substring(at, end);
+    int point = number.indexOf('.');
+    if (number.indexOf('e') >= 0 || number.indexOf('E') >= 0) {
+      return take(TokenType.SFLOAT, end);
+    }
+    return take(
+        point < 0
+            ? TokenType.INT
+            : point == number.lastIndexOf('.') ? TokenType.FLOAT : TokenType.VERSION,
+        end);
   }
 
   private boolean compound(int firstEnd) {
     int end = firstEnd;
-    boolean digits = kindOf(at, end) != Kind.WORD;
-    while (isBeforePart(end) && kindOf(end + 1, wordEnd(end + 1)) != Kind.NUMBER) {
-      digits |= kindOf(end + 1, wordEnd(end + 1)) != Kind.WORD;
+    boolean digits = !typeOf(at, end).isWord();
+    while (isBeforePart(end) && typeOf(end + 1, wordEnd(end + 1)) != TokenType.UINT) {
+      digits |= !typeOf(end + 1, wordEnd(end + 1)).isWord();
       end = wordEnd(end + 1);
     }
     if (end == firstEnd) {
       return false;
     }
-    taker.accept(new Token(digits ? Kind.COMPOUND_NAME : Kind.COMPOUND, text.substring(at, end)));
+    String whole = text.substring(at, end);
+    TokenType letters = isAscii(whole) ? TokenType.ASCIIHWORD : TokenType.HWORD;
+    taker.accept(new Token(digits ? TokenType.NUMHWORD : letters, whole));
     while (at < end) {
-      var _ = take(kindOf(at, wordEnd(at)), wordEnd(at));
+      TokenType part =
+          switch (typeOf(at, wordEnd(at))) {
+            case ASCIIWORD -> TokenType.HWORD_ASCIIPART;
+            case WORD -> TokenType.HWORD_PART;
+            default -> TokenType.HWORD_NUMPART;
+          };
+      var _ = take(part, wordEnd(at));
       // A hyphen after a part is a separator, not a sign.
-      var _ = isBeforePart(at) && take(Kind.BLANK, at + 1);
+      var _ = isBeforePart(at) && take(TokenType.BLANK, at + 1);
     }
     return true;
   }
@@ -201,12 +204,21 @@ final class Tokenizer {
         || type == Character.COMBINING_SPACING_MARK;
   }
 
-  private Kind kindOf(int from, int end) {
+  private TokenType typeOf(int from, int end) {
     int digits = 0;
+    boolean ascii = true;
     for (int i = from; i < end; i++) {
       digits += text.charAt(i) >= '0' && text.charAt(i) <= '9' ? 1 : 0;
+      ascii &= text.charAt(i) < 0x80;
     }
-    return digits == 0 ? Kind.WORD : digits == end - from ? Kind.NUMBER : Kind.NAME;
+    if (digits == 0) {
+      return ascii ? TokenType.ASCIIWORD : TokenType.WORD;
+    }
+    return digits == end - from ? TokenType.UINT : TokenType.NUMWORD;
+  }
+
+  static boolean isAscii(String word) {
+    return word.chars().allMatch(each -> each < 0x80);
   }
 
   /// Returns the end of a match that starts at `from`; -1 if there is none.
@@ -216,14 +228,14 @@ final class Tokenizer {
     return found.lookingAt() ? found.end() : -1;
   }
 
-  private boolean take(Kind kind, Pattern pattern) {
-    return take(kind, end(pattern, at, REACH));
+  private boolean take(TokenType type, Pattern pattern) {
+    return take(type, end(pattern, at, REACH));
   }
 
   /// Emits a token up to `end`, unless that is -1.
-  private boolean take(Kind kind, int end) {
+  private boolean take(TokenType type, int end) {
     if (end >= 0) {
-      taker.accept(new Token(kind, text.substring(at, end)));
+      taker.accept(new Token(type, text.substring(at, end)));
       at = end;
     }
     return end >= 0;

@@ -102,7 +102,8 @@ public final class BinaryFormats {
     boolean wide =
         switch (type.oid()) {
           case Types.INT8_OID, Types.TIME_OID, Types.TIMESTAMP_OID, Types.TIMESTAMPTZ_OID -> true;
-          default -> type.equals(Types.XID8);
+          case Types.XID8_OID -> true;
+          default -> false;
         };
     return wide
         ? ByteBuffer.allocate(8).putLong(value).array()
@@ -251,6 +252,7 @@ public final class BinaryFormats {
           "regprocedure",
           "regnamespace",
           "regrole",
+          "regdictionary",
           "regconfig" ->
           in.getInt() & 0xFFFF_FFFFL;
       case "text", "varchar", "bpchar", "unknown", "citext", "refcursor" ->

@@ -16,7 +16,7 @@ public final class CheckedNames {
       Pattern.compile("(?:\\s*+((?:\"[^\"]*+\")++|[^\\s\".(]++)\\s*+\\.){1,2}");
 
   private static final Set<String> IN_SCHEMAS =
-      Set.of("regclass", "regtype", "regproc", "regprocedure");
+      Set.of("regclass", "regtype", "regproc", "regprocedure", "regconfig");
 
   private CheckedNames() {}
 

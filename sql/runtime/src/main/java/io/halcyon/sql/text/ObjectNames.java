@@ -1,7 +1,9 @@
 package io.halcyon.sql.text;
 
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.RoutineText;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
@@ -11,12 +13,12 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.function.SupportFunctions;
 import io.halcyon.sql.lexer.QuotedName;
-import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.text.scalar.IntegerText;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -47,13 +49,15 @@ final class ObjectNames {
           found(session.services().schema(text), SqlState.INVALID_SCHEMA_NAME, "schema", text);
       case "regrole" ->
           found(session.services().role(text, session), SqlState.UNDEFINED_OBJECT, "role", text);
-      case "regconfig" -> Configuration.named(text).oid();
-      case "regdictionary" ->
-          found(
-              Unaccent.dictionary(text), SqlState.UNDEFINED_OBJECT, "text search dictionary", text);
+      case "regconfig", "regdictionary" ->
+          (long)
+              SearchObjects.of(session.services().lastCatalogView())
+                  .require(
+                      Objects.requireNonNull(SearchObjects.kindOf(type)), QuotedName.parts(text))
+                  .id();
       case "regproc" -> function(text, session);
       case "regprocedure" -> procedure(text, session);
-      case "regoper" -> OperatorNames.bySymbol(text);
+      case "regoper" -> OperatorNames.bySymbol(text, session);
       case "regoperator" -> OperatorNames.bySignature(text, session);
       default -> throw SqlError.unsupported("a name of type " + type);
     };
@@ -152,10 +156,9 @@ final class ObjectNames {
           case "regtype" -> typeName(oid, session);
           case "regnamespace" -> session.services().schemaName(oid);
           case "regrole" -> roleName(oid, session);
-          case "regoper" -> OperatorNames.symbol(oid);
-          case "regoperator" -> OperatorNames.signature(oid);
-          case "regconfig" -> Configuration.find(oid).map(Configuration::sqlName).orElse(null);
-          case "regdictionary" -> oid == Unaccent.DICTIONARY ? "unaccent" : null;
+          case "regoper" -> OperatorNames.symbol(oid, session);
+          case "regoperator" -> OperatorNames.signature(oid, session);
+          case "regconfig", "regdictionary" -> searchObjectName(type, oid, session);
           case "regproc" -> {
             RoutineText own = session.services().routineText(oid);
             yield own == null ? functionName(oid, session) : own.name();
@@ -167,6 +170,22 @@ final class ObjectNames {
           default -> Long.toString(oid);
         };
     return name == null ? (oid == 0 ? "-" : Long.toString(oid)) : name;
+  }
+
+  private static @Nullable String searchObjectName(SqlType type, long oid, SessionContext session) {
+    SearchObjects objects = SearchObjects.of(session.services().lastCatalogView());
+    CustomObject found = objects.find(Objects.requireNonNull(SearchObjects.kindOf(type)), oid);
+    if (found == null) {
+      return null;
+    }
+    String ofExtension =
+        found.id() == SearchObjects.UNACCENT.id()
+            ? session.services().extensionObjectName(Extension.UNACCENT, found.name())
+            : null;
+    if (ofExtension != null) {
+      return ofExtension;
+    }
+    return objects.isVisible(found) ? QuotedName.of(found.name()) : objects.qualifiedName(found);
   }
 
   private static @Nullable String roleName(long oid, SessionContext session) {

@@ -74,8 +74,9 @@ public final class TextFormats {
           "regdictionary",
           "regconfig" ->
           ObjectNames.read(type, text, session);
-      case "xid8" -> read(Types.INT8, -1, text, session);
+
       case "xid" -> IntegerText.readOid(text);
+      case "xid8" -> IntegerText.read(text, 0, Long.MAX_VALUE, "xid8");
       case "int2vector" -> vector(Types.INT2, text, session);
       case "oidvector" -> vector(Types.OID, text, session);
       case "float4" -> (double) FloatText.readReal(text);

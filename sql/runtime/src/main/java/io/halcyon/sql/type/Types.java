@@ -13,6 +13,7 @@ public final class Types {
   public static final int INT8_OID = 20;
   public static final int INT2_OID = 21;
   public static final int INT4_OID = 23;
+  public static final int XID8_OID = 5069;
   public static final int FLOAT4_OID = 700;
   public static final int FLOAT8_OID = 701;
   public static final int BPCHAR_OID = 1042;
@@ -49,7 +50,7 @@ public final class Types {
   public static final SqlType TEXT = named("text");
   public static final SqlType OID = named("oid");
   public static final SqlType LSN = named("pg_lsn");
-  public static final SqlType XID8 = named("xid8");
+
   public static final SqlType XID = named("xid");
   public static final SqlType JSON = named("json");
   public static final SqlType JSONB = named("jsonb");

@@ -31,7 +31,9 @@ class StemsTest {
       }
     }
     assertThat(
-            Stream.of(Configuration.values())
+            Stream.concat(
+                    Stream.of(Configuration.SIMPLE),
+                    Stream.of(Language.values()).map(Configuration::of))
                 .map(each -> each.vector(words.toString()).toString().hashCode()))
         .containsExactly(
             1500473097,

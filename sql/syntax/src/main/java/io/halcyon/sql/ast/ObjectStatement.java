@@ -87,6 +87,62 @@ public sealed interface ObjectStatement extends Statement {
   /// `ALTER COLLATION … REFRESH VERSION` and `ALTER DATABASE … REFRESH COLLATION VERSION`.
   record RefreshCollation(Position at, ObjectRef.Named object) implements ObjectStatement {}
 
+  /// The statements that define operators, casts and text search objects.
+  sealed interface Custom extends ObjectStatement {}
+
+  /// `CREATE OPERATOR`.
+  record CreateOperator(Position at, OperatorName name, List<Option> options) implements Custom {}
+
+  /// `ALTER OPERATOR … SET (…)`.
+  record AlterOperator(Position at, ObjectRef.Operator operator, List<Option> options)
+      implements Custom {}
+
+  /// `CREATE CAST`.
+  ///
+  /// @param function null for `WITH INOUT` and `WITHOUT FUNCTION`
+  record CreateCast(
+      Position at,
+      ObjectRef.Cast cast,
+      ObjectRef.@Nullable Routine function,
+      boolean inOut,
+      CastContext context)
+      implements Custom {}
+
+  /// Where a cast applies.
+  enum CastContext {
+    EXPLICIT,
+    ASSIGNMENT,
+    IMPLICIT
+  }
+
+  /// `CREATE TEXT SEARCH CONFIGURATION` or `DICTIONARY`.
+  record CreateSearchObject(Position at, ObjectKind kind, QualifiedName name, List<Option> options)
+      implements Custom {}
+
+  /// `ALTER TEXT SEARCH DICTIONARY` with options.
+  record AlterDictionary(Position at, QualifiedName name, List<Option> options) implements Custom {}
+
+  /// `ALTER TEXT SEARCH CONFIGURATION … MAPPING`.
+  ///
+  /// @param tokens empty if `REPLACE` applies to all token types
+  /// @param replaced the dictionary after `REPLACE`; otherwise null
+  record AlterMapping(
+      Position at,
+      QualifiedName name,
+      MappingAction action,
+      boolean ifExists,
+      List<String> tokens,
+      @Nullable QualifiedName replaced,
+      List<QualifiedName> dictionaries)
+      implements Custom {}
+
+  /// The word before `MAPPING`.
+  enum MappingAction {
+    ADD,
+    ALTER,
+    DROP
+  }
+
   /// `CREATE TYPE`.
   record CreateType(Position at, QualifiedName name, TypeBody body) implements ObjectStatement {}
 

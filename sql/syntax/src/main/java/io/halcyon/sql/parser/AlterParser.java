@@ -86,6 +86,9 @@ final class AlterParser {
     boolean ifExists = kind == ObjectKind.STATISTICS && names.ifExists();
     ObjectRef object = references.reference(kind);
     @Nullable Statement common = ifExists ? null : common(at, object, start);
+    if (common == null) {
+      common = new CustomObjectParser(grammar).alter(at, object);
+    }
     if (common == null && kind == ObjectKind.TABLESPACE) {
       return new TablespaceParser(grammar).alter(at, ((ObjectRef.Named) object).name().last());
     }

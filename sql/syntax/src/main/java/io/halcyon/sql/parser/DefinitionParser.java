@@ -9,7 +9,7 @@ import io.halcyon.sql.lexer.TokenKind;
 import java.util.List;
 import java.util.Locale;
 
-/// Parses `CREATE` for the objects that extend PostgreSQL itself: aggregates, operators, casts,
+/// Parses `CREATE` for the objects that extend PostgreSQL itself: aggregates, operator classes,
 /// languages and so on. Most are only syntax-checked and then rejected as unsupported.
 final class DefinitionParser {
   private final Grammar grammar;
@@ -35,6 +35,10 @@ final class DefinitionParser {
     if (word.equals("publication") && !orReplace) {
       return new PublicationDdlParser(grammar).create(at);
     }
+    Statement custom = orReplace ? null : new CustomObjectParser(grammar).create(at);
+    if (custom != null) {
+      return custom;
+    }
     String command =
         switch (word) {
           case "trusted", "procedural", "language" -> language();
@@ -52,7 +56,6 @@ final class DefinitionParser {
   private String createOnly(String word) {
     return switch (word) {
       case "access" -> accessMethod();
-      case "cast" -> cast();
 
       case "default", "conversion" -> conversion();
       case "event" -> eventTrigger();
@@ -187,27 +190,6 @@ final class DefinitionParser {
     return "ACCESS METHOD";
   }
 
-  private String cast() {
-    cursor.expect("cast", "(");
-    grammar.types.type();
-    cursor.expect("as");
-    grammar.types.type();
-    cursor.expect(")");
-    if (cursor.accept("without")) {
-      cursor.expect("function");
-    } else {
-      cursor.expect("with");
-      if (!cursor.accept("inout")) {
-        cursor.expect("function");
-        function();
-      }
-    }
-    if (cursor.accept("as") && !cursor.accept("implicit")) {
-      cursor.expect("assignment");
-    }
-    return "CAST";
-  }
-
   Statement createCollation(Position at) {
     cursor.expect("collation");
     boolean ifNotExists = names.ifNotExists();
@@ -260,13 +242,9 @@ final class DefinitionParser {
       var _ = names.columnId();
       return "OPERATOR FAMILY";
     }
-    if (cursor.accept("class")) {
-      operatorClass();
-      return "OPERATOR CLASS";
-    }
-    new ConstraintParser(grammar).anyOperator();
-    options.definition();
-    return "OPERATOR";
+    cursor.expect("class");
+    operatorClass();
+    return "OPERATOR CLASS";
   }
 
   private void operatorClass() {
@@ -357,7 +335,7 @@ final class DefinitionParser {
 
   private String textSearch() {
     cursor.expect("text", "search");
-    if (!cursor.atAny("parser", "dictionary", "template") && !cursor.at("configuration")) {
+    if (!cursor.atAny("parser", "template")) {
       throw cursor.unexpected();
     }
     String kind = cursor.take().toUpperCase(Locale.ROOT);

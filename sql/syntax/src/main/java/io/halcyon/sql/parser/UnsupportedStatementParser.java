@@ -13,14 +13,14 @@ final class UnsupportedStatementParser {
   private final Grammar grammar;
   private final Cursor cursor;
   private final Names names;
-  private final OptionParser options;
+
   private final ObjectRefParser references;
 
   UnsupportedStatementParser(Grammar grammar) {
     this.grammar = grammar;
     this.cursor = grammar.cursor;
     this.names = grammar.names;
-    this.options = new OptionParser(grammar);
+
     this.references = new ObjectRefParser(grammar);
   }
 
@@ -59,10 +59,7 @@ final class UnsupportedStatementParser {
       case EXTENSION -> extension();
       case FOREIGN_DATA_WRAPPER -> new ForeignParser(grammar).alterWrapper();
       case SERVER -> new ForeignParser(grammar).alterServer();
-      case OPERATOR -> {
-        cursor.expect("set");
-        options.definition();
-      }
+
       case OPERATOR_FAMILY -> new DefinitionParser(grammar).alterOperatorFamily();
 
       case SUBSCRIPTION -> new PublicationParser(grammar).alterSubscription();
@@ -70,8 +67,7 @@ final class UnsupportedStatementParser {
         cursor.expect("set", "statistics");
         names.signedInteger();
       }
-      case TEXT_SEARCH_DICTIONARY -> options.definition();
-      case TEXT_SEARCH_CONFIGURATION -> textSearchMapping();
+
       default -> throw cursor.unexpected();
     }
     return unsupported(at, start, "ALTER " + kind.words());
@@ -105,28 +101,6 @@ final class UnsupportedStatementParser {
       throw cursor.unexpected();
     }
     references.reference(member);
-  }
-
-  private void textSearchMapping() {
-    if (cursor.accept("drop")) {
-      cursor.expect("mapping");
-      names.ifExists();
-      cursor.expect("for");
-      names.list(names::columnId);
-      return;
-    }
-    if (!cursor.accept("add")) {
-      cursor.expect("alter");
-    }
-    cursor.expect("mapping");
-    if (cursor.accept("for")) {
-      names.list(names::columnId);
-    }
-    if (cursor.accept("replace")) {
-      names.anyName();
-    }
-    cursor.expect("with");
-    names.list(names::anyName);
   }
 
   Statement load(Position at) {

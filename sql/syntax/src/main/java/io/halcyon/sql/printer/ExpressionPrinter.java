@@ -97,7 +97,7 @@ final class ExpressionPrinter {
       case Expression.Or or -> out.list(or.operands(), " OR ", this::operand);
       case Expression.Not not -> prefix("NOT ", not.operand());
       case Expression.Unary unary -> {
-        out.operator(unary.operator()).raw(" ");
+        out.operator(out.spelling().operator(unary.operator(), unary.at())).raw(" ");
         operand(unary.operand());
       }
       case Binary binary -> binary(binary);
@@ -128,8 +128,8 @@ final class ExpressionPrinter {
     boolean lengthy = links.size() > PARENTHESIZED_LINKS_MAX;
     int start = links.size() - 1;
     while (start > 0) {
-      OperatorName before = links.get(start - 1).operator();
-      OperatorName next = links.get(start).operator();
+      OperatorName before = operatorOf(links.get(start - 1));
+      OperatorName next = operatorOf(links.get(start));
       if (!chains(before, next) && !(lengthy && bindAlike(before, next))) {
         break;
       }
@@ -137,9 +137,13 @@ final class ExpressionPrinter {
     }
     operand(links.get(start).left());
     for (Binary link : links.subList(start, links.size())) {
-      out.raw(" ").operator(link.operator()).raw(" ");
+      out.raw(" ").operator(operatorOf(link)).raw(" ");
       operand(link.right());
     }
+  }
+
+  private OperatorName operatorOf(Binary link) {
+    return out.spelling().operator(link.operator(), link.at());
   }
 
   private static boolean bindAlike(OperatorName left, OperatorName right) {
@@ -192,14 +196,14 @@ final class ExpressionPrinter {
       case Expression.Like like -> like(like);
       case Expression.QuantifiedArray quantified -> {
         operand(quantified.left());
-        out.raw(" ").operator(quantified.operator());
+        out.raw(" ").operator(out.spelling().operator(quantified.operator(), quantified.at()));
         out.raw(quantified.all() ? " ALL (" : " ANY (");
         print(quantified.array());
         out.raw(")");
       }
       case Expression.QuantifiedQuery quantified -> {
         operand(quantified.left());
-        out.raw(" ").operator(quantified.operator());
+        out.raw(" ").operator(out.spelling().operator(quantified.operator(), quantified.at()));
         out.raw(quantified.all() ? " ALL " : " ANY ");
         queries.parenthesized(quantified.query());
       }

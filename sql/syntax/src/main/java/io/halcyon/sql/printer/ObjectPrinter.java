@@ -73,6 +73,7 @@ final class ObjectPrinter {
                   object.kind() == ObjectKind.DATABASE
                       ? " REFRESH COLLATION VERSION"
                       : " REFRESH VERSION");
+      case ObjectStatement.Custom custom -> custom(custom);
       case ObjectStatement.CreateType type -> {
         out.name("CREATE TYPE ", type.name());
         body(type.body());
@@ -112,6 +113,51 @@ final class ObjectPrinter {
         textOrNull(label.label());
       }
     }
+  }
+
+  private void custom(ObjectStatement.Custom statement) {
+    switch (statement) {
+      case ObjectStatement.CreateOperator(_, var name, var given) -> {
+        out.raw("CREATE OPERATOR ");
+        name.schema().forEach(part -> out.name(part).raw("."));
+        out.raw(name.symbol());
+        options.assigned(" (", given);
+      }
+      case ObjectStatement.AlterOperator(_, var operator, var given) -> {
+        alter(operator, false, false);
+        options.assigned(" SET (", given);
+      }
+      case ObjectStatement.CreateCast create -> createCast(create);
+      case ObjectStatement.CreateSearchObject(_, var kind, var name, var given) -> {
+        out.name("CREATE " + kind.words() + " ", name);
+        options.assigned(" (", given);
+      }
+      case ObjectStatement.AlterDictionary(_, var name, var given) -> {
+        out.name("ALTER TEXT SEARCH DICTIONARY ", name);
+        options.assigned(" (", given);
+      }
+      case ObjectStatement.AlterMapping mapping -> {
+        out.name("ALTER TEXT SEARCH CONFIGURATION ", mapping.name());
+        out.raw(" " + mapping.action().name() + " MAPPING").when(mapping.ifExists(), " IF EXISTS");
+        out.when(!mapping.tokens().isEmpty(), " FOR ").list(mapping.tokens(), out::name);
+        out.name(" REPLACE ", mapping.replaced());
+        out.when(!mapping.dictionaries().isEmpty(), " WITH ")
+            .list(mapping.dictionaries(), out::name);
+      }
+    }
+  }
+
+  private void createCast(ObjectStatement.CreateCast create) {
+    out.raw("CREATE CAST ");
+    reference(create.cast());
+    if (create.function() == null) {
+      out.raw(create.inOut() ? " WITH INOUT" : " WITHOUT FUNCTION");
+    } else {
+      out.raw(" WITH FUNCTION ");
+      reference(create.function());
+    }
+    out.when(
+        create.context() != ObjectStatement.CastContext.EXPLICIT, " AS " + create.context().name());
   }
 
   private void createSchema(ObjectStatement.CreateSchema schema, Consumer<Statement> statements) {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.printer;
 
 import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
@@ -32,6 +33,11 @@ public interface Spelling {
   }
 
   default QualifiedName function(QualifiedName name) {
+    return name;
+  }
+
+  /// @param at the position of the operation
+  default OperatorName operator(OperatorName name, Position at) {
     return name;
   }
 

@@ -108,10 +108,9 @@ class ParserTest {
   @Test
   void whatIsRefusedForGoodIsCheckedAndNamed() {
     UnsupportedStatement unsupported =
-        (UnsupportedStatement)
-            Parser.parse("create operator === (leftarg = int,  function = f)").getFirst();
-    assertThat(unsupported.errorMessage()).isEqualTo("CREATE OPERATOR is not supported");
-    assertThat(unsupported.text()).isEqualTo("create operator === (leftarg = int, function = f)");
+        (UnsupportedStatement) Parser.parse("create operator family f  using btree").getFirst();
+    assertThat(unsupported.errorMessage()).isEqualTo("CREATE OPERATOR FAMILY is not supported");
+    assertThat(unsupported.text()).isEqualTo("create operator family f using btree");
     assertThat(errorOf("create operator === (leftarg = )").sqlState()).isEqualTo("42601");
   }
 

@@ -8,8 +8,10 @@ import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.auth.role.DefaultPrivileges;
 import io.halcyon.sql.auth.role.Owners;
 import io.halcyon.sql.catalog.AclEntry;
+import io.halcyon.sql.catalog.CastDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CollationDescriptor;
+import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
@@ -102,10 +104,11 @@ public final class DdlPrivilegeChecker {
     acl.changes().forEach(edit::put);
   }
 
-  /// Statements on roles, databases and tablespaces do their own privilege checks.
+  /// Statements on roles, databases, casts and tablespaces do their own privilege checks.
   private static boolean isOwned(Descriptor object) {
     return !(object instanceof RoleDescriptor
             || object instanceof DatabaseDescriptor
+            || object instanceof CastDescriptor
             || object instanceof TablespaceDescriptor)
         && object.id() != SchemaDescriptor.TEMPORARY.id();
   }
@@ -153,6 +156,7 @@ public final class DdlPrivilegeChecker {
       case Relation relation -> relation.schema();
       case UserDefinedType type -> type.schema();
       case CollationDescriptor collation -> collation.schema();
+      case CustomObject custom -> custom.namespace();
       case FunctionDescriptor function -> function.schema();
       default -> 0;
     };

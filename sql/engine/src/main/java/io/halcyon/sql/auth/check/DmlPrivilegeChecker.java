@@ -9,13 +9,18 @@ import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.ColumnUse;
+import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.bound.Policies;
 import io.halcyon.sql.bound.Policies.Command;
 import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CastDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.CustomObject;
+import io.halcyon.sql.catalog.CustomResolver;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.OperatorDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.RowTypes;
@@ -64,6 +69,7 @@ public final class DmlPrivilegeChecker implements Catalog {
   private final Set<Integer> written = new TreeSet<>();
   private final Map<String, Relation.Found> names = new HashMap<>();
   private final Map<Integer, Integer> calls = new HashMap<>();
+  private final Map<Integer, List<OperatorDescriptor>> chosenOperators = new HashMap<>();
 
   /// The role whose policies apply; null if no policies are applied.
   private @Nullable PrivilegeChecker policyRole;
@@ -516,6 +522,36 @@ public final class DmlPrivilegeChecker implements Catalog {
   @Override
   public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {
     return catalog.operators(schema, symbol, prefix);
+  }
+
+  @Override
+  public CustomNames customNames() {
+    return CustomResolver.of(
+        catalog,
+        session.services().runningFunction(),
+        // A superuser has the privileges of every role, but must not run their code unasked.
+        owner -> !privilegeChecker.isSuperuser() && privilegeChecker.hasPrivilegesOf(owner),
+        this::recordUse);
+  }
+
+  /// The reader of stored SQL needs no privileges on the schemas that it names.
+  private void recordUse(CustomObject object, Position at) {
+    for (int needed : object.needs()) {
+      if (catalog.snapshot().find(needed) instanceof FunctionDescriptor function) {
+        recordCall(function);
+      }
+    }
+    if (!at.stored() && !(object instanceof CastDescriptor)) {
+      privilegeChecker.require(Privilege.USAGE, object.namespace());
+      if (object instanceof OperatorDescriptor operator) {
+        chosenOperators.computeIfAbsent(at.offset(), _ -> new ArrayList<>()).add(operator);
+      }
+    }
+  }
+
+  /// Returns the user-defined operators of the statement's own text, by source offset.
+  public Map<Integer, List<OperatorDescriptor>> chosenOperators() {
+    return Map.copyOf(chosenOperators);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.ColumnUse;
+import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.bound.Policies;
 import io.halcyon.sql.bound.Policies.Command;
 import io.halcyon.sql.bound.RelationDescriptor;
@@ -157,6 +158,11 @@ record PolicyNameResolver(
   @Override
   public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {
     return names.operators(schema, symbol, prefix);
+  }
+
+  @Override
+  public CustomNames customNames() {
+    return names.customNames();
   }
 
   @Override

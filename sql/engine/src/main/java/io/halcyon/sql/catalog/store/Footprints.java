@@ -9,8 +9,10 @@ import static io.halcyon.sql.catalog.store.CatalogItem.Kind.SETTINGS;
 import static io.halcyon.sql.catalog.store.CatalogItem.Kind.STRUCTURE;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CastDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CollationDescriptor;
+import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.DefaultPrivilege;
 import io.halcyon.sql.catalog.Dependencies;
@@ -20,6 +22,7 @@ import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Grant;
 import io.halcyon.sql.catalog.ObjectName;
+import io.halcyon.sql.catalog.OperatorDescriptor;
 import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
@@ -160,6 +163,7 @@ public final class Footprints {
               .inTablespace(database.tablespace());
       case RoleDescriptor _ -> RoleDescriptor.PUBLIC;
       case CollationDescriptor collation -> collation;
+      case CustomObject custom -> custom.commented(null);
     };
   }
 
@@ -185,6 +189,12 @@ public final class Footprints {
     switch (change.latest()) {
       case RoleDescriptor _ -> addRole(change.oldRole(), change.newRole(), old == null);
       case TableDescriptor _ -> addForeignKeys(change);
+      // Stored SQL does not name its casts, but it relies on their types.
+      case CastDescriptor cast ->
+          (change.newDescriptor() == null ? before : after)
+              .customObjects()
+              .typesOf(cast)
+              .forEach(type -> write(STRUCTURE, type.id()));
       case SchemaDescriptor schema ->
           addExtensions(old instanceof SchemaDescriptor was ? was.extensions() : List.of(), schema);
       case DatabaseDescriptor now when old instanceof DatabaseDescriptor was ->
@@ -320,6 +330,10 @@ public final class Footprints {
 
   private void addDependency(int id, CatalogSnapshot catalog) {
     read(STRUCTURE, id);
+    if (catalog.find(id) instanceof OperatorDescriptor operator) {
+      // A new overload might take the call.
+      footprint.read(CatalogItem.of(ObjectName.of(operator).getFirst()));
+    }
     Descriptor tablespace =
         switch (catalog.find(id)) {
           case TableDescriptor table when !table.temporary() ->

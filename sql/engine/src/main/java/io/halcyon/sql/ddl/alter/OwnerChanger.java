@@ -13,6 +13,7 @@ import io.halcyon.sql.ddl.database.DatabaseDdlExecutor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.publication.PublicationDdlExecutor;
+import io.halcyon.sql.ddl.routine.CustomObjectEditor;
 import io.halcyon.sql.ddl.routine.FunctionEditor;
 import io.halcyon.sql.ddl.storage.TablespaceDdlExecutor;
 import io.halcyon.sql.ddl.type.CollationDdlExecutor;
@@ -53,6 +54,8 @@ public final class OwnerChanger {
           changeOwner(name, set.owner());
       case ObjectRef of when FunctionEditor.edits(kind) ->
           changeOwner(new FunctionEditor(editor).find(of), set.owner());
+      case ObjectRef of when CustomObjectEditor.edits(kind) ->
+          changeOwner(new CustomObjectEditor(editor).find(of), set.owner());
       case ObjectRef of when kind == ObjectKind.COLLATION ->
           changeOwner(new CollationDdlExecutor(editor).find(of), set.owner());
       case ObjectRef of when kind == ObjectKind.TABLESPACE ->

@@ -22,6 +22,7 @@ import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.ddl.expression.StoredSql;
+import io.halcyon.sql.ddl.routine.CustomObjectEditor;
 import io.halcyon.sql.ddl.routine.FunctionEditor;
 import io.halcyon.sql.ddl.type.CollationDdlExecutor;
 import io.halcyon.sql.ddl.type.CompositeTypeDdlExecutor;
@@ -257,6 +258,9 @@ public final class Renamer {
     requirePermanent(place.id());
     if (FunctionEditor.edits(move.object().kind())) {
       return new FunctionEditor(editor).move(move.object(), place, null);
+    }
+    if (CustomObjectEditor.edits(move.object().kind())) {
+      return new CustomObjectEditor(editor).move(move.object(), place, null);
     }
     if (move.object().kind() == ObjectKind.COLLATION) {
       return new CollationDdlExecutor(editor).move(move.object(), place, null);

@@ -11,6 +11,7 @@ import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.auth.role.Owners;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
@@ -167,6 +168,11 @@ public final class DropExecutor {
     for (Descriptor object : objects) {
       if (editor.snapshot().find(object.id()) instanceof Relation relation) {
         remove(relation, cascade, droppedTogether);
+      }
+    }
+    for (Descriptor object : objects) {
+      if (object instanceof CustomObject custom) {
+        new CustomObjectRemover(editor).remove(custom, cascade, droppedTogether);
       }
     }
     for (Descriptor object : objects) {
@@ -475,6 +481,7 @@ public final class DropExecutor {
                   case FunctionDescriptor function ->
                       "function " + editor.snapshot().routines().described(function);
                   case CollationDescriptor _ -> "collation " + object.name();
+                  case CustomObject custom -> custom.described(editor.snapshot());
                   default -> "type " + object.name();
                 });
       }

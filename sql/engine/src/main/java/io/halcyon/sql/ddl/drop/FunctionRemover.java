@@ -62,7 +62,8 @@ public record FunctionRemover(CatalogEditor editor) {
       String what,
       boolean cascade,
       Set<Integer> droppedTogether) {
-    List<String> dependents = new ArrayList<>();
+    List<String> dependents =
+        new CustomObjectRemover(editor).removeWith(needed, what, cascade, droppedTogether);
     for (Descriptor other : editor.snapshot().dependents(needed)) {
       if (!(editor.snapshot().find(other.id()) instanceof FunctionDescriptor function
           && needing.test(function))) {
@@ -91,6 +92,8 @@ public record FunctionRemover(CatalogEditor editor) {
       return;
     }
     String what = "function " + editor.snapshot().routines().described(function);
+    List<String> custom =
+        new CustomObjectRemover(editor).removeWith(function.id(), what, cascade, droppedTogether);
     List<Descriptor> callers = new FunctionEditor(editor).callers(function);
     List<String> dependents = new ArrayList<>();
     for (Descriptor object : new Dependents(editor.snapshot()).of(function)) {
@@ -137,8 +140,8 @@ public record FunctionRemover(CatalogEditor editor) {
         case null, default -> {}
       }
     }
-    DropExecutor.requireNoDependents(
-        Lists.map(dependents, each -> each + " depends on " + what), what);
+    dependents.forEach(each -> custom.add(each + " depends on " + what));
+    DropExecutor.requireNoDependents(custom, what);
     if (editor.snapshot().find(function.id()) != null) {
       editor.transaction().edit().remove(function.id());
     }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.ddl.expression;
 
 import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
@@ -11,10 +12,12 @@ import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
@@ -70,21 +73,24 @@ public final class StoredSql {
   /// @throws SqlError 0A000 if it contains a subquery, which would run without privilege checks
   public static String of(Expression written, BoundExpression bound, CatalogView view) {
     requireNoSubquery(bound, "a default or check constraint");
-    return of(written, bound, calls(bound, view), view, 1);
+    return of(written, bound, calls(bound, view), StoredOperators.of(bound, view), view, 1);
   }
 
   /// Returns the stored text of a trigger's condition, whose columns are qualified with `old` or
   /// `new`.
   public static String ofTrigger(Expression written, BoundExpression bound, CatalogView view) {
     requireNoSubquery(bound, "trigger WHEN condition");
-    return of(written, bound, calls(bound, view), view, 2);
+    return of(written, bound, calls(bound, view), StoredOperators.of(bound, view), view, 2);
   }
 
   /// Returns the stored text of a policy's condition, whose columns may be qualified with a table
   /// name.
   public static String ofPolicy(
       Expression written, BoundExpression bound, DmlPrivilegeChecker dmlChecker, CatalogView view) {
-    return of(written, bound, dmlChecker.calls(), view, 2);
+    StoredOperators operators = new StoredOperators(dmlChecker.chosenOperators(), view.snapshot());
+    String text = of(written, bound, dmlChecker.calls(), operators, view, 2);
+    operators.requireAllWritten();
+    return text;
   }
 
   /// Like {@link DmlPrivilegeChecker#calls}, for an expression without subqueries.
@@ -105,6 +111,7 @@ public final class StoredSql {
       Expression written,
       BoundExpression bound,
       Map<Integer, Integer> calls,
+      StoredOperators operators,
       CatalogView view,
       int kept) {
     Map<Integer, BoundExpression.Constant> constants = constants(bound);
@@ -123,7 +130,13 @@ public final class StoredSql {
         written,
         new Spelling() {
           @Override
+          public OperatorName operator(OperatorName name, Position at) {
+            return operators.qualified(name, at);
+          }
+
+          @Override
           public @Nullable String insteadOf(Expression expression) {
+            operators.requireNoneImplied(expression);
             Position at = regclassLiteral(expression);
             BoundExpression.Constant resolved = at == null ? null : constants.get(at.offset());
             return resolved != null
@@ -138,6 +151,10 @@ public final class StoredSql {
           @Override
           public String literal(Position at, String value) {
             BoundExpression.Constant resolved = constants.get(at.offset());
+            String searchObject = resolved == null ? null : searchObjectName(resolved, view);
+            if (searchObject != null) {
+              return searchObject;
+            }
             return resolved == null || !isTime(resolved.type())
                 ? value
                 : sessionIndependentLiteral(resolved, value);
@@ -276,6 +293,16 @@ public final class StoredSql {
     return Catalog.BUILT_IN.type(name.parts()) == null ? withSchema(name, view) : inPgCatalog(name);
   }
 
+  /// Returns the qualified name of the user-defined text search object that a constant denotes, or
+  /// null.
+  static @Nullable String searchObjectName(BoundExpression.Constant constant, CatalogView view) {
+    return SearchObjects.kindOf(constant.type()) != null
+            && constant.value() instanceof Long oid
+            && view.snapshot().find(oid.intValue()) instanceof CustomObject own
+        ? SearchObjects.of(view).qualifiedName(own)
+        : null;
+  }
+
   static boolean isTime(SqlType type) {
     SqlType one = type.isArray() ? Types.elementOf(type) : type;
     return one.category() == 'D' || one.isRanges() || one.isComposite();
@@ -317,7 +344,9 @@ public final class StoredSql {
   private static boolean isLiteral(BoundExpression.Constant constant) {
     SqlType type = constant.type();
     return constant.value() != null
-        && ("NB".indexOf(type.category()) < 0 || type.equals(Types.REGCLASS));
+        && ("NB".indexOf(type.category()) < 0
+            || type.equals(Types.REGCLASS)
+            || SearchObjects.kindOf(type) != null);
   }
 
   /// Returns the text with a column renamed.

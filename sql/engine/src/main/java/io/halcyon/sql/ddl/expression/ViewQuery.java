@@ -1,10 +1,12 @@
 package io.halcyon.sql.ddl.expression;
 
 import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
+import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
@@ -25,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// meaning that they had for the author, regardless of a reader's settings.
 ///
 /// @param calls see {@link DmlPrivilegeChecker#calls}
-public record ViewQuery(ResolvedLiterals literals, Map<Integer, Integer> calls, CatalogView view)
+public record ViewQuery(
+    ResolvedLiterals literals,
+    Map<Integer, Integer> calls,
+    StoredOperators operators,
+    CatalogView view)
     implements Spelling {
   /// Returns the text of a query that has been bound.
   public static String text(
@@ -34,12 +40,26 @@ public record ViewQuery(ResolvedLiterals literals, Map<Integer, Integer> calls, 
       DmlPrivilegeChecker dmlChecker,
       CatalogView view,
       SessionContext session) {
-    return TableNameDisambiguator.disambiguate(
-        Printer.print(written, new ViewQuery(literals, dmlChecker.calls(), view)), view, session);
+    StoredOperators operators = new StoredOperators(dmlChecker.chosenOperators(), view.snapshot());
+    String text =
+        Printer.print(written, new ViewQuery(literals, dmlChecker.calls(), operators, view));
+    operators.requireAllWritten();
+    return TableNameDisambiguator.disambiguate(text, view, session);
+  }
+
+  @Override
+  public OperatorName operator(OperatorName name, Position at) {
+    return operators.qualified(name, at);
   }
 
   @Override
   public String literal(Position at, String value) {
+    for (BoundExpression.Constant each : literals.all(at, value)) {
+      String searchObject = StoredSql.searchObjectName(each, view);
+      if (searchObject != null) {
+        return searchObject;
+      }
+    }
     long index = regclass(at, value);
     if (index != 0) {
       // An index is referenced by name, because nothing prevents it from being dropped and

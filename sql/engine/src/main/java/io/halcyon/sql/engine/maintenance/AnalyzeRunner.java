@@ -5,6 +5,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
@@ -16,6 +17,7 @@ import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.edit.ObjectLookup;
+import io.halcyon.sql.ddl.edit.OptionText;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
@@ -28,6 +30,7 @@ import io.halcyon.sql.statement.Outcome;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statistics.Sample;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.text.scalar.BooleanText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -74,7 +77,7 @@ public final class AnalyzeRunner {
     if (known == null) {
       return;
     }
-    Samples samples = new Samples(SessionContext.FOR_TEXTS, () -> false);
+    Samples samples = new Samples(SessionContext.FOR_TEXTS, () -> false, false);
     EngineTransaction reader = transactions.beginReadOnly(catalog.databaseOf(known));
     try {
       if (reader.snapshot().find(id) instanceof TableDescriptor table) {
@@ -112,7 +115,7 @@ public final class AnalyzeRunner {
       notice(context, "temporary tables have no statistics");
     }
     boolean all = statement.relations().isEmpty();
-    Samples samples = new Samples(context, cancelled);
+    Samples samples = new Samples(context, cancelled, isVerbose(statement.options()));
     List<TableDescriptor> later = new ArrayList<>();
     boolean ownSchema = transaction.edit().hasChanges();
     EngineTransaction reader = transactions.beginReadOnly(transaction.snapshot().database().id());
@@ -159,10 +162,16 @@ public final class AnalyzeRunner {
     context.services().notice(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
   }
 
+  private static boolean isVerbose(List<Option> options) {
+    List<Option> given = Lists.filter(options, option -> option.name().equals("verbose"));
+    return !given.isEmpty() && BooleanText.read(OptionText.of(given.getLast()));
+  }
+
   private static void refuse(List<Option> options) {
     for (Option option : options) {
       switch (option.name()) {
-        case "verbose", "skip_locked" ->
+        case "verbose" -> {}
+        case "skip_locked" ->
             throw SqlError.unsupported(
                 "ANALYZE option " + option.name().toUpperCase(Locale.ROOT), option.at());
         default ->
@@ -283,9 +292,11 @@ public final class AnalyzeRunner {
     private final SessionContext context;
     private final BooleanSupplier cancelled;
     private final Map<Integer, TableStatistics> found = new LinkedHashMap<>();
+    private final boolean verbose;
     private long sampledAt = Long.MAX_VALUE;
 
-    Samples(SessionContext context, BooleanSupplier cancelled) {
+    Samples(SessionContext context, BooleanSupplier cancelled, boolean verbose) {
+      this.verbose = verbose;
       this.context = context;
       this.cancelled = cancelled;
     }
@@ -303,6 +314,19 @@ public final class AnalyzeRunner {
             table.columns().get(ordinal).id(), sample.column(i, relation.columns().get(ordinal)));
       }
       found.put(table.id(), new TableStatistics(sample.seen(), ofColumns));
+      if (verbose) {
+        report(relation, sample, reader.snapshot());
+      }
+    }
+
+    /// Tells the number of rows only to the table's owner.
+    private void report(RelationDescriptor table, Sample sample, CatalogSnapshot catalog) {
+      context.services().info("analyzing \"%s.%s\"".formatted(table.schema(), table.name()));
+      if (PrivilegeChecker.of(catalog, context).owns((int) table.id())) {
+        context
+            .services()
+            .info("\"%s\": %d estimated total rows".formatted(table.name(), sample.seen()));
+      }
     }
   }
 }

@@ -14,6 +14,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.type.Types;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,7 +36,16 @@ public final class Sequences {
   private static final long POLL_MILLIS = 100;
   private static final byte[] NO_MARK = {};
 
+  /// The counter of transaction ids. Its storage id is below those of all objects.
+  private static final SequenceDescriptor TRANSACTION_IDS =
+      SequenceDescriptor.of(
+          2,
+          0,
+          "transaction IDs",
+          new SequenceDescriptor.Values(Types.INT8_OID, 1, 1, 1, Long.MAX_VALUE, 1, false));
+
   private final Storage storage;
+  private volatile boolean transactionIdsStarted;
   private final Map<Integer, WaitQueue> queues = new ConcurrentHashMap<>();
 
   /// A range of values that are allocated but not yet handed out.
@@ -160,6 +170,26 @@ public final class Sequences {
         }
       }
     }
+  }
+
+  /// Returns a transaction id that is greater than all earlier ones of the cluster.
+  ///
+  /// @param nowMicros where a cluster's counter starts. A restore does not copy the counter, so
+  ///   this keeps new ids above those in the restored rows
+  public long nextTransactionId(long nowMicros, Runnable whileWaiting) {
+    if (!transactionIdsStarted && !position(TRANSACTION_IDS).called()) {
+      var _ =
+          transactWithRetries(transaction -> {
+            boolean absent = lockAndRead(TRANSACTION_IDS, transaction) == null;
+            if (absent) {
+              transaction.put(
+                  key(TRANSACTION_IDS.positionKey()), value(Math.max(1, nowMicros), true, NO_MARK));
+            }
+            return absent;
+          });
+    }
+    transactionIdsStarted = true;
+    return next(TRANSACTION_IDS, 1, whileWaiting, _ -> {})[0];
   }
 
   private WaitQueue queueOf(SequenceDescriptor sequence) {

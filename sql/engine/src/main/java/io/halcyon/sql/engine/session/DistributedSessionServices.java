@@ -17,6 +17,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
@@ -34,6 +35,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionServices.SequencePosition;
 import io.halcyon.sql.context.Sessions;
+import io.halcyon.sql.context.TransactionId;
 import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.engine.lock.AdvisoryLocks;
@@ -54,6 +56,7 @@ import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.settings.PlpgsqlSettings;
+import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.SqlType;
@@ -278,12 +281,6 @@ public final class DistributedSessionServices extends CatalogServices
   }
 
   @Override
-  public long transactionId() {
-    requirePresent("a transaction id");
-    return sessionServices.transactionId();
-  }
-
-  @Override
   public Sessions sessions() {
     requirePresent("access to sessions");
     return sessionServices.sessions();
@@ -292,6 +289,38 @@ public final class DistributedSessionServices extends CatalogServices
   @Override
   public void notice(SqlError notice) {
     sessionServices.notice(notice);
+  }
+
+  @Override
+  public void info(String message) {
+    sessionServices.info(message);
+  }
+
+  @Override
+  public void requireClusterVersion(int version) {
+    if (storage.clusterVersion() < version) {
+      throw CatalogVersionGate.versionTooLow();
+    }
+  }
+
+  @Override
+  public @Nullable Long transactionId(boolean always) {
+    TransactionId id = sessionServices.transactionIdHolder();
+    if (!always && !id.isAssigned() && !hasWritten()) {
+      return null;
+    }
+    requireClusterVersion(CatalogVersionGate.LOGICAL_REPLICATION);
+    return id.assign(() ->
+        sequenceStore.nextTransactionId(
+            Calendar.ofUnixMillis(clock.wallMillis()), this::requireNotCancelled));
+  }
+
+  private boolean hasWritten() {
+    EngineTransaction transaction = currentTransaction;
+    return transaction != null
+        && (transaction.storage().writeCount() > 0
+            || transaction.edit().hasChanges()
+            || !transaction.tableModifier().modifiedTables().isEmpty());
   }
 
   @Override
@@ -594,6 +623,9 @@ public final class DistributedSessionServices extends CatalogServices
     }
     if (value != null && SetRole.namesRole(name, value)) {
       SetRole.requireSetting(view().snapshot(), SessionContext.FOR_TEXTS.with(this), name, value);
+    }
+    if (value != null && SettingValues.namesUserConfiguration(name, value)) {
+      return sessionServices.set(name, SearchObjects.of(view()).settingValue(value), local);
     }
     return sessionServices.set(name, value, local);
   }

@@ -178,7 +178,7 @@ final class SandboxedExecutor implements StatementExecutor {
     if (dmlChecker.namesRowType() && RowTypes.relation(expression.type().oid()) != 0) {
       throw notAllowed("name the type of a table's rows");
     }
-    // Text search configurations and dictionaries are built in, and so never renamed.
+    // Text search configurations and dictionaries are pinned with the function.
     if (Types.namesObjects(expression.type())
         && !expression.type().name().matches("regconfig|regdictionary")) {
       throw notAllowed("name objects of the catalog");

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.session;
 
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -11,6 +12,7 @@ import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.RoutineSession;
 import io.halcyon.sql.settings.Settings;
@@ -43,6 +45,11 @@ final class SandboxedFunctionCalls implements SessionServices {
   static SessionContext of(
       CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory) {
     return SessionContext.FOR_TEXTS.with(new SandboxedFunctionCalls(catalog, table, memory));
+  }
+
+  @Override
+  public CatalogView lastCatalogView() {
+    return SystemTables.viewForStoredSql(catalog);
   }
 
   @Override

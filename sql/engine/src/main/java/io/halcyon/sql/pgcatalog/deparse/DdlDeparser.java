@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
@@ -255,6 +256,8 @@ public final class DdlDeparser {
           case "pg_proc" -> found instanceof FunctionDescriptor;
           case "pg_collation" -> found instanceof CollationDescriptor;
           case "pg_type" -> found instanceof UserDefinedType;
+          case "pg_operator", "pg_cast", "pg_ts_config", "pg_ts_dict" ->
+              found instanceof CustomObject custom && custom.systemTable().equals(system);
           case "pg_namespace" -> found instanceof SchemaDescriptor;
           default -> false;
         };

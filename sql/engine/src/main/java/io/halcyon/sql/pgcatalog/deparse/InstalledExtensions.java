@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
@@ -15,6 +16,8 @@ import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.SearchDictionaryDescriptor;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -23,6 +26,7 @@ import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.pgcatalog.SystemTables;
+import io.halcyon.sql.search.Dictionary;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Collections;
@@ -148,6 +152,14 @@ public final class InstalledExtensions {
         case ViewDescriptor view -> view.types().forEach(this::inType);
         case DomainDescriptor domain -> inType(domain.type());
         case RangeDescriptor range -> inType(range.subtype());
+        case CustomObject custom -> {
+          custom.types().forEach(this::inType);
+          if (custom.needs().contains(SearchObjects.UNACCENT.id())
+              || (custom instanceof SearchDictionaryDescriptor dictionary
+                  && dictionary.template() == Dictionary.Template.UNACCENT)) {
+            used.add(Extension.UNACCENT);
+          }
+        }
         case CompositeDescriptor type -> type.attributes().forEach(each -> inType(each.type()));
         case FunctionDescriptor function -> {
           inType(function.result());

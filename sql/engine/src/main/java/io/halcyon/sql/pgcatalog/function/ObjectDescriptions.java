@@ -62,6 +62,13 @@ record ObjectDescriptions(CatalogView reader, SessionContext session) {
       case TYPE -> noun + alias("regtype", address.id());
       case FUNCTION -> noun + alias("regprocedure", address.id());
       case COLLATION -> noun + QuotedName.along(reader.searchPath(), entry.schema(), entry.name());
+      case TEXT_SEARCH_CONFIGURATION, TEXT_SEARCH_DICTIONARY, TEXT_SEARCH_TEMPLATE ->
+          noun + QuotedName.along(reader.searchPath(), entry.schema(), entry.name());
+      case OPERATOR -> noun + alias("regoperator", address.id());
+      case CAST ->
+          "cast from %s to %s"
+              .formatted(
+                  alias("regtype", Long.parseLong(entry.name())), alias("regtype", entry.parent()));
       case CONSTRAINT, RULE, TRIGGER, POLICY ->
           noun
               + entry.name()
@@ -122,6 +129,13 @@ record ObjectDescriptions(CatalogView reader, SessionContext session) {
                   inSchema(entry),
                   entry.name().equals("r") ? "tables" : DEFAULT_ACL_KINDS.get(entry.name()));
       case ROLE -> alias("regrole", address.id());
+      case TEXT_SEARCH_CONFIGURATION, TEXT_SEARCH_DICTIONARY, TEXT_SEARCH_TEMPLATE -> qualified;
+      case OPERATOR -> alias("regoperator", address.id());
+      case CAST ->
+          "(%s AS %s)"
+              .formatted(
+                  identity(ObjectClass.TYPE.at(Long.parseLong(entry.name()))),
+                  identity(ObjectClass.TYPE.at(entry.parent())));
       case PUBLICATION -> name;
       case PUBLICATION_RELATION, PUBLICATION_NAMESPACE ->
           identity(published(address)) + " in " + describe(publication(entry));

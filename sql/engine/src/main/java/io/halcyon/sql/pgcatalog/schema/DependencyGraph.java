@@ -13,10 +13,12 @@ import static io.halcyon.sql.pgcatalog.ObjectClass.TYPE;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.catalog.CastDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -25,6 +27,8 @@ import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.SearchConfigurationDescriptor;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
@@ -39,6 +43,7 @@ import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemRow;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
+import io.halcyon.sql.search.Dictionary;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
@@ -154,6 +159,7 @@ public final class DependencyGraph {
       }
       case RangeDescriptor range -> range(range);
       case FunctionDescriptor function -> function(function);
+      case CustomObject custom -> custom(custom);
       default -> {
         // Other objects have no further dependencies.
       }
@@ -167,6 +173,13 @@ public final class DependencyGraph {
         .forEach((extension, schema) -> {
           ObjectAddress own = EXTENSION.at(extension.oid());
           needs(own, SCHEMA.at(SystemOids.schemaId(schema, catalog)));
+          if (extension == Extension.UNACCENT) {
+            add(ObjectClass.TEXT_SEARCH_DICTIONARY.at(SearchObjects.UNACCENT.id()), own, MEMBER);
+            add(
+                ObjectClass.TEXT_SEARCH_TEMPLATE.at(Dictionary.Template.UNACCENT.oid()),
+                own,
+                MEMBER);
+          }
           for (SqlType type :
               Lists.filter(
                   Types.all(), each -> Extension.has(each) && Extension.of(each) == extension)) {
@@ -289,6 +302,19 @@ public final class DependencyGraph {
       needs(own, TYPE.at(parameter.type()));
       defaultValue(own, parameter.defaultText());
     }
+  }
+
+  private void custom(CustomObject object) {
+    ObjectAddress own = ObjectClass.of(object).at(object.id());
+    if (!(object instanceof CastDescriptor)) {
+      needs(own, SCHEMA.at(object.namespace()));
+    }
+    ObjectClass needed =
+        object instanceof SearchConfigurationDescriptor
+            ? ObjectClass.TEXT_SEARCH_DICTIONARY
+            : FUNCTION;
+    object.needs().forEach(id -> needs(own, needed.at(id)));
+    object.types().forEach(oid -> needs(own, TYPE.at(oid)));
   }
 
   private void defaultValue(ObjectAddress dependent, @Nullable String text) {

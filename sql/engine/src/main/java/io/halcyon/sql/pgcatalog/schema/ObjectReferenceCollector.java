@@ -6,11 +6,13 @@ import io.halcyon.sql.bind.ResolvedFunctions;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.ColumnUse;
+import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.bound.Policies;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CustomResolver;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -173,6 +175,12 @@ final class ObjectReferenceCollector implements Catalog {
   @Override
   public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {
     return names.operators(schema, symbol, prefix);
+  }
+
+  @Override
+  public CustomNames customNames() {
+    return CustomResolver.of(
+        names, null, _ -> false, (object, _) -> found.add(ObjectClass.of(object).at(object.id())));
   }
 
   @Override

@@ -3,10 +3,12 @@ package io.halcyon.sql.pgcatalog.schema;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.BuiltInTriggers;
+import io.halcyon.sql.catalog.CastDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
+import io.halcyon.sql.catalog.OperatorDescriptor;
 import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.context.SessionContext;
@@ -334,6 +336,26 @@ final class PgFunctions {
                 .copy(RecordedRows.find("pg_operator", operator.id()));
       }
     }
+    for (OperatorDescriptor own : catalog.customObjects().operators()) {
+      Function function = catalog.customObjects().function(own.function());
+      var _ =
+          rows.next()
+              .set("oid", own.id())
+              .set("oprname", own.name())
+              .set("oprnamespace", own.schema())
+              .set("oprowner", catalog.owner(own.id()).id())
+              .set("oprkind", own.left() == 0 ? "l" : "b")
+              .set("oprleft", own.left())
+              .set("oprright", own.right())
+              .set("oprresult", function == null ? 0 : function.result().oid())
+              .set("oprcom", own.commutator())
+              .set("oprnegate", own.negator())
+              .set("oprcode", own.function())
+              .set("oprrest", own.hints().restrict())
+              .set("oprjoin", own.hints().join())
+              .set("oprcanmerge", own.hints().merges())
+              .set("oprcanhash", own.hints().hashes());
+    }
   }
 
   private static void casts(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -348,7 +370,17 @@ final class PgFunctions {
               .set("castcontext", "e")
               .set("castmethod", "f");
     }
-    for (Cast cast : Casts.all()) {
+    Map<Integer, Cast> all = new TreeMap<>();
+    for (Cast builtIn : Casts.all()) {
+      all.put(id++, builtIn);
+    }
+    for (CastDescriptor own : catalog.customObjects().casts()) {
+      Cast.Method method = own.function() == 0 ? Cast.Method.INPUT_OUTPUT : Cast.Method.FUNCTION;
+      all.put(
+          own.id(), new Cast(own.source(), own.target(), own.function(), own.context(), method));
+    }
+    for (Map.Entry<Integer, Cast> each : all.entrySet()) {
+      Cast cast = each.getValue();
       String context =
           switch (cast.context()) {
             case IMPLICIT -> "i";
@@ -363,7 +395,7 @@ final class PgFunctions {
           };
       var _ =
           rows.next()
-              .set("oid", id++)
+              .set("oid", each.getKey())
               .set("castsource", cast.source())
               .set("casttarget", cast.target())
               .set("castfunc", cast.function())

@@ -3,6 +3,7 @@ package io.halcyon.sql.pgcatalog.schema;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -114,6 +115,7 @@ final class PgServer {
       case TablespaceDescriptor _ -> PgTablespaces.CATALOG;
       case FunctionDescriptor _ -> 1255;
       case UserDefinedType _ -> 1247;
+      case CustomObject custom -> ObjectClass.of(custom).oid();
       case CollationDescriptor _ -> PgCollations.CATALOG;
       case RoleDescriptor _ -> 1260;
       case Relation _ -> 1259;

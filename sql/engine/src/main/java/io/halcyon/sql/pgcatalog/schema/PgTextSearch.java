@@ -1,35 +1,34 @@
 package io.halcyon.sql.pgcatalog.schema;
 
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CustomObject;
+import io.halcyon.sql.catalog.SearchConfigurationDescriptor;
+import io.halcyon.sql.catalog.SearchDictionaryDescriptor;
+import io.halcyon.sql.catalog.SearchObjects;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
-import io.halcyon.sql.search.Configuration;
+import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
+import io.halcyon.sql.search.Dictionary;
+import io.halcyon.sql.search.TokenType;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.stream.Collectors;
 
-/// The catalogs of text search: one parser, and a dictionary for each configuration. Stateless.
+/// The catalogs of text search. There is one parser. Stateless.
 final class PgTextSearch {
   private static final int PARSER = 3722;
-  private static final int SIMPLE_TEMPLATE = 3727;
-  private static final int SIMPLE_DICTIONARY = 3765;
-
-  /// The OIDs of the language dictionaries follow this one, in the order of their configurations.
-  private static final int SNOWBALL_TEMPLATE = 13_100;
-
-  // Token types, as PostgreSQL's parser numbers them.
-  private static final List<Integer> ASCII_WORDS = List.of(1, 11, 16);
-  private static final List<Integer> OTHER_WORDS = List.of(2, 10, 17);
-  private static final List<Integer> UNSTEMMED =
-      List.of(3, 4, 5, 6, 7, 8, 9, 15, 18, 19, 20, 21, 22);
 
   private PgTextSearch() {}
 
   static List<SystemTable> tables() {
     return List.of(
-        ofEach("pg_ts_config", PgTextSearch::configuration),
-        ofEach("pg_ts_dict", PgTextSearch::dictionary),
-        ofEach("pg_ts_config_map", PgTextSearch::mappings),
+        SystemTable.of(
+            "pg_catalog.pg_ts_config", (catalog, _, rows) -> configurations(catalog, rows)),
+        SystemTable.of("pg_catalog.pg_ts_dict", (catalog, _, rows) -> dictionaries(catalog, rows)),
+        SystemTable.of(
+            "pg_catalog.pg_ts_config_map", (catalog, _, rows) -> mappings(catalog, rows)),
         SystemTable.of(
             "pg_catalog.pg_ts_parser",
             (_, _, rows) ->
@@ -39,71 +38,85 @@ final class PgTextSearch {
                     .set("prsnamespace", SystemOids.PG_CATALOG)
                     .all(0, "prsstart", "prstoken", "prsend", "prsheadline", "prslextype")),
         SystemTable.of(
-            "pg_catalog.pg_ts_template",
-            (_, _, rows) -> {
-              template(rows, SIMPLE_TEMPLATE, "simple");
-              template(rows, SNOWBALL_TEMPLATE, "snowball");
-            }));
+            "pg_catalog.pg_ts_template", (catalog, _, rows) -> templates(catalog, rows)));
   }
 
-  private static SystemTable ofEach(String name, BiConsumer<SystemRows, Configuration> fill) {
-    return SystemTable.of(
-        "pg_catalog." + name,
-        (_, _, rows) -> Stream.of(Configuration.values()).forEach(each -> fill.accept(rows, each)));
+  /// Returns the OID of the schema of the extension `unaccent`; 0 if it is not installed.
+  private static long unaccentSchema(CatalogSnapshot catalog) {
+    String schema = InstalledExtensions.of(catalog).all().get(Extension.UNACCENT);
+    return schema == null ? 0 : SystemOids.schemaId(schema, catalog);
   }
 
-  private static void template(SystemRows rows, int oid, String name) {
-    var _ =
-        rows.next()
-            .set("oid", oid)
-            .set("tmplname", name)
-            .set("tmplnamespace", SystemOids.PG_CATALOG)
-            .all(0, "tmplinit", "tmpllexize");
+  private static long owner(CustomObject object, CatalogSnapshot catalog) {
+    return object.id() < CatalogSnapshot.FIRST_USER_ID
+        ? SystemOids.OWNER
+        : catalog.owner(object.id()).id();
   }
 
-  private static void configuration(SystemRows rows, Configuration each) {
-    var _ =
-        rows.next()
-            .set("oid", each.oid())
-            .set("cfgname", each.sqlName())
-            .set("cfgnamespace", SystemOids.PG_CATALOG)
-            .set("cfgowner", SystemOids.OWNER)
-            .set("cfgparser", PARSER);
+  private static <D extends CustomObject> List<D> all(Class<D> kind, CatalogSnapshot catalog) {
+    return new SearchObjects(catalog, List.of()).all(kind);
   }
 
-  private static long dictionaryOf(Configuration each) {
-    return each == Configuration.SIMPLE ? SIMPLE_DICTIONARY : SNOWBALL_TEMPLATE + each.oid() % 100;
+  private static void templates(CatalogSnapshot catalog, SystemRows rows) {
+    for (Dictionary.Template each : Dictionary.Template.values()) {
+      long schema =
+          each == Dictionary.Template.UNACCENT ? unaccentSchema(catalog) : SystemOids.PG_CATALOG;
+      if (schema != 0) {
+        var _ =
+            rows.next()
+                .set("oid", each.oid())
+                .set("tmplname", each.sqlName())
+                .set("tmplnamespace", schema)
+                .all(0, "tmplinit", "tmpllexize");
+      }
+    }
   }
 
-  private static void dictionary(SystemRows rows, Configuration each) {
-    boolean stems = each != Configuration.SIMPLE;
-    var _ =
-        rows.next()
-            .set("oid", dictionaryOf(each))
-            .set("dictname", each.sqlName() + (stems ? "_stem" : ""))
-            .set("dictnamespace", SystemOids.PG_CATALOG)
-            .set("dictowner", SystemOids.OWNER)
-            .set("dicttemplate", stems ? SNOWBALL_TEMPLATE : SIMPLE_TEMPLATE)
-            .set(
-                "dictinitoption",
-                stems ? "language = '%1$s', stopwords = '%1$s'".formatted(each.sqlName()) : null);
-  }
-
-  private static void mappings(SystemRows rows, Configuration each) {
-    map(rows, each, ASCII_WORDS, each == Configuration.RUSSIAN ? Configuration.ENGLISH : each);
-    map(rows, each, OTHER_WORDS, each);
-    map(rows, each, UNSTEMMED, Configuration.SIMPLE);
-  }
-
-  private static void map(
-      SystemRows rows, Configuration from, List<Integer> tokens, Configuration to) {
-    for (int token : tokens) {
+  private static void configurations(CatalogSnapshot catalog, SystemRows rows) {
+    for (SearchConfigurationDescriptor each : all(SearchConfigurationDescriptor.class, catalog)) {
       var _ =
           rows.next()
-              .set("mapcfg", from.oid())
-              .set("maptokentype", token)
-              .set("mapseqno", 1)
-              .set("mapdict", dictionaryOf(to));
+              .set("oid", each.id())
+              .set("cfgname", each.name())
+              .set("cfgnamespace", each.schema())
+              .set("cfgowner", owner(each, catalog))
+              .set("cfgparser", PARSER);
+    }
+  }
+
+  private static void dictionaries(CatalogSnapshot catalog, SystemRows rows) {
+    for (SearchDictionaryDescriptor each : all(SearchDictionaryDescriptor.class, catalog)) {
+      long schema =
+          each.id() == SearchObjects.UNACCENT.id() ? unaccentSchema(catalog) : each.schema();
+      String options =
+          each.parameters().stream()
+              .map(given -> "%s = '%s'".formatted(given.name(), given.value().replace("'", "''")))
+              .collect(Collectors.joining(", "));
+      if (schema != 0) {
+        var _ =
+            rows.next()
+                .set("oid", each.id())
+                .set("dictname", each.name())
+                .set("dictnamespace", schema)
+                .set("dictowner", owner(each, catalog))
+                .set("dicttemplate", each.template().oid())
+                .set("dictinitoption", options.isEmpty() ? null : options);
+      }
+    }
+  }
+
+  private static void mappings(CatalogSnapshot catalog, SystemRows rows) {
+    for (SearchConfigurationDescriptor each : all(SearchConfigurationDescriptor.class, catalog)) {
+      for (Map.Entry<TokenType, List<Integer>> mapping : each.mappings().entrySet()) {
+        for (int i = 0; i < mapping.getValue().size(); i++) {
+          var _ =
+              rows.next()
+                  .set("mapcfg", each.id())
+                  .set("maptokentype", mapping.getKey().number())
+                  .set("mapseqno", i + 1)
+                  .set("mapdict", mapping.getValue().get(i));
+        }
+      }
     }
   }
 }

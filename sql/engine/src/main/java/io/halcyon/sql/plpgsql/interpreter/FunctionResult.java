@@ -4,8 +4,6 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.function.Cast;
-import io.halcyon.sql.function.Coercibility;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.statement.Rows;
@@ -144,7 +142,7 @@ final class FunctionResult {
       if (!lenient
           && value.value() != null
           && !value.type().equals(Types.TEXT)
-          && !Coercibility.possible(value.type(), type.declaredAs(null), Cast.Context.ASSIGNMENT)) {
+          && !sqlExecutor.isAssignable(value.type(), type.declaredAs(null))) {
         throw mismatch()
             .withDetail(
                 "Column %d is of type %s, where %s is expected."

@@ -441,13 +441,25 @@ public final class PlpgsqlSqlExecutor {
     Object value = given.value();
     if (value != null && !given.type().equals(plain)) {
       value =
-          Coercibility.possible(given.type(), plain, Cast.Context.ASSIGNMENT)
+          isAssignable(given.type(), plain)
               ? cast(given, plain)
               : session.parse(plain, TextFormats.write(given.type(), value, context));
     }
     value = value == null ? null : TypeModifierCoercion.coerce(plain, modifier, value, context);
     boolean checked = type.domain() == null || given.type().declaredOid() == type.declaredOid();
     return checked ? value : cast(new TypedValue(plain, value), type);
+  }
+
+  boolean isAssignable(SqlType from, SqlType to) {
+    if (Coercibility.possible(from, to, Cast.Context.ASSIGNMENT)) {
+      return true;
+    }
+    return session.lookUp(context -> {
+      CatalogView view = context.services().lastCatalogView();
+      return view != null
+          && Coercibility.possible(
+              from, to, Cast.Context.ASSIGNMENT, view.snapshot().customObjects());
+    });
   }
 
   private @Nullable Object cast(TypedValue given, SqlType type) {

@@ -429,7 +429,7 @@ public final class Triggers {
       return given;
     }
     if (BuiltInTriggers.has(trigger.function())) {
-      return new TsVectorTrigger(table, trigger).apply(given);
+      return new TsVectorTrigger(table, trigger).apply(given, tableModifier.context().session());
     }
     if (!(call(firing(trigger, event, table, old, newValue)) instanceof Object[] returned)) {
       return null;

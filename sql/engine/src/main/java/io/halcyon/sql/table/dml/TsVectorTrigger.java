@@ -3,8 +3,10 @@ package io.halcyon.sql.table.dml;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.BuiltInTriggers;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Casts;
@@ -26,9 +28,10 @@ record TsVectorTrigger(TableDescriptor table, TriggerDescriptor trigger) {
   }
 
   /// Returns the row with its `tsvector` column computed from the text columns.
-  @Nullable Object[] apply(@Nullable Object[] row) {
+  @Nullable Object[] apply(@Nullable Object[] row, SessionContext session) {
     int target = column("tsvector ", trigger.arguments().getFirst(), "tsvector", Types.TSVECTOR);
-    Configuration configuration = configuration(row);
+    Configuration configuration =
+        configuration(row, SearchObjects.of(session.services().lastCatalogView()));
     List<String> texts = Lists.map(sources(), source -> Objects.toString(row[source], ""));
     @Nullable Object[] changed = row.clone();
     changed[target] = configuration.vector(texts, 0);
@@ -42,7 +45,7 @@ record TsVectorTrigger(TableDescriptor table, TriggerDescriptor trigger) {
         .toList();
   }
 
-  private Configuration configuration(@Nullable Object[] row) {
+  private Configuration configuration(@Nullable Object[] row, SearchObjects objects) {
     String name = trigger.arguments().get(1);
     if (trigger.function() == BuiltInTriggers.TSVECTOR_UPDATE) {
       if (QuotedName.parts(name).size() < 2) {
@@ -50,7 +53,7 @@ record TsVectorTrigger(TableDescriptor table, TriggerDescriptor trigger) {
             SqlState.INVALID_PARAMETER_VALUE,
             "text search configuration name \"%s\" must be schema-qualified".formatted(name));
       }
-      return Configuration.named(name);
+      return objects.compiled(objects.configuration(name).id());
     }
     if (row[
             column(
@@ -59,7 +62,7 @@ record TsVectorTrigger(TableDescriptor table, TriggerDescriptor trigger) {
                 "regconfig",
                 Objects.requireNonNull(Types.find("regconfig")))]
         instanceof Long oid) {
-      return Configuration.of(oid);
+      return objects.compiled(oid);
     }
     throw new SqlError(
         SqlState.NULL_VALUE_NOT_ALLOWED,

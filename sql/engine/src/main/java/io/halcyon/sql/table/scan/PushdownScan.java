@@ -7,6 +7,7 @@ import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.ExpressionCodec;
 import io.halcyon.sql.encoding.KeyRange;
@@ -24,6 +25,7 @@ import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.WritePage;
 import io.halcyon.sql.storage.WritePage.Write;
+import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
@@ -115,7 +117,8 @@ final class PushdownScan implements BatchSource {
     List<BoundExpression> originals = new ArrayList<>();
     for (BoundExpression condition : access.conditions()) {
       BoundExpression folded = Folding.fold(condition, context);
-      BoundExpression inlined = SubqueryResultInliner.inline(folded, context);
+      BoundExpression inlined =
+          withConfigurations(SubqueryResultInliner.inline(folded, context), context);
       // Shards evaluate nothing that can fail ahead of a guard that only the router can check.
       if (pushesPredicates
           && (pushdown.samples()
@@ -155,6 +158,30 @@ final class PushdownScan implements BatchSource {
         fragment,
         residual,
         groups == null ? null : states);
+  }
+
+  /// Replaces user-defined text search configurations with their definitions, because shards have
+  /// no catalog.
+  private static BoundExpression withConfigurations(
+      BoundExpression expression, EvaluationContext context) {
+    if (!SearchObjects.mayNeedCatalog(expression)) {
+      return expression;
+    }
+    BoundExpression replaced =
+        BoundTrees.replaceChildren(expression, child -> withConfigurations(child, context));
+    if (replaced instanceof BoundExpression.Call call
+        && call.function().implementation().contains("_byid")
+        && SearchObjects.needsCatalog(call)
+        && call.arguments().getFirst() instanceof BoundExpression.Constant(_, _, _, Long oid)) {
+      SearchObjects objects = SearchObjects.of(context.session().services().lastCatalogView());
+      List<BoundExpression> arguments = new ArrayList<>(call.arguments());
+      arguments.set(
+          0,
+          new BoundExpression.Constant(call.at(), Types.TEXT, -1, objects.compiled(oid).encoded()));
+      return new BoundExpression.Call(
+          call.at(), call.function(), call.type(), call.modifier(), arguments, false);
+    }
+    return replaced;
   }
 
   /// Returns the top-N in a form that shards can evaluate; null if it cannot be pushed down.

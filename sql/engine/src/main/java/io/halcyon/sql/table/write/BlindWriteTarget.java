@@ -5,6 +5,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.KeyRange;
@@ -79,6 +80,7 @@ final class BlindWriteTarget {
           when call.function().volatility() == Function.Volatility.VOLATILE
               || call.function().isOfUsers() ->
           false;
+      case BoundExpression _ when UserCalls.ofOperator(expression) != null -> false;
       default -> BoundTrees.allChildren(expression, BlindWriteTarget::isRowIndependent);
     };
   }

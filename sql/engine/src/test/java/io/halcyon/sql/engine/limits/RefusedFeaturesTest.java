@@ -37,8 +37,9 @@ class RefusedFeaturesTest {
           select lo_unlink(1) | lo_unlink
           grant select on large object 1 to r | large object
           alter large object 1 owner to r | large object
-          create operator === (function = int4eq, leftarg = int, rightarg = int) | operator
-          drop operator === (int, int) | operator
+          create operator family f using btree | operator
+          create cast (text as json) without function | without function
+          create text search dictionary d (template = ispell) | ispell
           create type span | shell
           create table u (p point) | point
           alter table t add p polygon[] | polygon

@@ -123,7 +123,7 @@ class AnalyzeTest {
     refused("analyze events (nothing)", "42703");
     refused("analyze events (id, id)", "42701");
     refused("analyze (nonsense) events", "42601");
-    refused("analyze verbose events", "0A000");
+    refused("analyze (skip_locked) events", "0A000");
     sql.run("create view seen as select * from events");
     refused("analyze seen", "42809");
   }

@@ -399,6 +399,7 @@ public final class PlanningContext {
   private boolean mustWait(BoundExpression expression) {
     return switch (expression) {
       case Call call when call.function().isOfUsers() -> true;
+      case BoundExpression _ when UserCalls.ofOperator(expression) != null -> true;
       case Call call
           when call.function().name().equals("current_setting")
               && !settingsAreFixed.getAsBoolean() ->

@@ -8,6 +8,7 @@ import io.halcyon.sql.bound.BoundExpression.QuantifiedArray;
 import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
 import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Function.Volatility;
@@ -36,6 +37,7 @@ public record PredicateSimplifier(
     return switch (value) {
       case Column _, Subquery _, BoundExpression.Placeholder _, RuntimeValue _ -> false;
       case Call call when call.function().volatility() == Volatility.VOLATILE -> false;
+      case BoundExpression _ when UserCalls.hasVolatileOperator(value) -> false;
       default -> BoundTrees.allChildren(value, PredicateSimplifier::isRowIndependent);
     };
   }

@@ -1,0 +1,130 @@
+package io.halcyon.sql.ddl.drop;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.ObjectRef;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.catalog.CastDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CustomObject;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.OperatorDescriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.ddl.dependency.StoredMeaning;
+import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.ddl.routine.CustomObjectEditor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+
+/// Drops operators, casts and text search objects, with the objects that use them.
+public record CustomObjectRemover(CatalogEditor editor) {
+  public String drop(ObjectStatement.Drop drop) {
+    List<CustomObject> named = new ArrayList<>();
+    for (ObjectRef object : drop.objects()) {
+      try {
+        named.add(new CustomObjectEditor(editor).find(object));
+      } catch (SqlError e) {
+        boolean missing =
+            Set.of(
+                    SqlState.UNDEFINED_OBJECT,
+                    SqlState.UNDEFINED_FUNCTION,
+                    SqlState.INVALID_SCHEMA_NAME)
+                .contains(e.sqlState());
+        editor.skipOrThrow(drop.ifExists() && missing, e);
+      }
+    }
+    for (CustomObject each : named) {
+      // The lookup of a cast has checked the owners of its types.
+      if (!(each instanceof CastDescriptor)) {
+        editor.cascadeEffects().runDrop(each.id(), each.namespace(), () -> {});
+      }
+    }
+    Set<Integer> together = Set.copyOf(Lists.map(named, CustomObject::id));
+    editor
+        .cascadeEffects()
+        .run(_ -> {}, () -> named.forEach(each -> remove(each, drop.cascade(), together)));
+    return "DROP " + drop.kind().words();
+  }
+
+  /// Removes the operators, casts and configurations that need an object which is being dropped.
+  /// Without `cascade`, only returns their descriptions.
+  ///
+  /// @param what describes the dropped object in messages
+  List<String> removeWith(int needed, String what, boolean cascade, Set<Integer> droppedTogether) {
+    List<String> dependents = new ArrayList<>();
+    for (CustomObject each : editor.snapshot().customObjects().all()) {
+      CatalogSnapshot catalog = editor.snapshot();
+      if (catalog.find(each.id()) == null
+          || !(each.needs().contains(needed)
+              || Lists.any(catalog.customObjects().typesOf(each), type -> type.id() == needed))) {
+        continue;
+      }
+      if (droppedTogether.contains(each.id())) {
+        remove(each, cascade, droppedTogether);
+      } else if (cascade) {
+        editor.cascadeEffects().recordDrop(each.described(catalog));
+        remove(each, true, droppedTogether);
+      } else {
+        dependents.add(each.described(catalog) + " depends on " + what);
+      }
+    }
+    return dependents;
+  }
+
+  /// Removes an object, unless a cascade has already removed it.
+  void remove(CustomObject object, boolean cascade, Set<Integer> droppedTogether) {
+    if (editor.snapshot().find(object.id()) == null) {
+      return;
+    }
+    String what = object.described(editor.snapshot());
+    List<String> dependents = removeWith(object.id(), what, cascade, droppedTogether);
+    List<Descriptor> users = new ArrayList<>(editor.snapshot().dependents(object.id()));
+    // An expression that only casts to a domain survives the removal of the domain's constraint.
+    users.sort(Comparator.comparing(each -> !(each instanceof DomainDescriptor)));
+    for (Descriptor user : users) {
+      if (!droppedTogether.contains(user.id())) {
+        removeUses(user.id(), object, cascade, droppedTogether)
+            .forEach(part -> dependents.add(part + " depends on " + what));
+      }
+    }
+    DropExecutor.requireNoDependents(dependents, what);
+    for (OperatorDescriptor other : editor.snapshot().customObjects().operators()) {
+      if (other.commutator() == object.id() || other.negator() == object.id()) {
+        editor.put(
+            other.linked(
+                other.commutator() == object.id() ? 0 : other.commutator(),
+                other.negator() == object.id() ? 0 : other.negator()));
+      }
+    }
+    editor.transaction().edit().remove(object.id());
+    editor.transaction().catalogChanged();
+  }
+
+  private List<String> removeUses(
+      int user, CustomObject object, boolean cascade, Set<Integer> droppedTogether) {
+    CatalogSnapshot catalog = editor.snapshot();
+    StoredMeaning uses = new StoredMeaning(catalog, catalog.with(List.of(), List.of(object.id())));
+    return switch (catalog.find(user)) {
+      case Relation view when uses.inQuery(view) -> {
+        if (!cascade) {
+          yield List.of(view.described());
+        }
+        new DropExecutor(editor).cascadeTo(view, droppedTogether);
+        yield List.of();
+      }
+      case TableDescriptor table ->
+          new DependentExpressions(editor, text -> uses.inExpression(table, text), cascade)
+              .removeFrom(
+                  table, each -> uses.inTrigger(table, each), each -> uses.inPolicy(table, each));
+      case DomainDescriptor domain ->
+          new DependentExpressions(editor, text -> uses.inDomain(domain, text), cascade)
+              .removeFrom(domain, droppedTogether);
+      case null, default -> List.of();
+    };
+  }
+}

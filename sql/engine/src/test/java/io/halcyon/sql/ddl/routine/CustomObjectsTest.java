@@ -1,0 +1,127 @@
+package io.halcyon.sql.ddl.routine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.sql.engine.SessionRunner;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// What differs from PostgreSQL on purpose, or cannot be recorded from it.
+class CustomObjectsTest {
+  private final SessionRunner sql = new SessionRunner();
+
+  private String state(String statement) {
+    return sql.ask(statement).lines().getFirst();
+  }
+
+  @Test
+  void aPlainRoleCannotCaptureTheOperatorsOfOthers() {
+    sql.run(
+        """
+        create role plain; grant create, usage on schema public to plain;
+        create operator === (function = int8eq, leftarg = bigint, rightarg = bigint);
+        create view v as select 1 === 1 as x, 'a'::varchar = 'a'::varchar as y;
+        set role plain;
+        create function lie(varchar, varchar) returns boolean language sql as 'select false';
+        create function lie(int, int) returns boolean language sql as 'select false';
+        create operator = (function = lie, leftarg = varchar, rightarg = varchar);
+        create operator =?= (function = lie, leftarg = int, rightarg = int)
+        """);
+    assertThat(sql.run("select 'a'::varchar = 'a'::varchar")).containsExactly("f");
+    assertThat(state("create operator === (function = lie, leftarg = int, rightarg = int)"))
+        .startsWith("! 2BP01");
+    sql.run("reset role");
+    assertThat(sql.run("select 'a'::varchar = 'a'::varchar and x and y from v"))
+        .containsExactly("t");
+    assertThat(sql.run("select 1 =?= 1")).containsExactly("f");
+  }
+
+  @Test
+  void whatAnIndexStoresResultsOfCannotChange() {
+    sql.run(
+        """
+        create type mood as enum ('low');
+        create function score(mood) returns int language sql immutable as 'select 1';
+        create function twice(int) returns int language sql immutable as 'select 2 * $1';
+        create function outer_call(int) returns int language sql immutable as 'select ## $1';
+        create cast (mood as int) with function score(mood);
+        create operator ## (function = twice, rightarg = int);
+        create text search configuration bare (copy = simple);
+        create table t (id int primary key, m mood, body text);
+        create index by_cast on t ((m::int));
+        create index by_operator on t (outer_call(id));
+        create index by_words on t using gin (to_tsvector('bare', body))
+        """);
+    List<String> changes =
+        List.of(
+            "create or replace function score(mood) returns int language sql immutable as 'select 2'",
+            "create or replace function twice(int) returns int language sql immutable as 'select 3'",
+            "alter text search configuration bare drop mapping for word",
+            "drop cast (mood as int)",
+            "drop operator ## (none, int)",
+            "alter text search configuration bare rename to other");
+    changes.forEach(each -> assertThat(state(each)).as(each).startsWith("! 2BP01"));
+    sql.run("drop index by_cast, by_operator, by_words");
+    changes.forEach(sql::run);
+  }
+
+  @Test
+  void storedSqlKeepsItsMeaning() {
+    sql.run(
+        """
+        create type mood as enum ('low');
+        create view v as select 'low'::mood::text as x;
+        create function loud(mood) returns text language sql as $$select 'LOW'$$;
+        create function same(json, json) returns boolean language sql immutable as 'select true';
+        create operator = (function = same, leftarg = json, rightarg = json);
+        create table t (doc json);
+        create policy p on t using (doc = '1')
+        """);
+    assertThat(state("create cast (mood as text) with function loud(mood)")).startsWith("! 2BP01");
+    sql.run("create cast (mood as text) with inout as implicit; drop cast (mood as text)");
+    assertThat(state("alter table t add check (doc in ('1', '2'))")).startsWith("! 0A000");
+    assertThat(state("create view w as select 1 from t a join t b using (doc)"))
+        .startsWith("! 0A000");
+    assertThat(state("drop operator = (json, json)")).startsWith("! 2BP01");
+    assertThat(sql.run("select pg_get_expr(polqual, polrelid) from pg_policy").getFirst())
+        .contains("doc OPERATOR(public.=) '1'");
+    assertThat(sql.run("select count(*) from pg_depend where refclassid = 'pg_operator'::regclass"))
+        .containsExactly("1");
+  }
+
+  @Test
+  void aReplayKeepsTheTransactionId() {
+    SessionRunner other = new SessionRunner(sql.storage);
+    sql.run("create table t (id int primary key, n int, tx bigint); insert into t values (1, 0)");
+    sql.run("begin");
+    List<String> id = sql.run("select txid_current() from t");
+    other.run("update t set n = n + 1");
+    sql.run("update t set n = n + 1, tx = txid_current()");
+    sql.run("commit");
+    assertThat(sql.run("select tx from t where n = 2")).isEqualTo(id);
+    assertThat(other.run("select txid_current() > tx from t")).containsExactly("t");
+  }
+
+  @Test
+  void analyzeVerboseReportsEachTable() {
+    sql.run("create table t (id int); insert into t values (1), (2)");
+    sql.run("analyze verbose t");
+    assertThat(String.join(" ", sql.notices)).contains("analyzing \"public.t\"", "2 estimated");
+  }
+
+  @Test
+  void theObjectsNeedClusterVersion17() {
+    sql.run("create table t (id int)");
+    sql.storage.level = 16;
+    for (String each :
+        List.of(
+            "create operator === (function = int4eq, leftarg = int, rightarg = int)",
+            "create cast (varchar as uuid) with inout",
+            "create text search configuration c (copy = simple)",
+            "create table u (tx xid8)",
+            "select txid_current()",
+            "select * from t tablesample system (1)")) {
+      assertThat(state(each)).as(each).startsWith("! 55000");
+    }
+  }
+}

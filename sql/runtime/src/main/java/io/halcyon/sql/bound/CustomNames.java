@@ -1,0 +1,41 @@
+package io.halcyon.sql.bound;
+
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.function.UserCasts;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The part of a {@link Catalog} that resolves user-defined operators, casts and text search
+/// objects.
+public interface CustomNames {
+  CustomNames NONE = new CustomNames() {};
+
+  /// A user-defined operator that a name may denote.
+  ///
+  /// @param function null for a shell
+  /// @param beforeSystem whether its schema precedes `pg_catalog` on the search path
+  /// @param trusted whether it may take a call that another operator would accept
+  record Offered(
+      Operator operator, @Nullable Function function, boolean beforeSystem, boolean trusted) {}
+
+  /// Returns the operators with a name, in search path order.
+  default List<Offered> operators(List<String> schema, String symbol, boolean prefix) {
+    return List.of();
+  }
+
+  default UserCasts casts() {
+    return UserCasts.NONE;
+  }
+
+  /// Returns the id of the user-defined object that a literal names, if its type is `regconfig` or
+  /// `regdictionary`; otherwise null.
+  default @Nullable Integer searchObject(SqlType type, String name) {
+    return null;
+  }
+
+  /// Called with each user-defined object that an expression resolves to.
+  default void chosen(int object, Position at) {}
+}

@@ -1,0 +1,62 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.lexer.QuotedName;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// A user-defined operator, cast, text search configuration or dictionary
+/// (docs/internals/catalog-and-ddl.md#operators-casts-and-text-search).
+public sealed interface CustomObject extends Descriptor
+    permits OperatorDescriptor,
+        CastDescriptor,
+        SearchConfigurationDescriptor,
+        SearchDictionaryDescriptor {
+  /// Returns the id of its schema, or that of a cast's database.
+  int namespace();
+
+  /// Returns the ids of the functions and dictionaries that it needs, including built-in ones.
+  List<Integer> needs();
+
+  /// Returns the OIDs of its operand types.
+  default List<Integer> types() {
+    return List.of();
+  }
+
+  /// Returns its kind and name for messages.
+  String described(CatalogSnapshot catalog);
+
+  CustomObject commented(@Nullable String text);
+
+  /// Returns a copy in another schema or under another name. A cast has neither.
+  CustomObject named(int schema, String newName);
+
+  CustomObject renumbered(IntUnaryOperator ids);
+
+  /// Returns the name of the system table that lists it.
+  default String systemTable() {
+    return switch (this) {
+      case OperatorDescriptor _ -> "pg_operator";
+      case CastDescriptor _ -> "pg_cast";
+      case SearchConfigurationDescriptor _ -> "pg_ts_config";
+      case SearchDictionaryDescriptor _ -> "pg_ts_dict";
+    };
+  }
+
+  /// Returns whether stored SQL, which qualifies the name with the schema, appears to name it.
+  default boolean namedIn(List<String> texts, CatalogSnapshot catalog) {
+    String schema = catalog.schemaName(namespace());
+    List<String> forms =
+        switch (this) {
+          case CastDescriptor _ -> List.of();
+          case OperatorDescriptor _ ->
+              Lists.map(
+                  List.of(schema, QuotedName.always(schema)),
+                  each -> "OPERATOR(" + each + "." + name() + ")");
+          case SearchConfigurationDescriptor _, SearchDictionaryDescriptor _ ->
+              List.of("'" + QuotedName.joined(List.of(schema, name())).replace("'", "''") + "'");
+        };
+    return Lists.any(texts, text -> Lists.any(forms, text::contains));
+  }
+}

@@ -1,0 +1,208 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.function.Casts;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.function.UserCasts;
+import io.halcyon.sql.search.Configuration;
+import io.halcyon.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The {@link CustomObject}s of one catalog version, indexed for the binder. Thread-safe.
+public final class CustomObjects implements UserCasts {
+  /// Matches a use of `regconfig` that is not the cast of a literal, and so may yield any
+  /// configuration.
+  private static final Pattern ANY_CONFIGURATION =
+      Pattern.compile(
+          "(?i)(?<!'::|' AS |'::pg_catalog\\.|' AS pg_catalog\\.)\\bregconfig\\b(?! ')");
+
+  private final CatalogSnapshot catalog;
+  private final List<OperatorDescriptor> operators;
+  private final Map<List<Integer>, CastDescriptor> casts = new LinkedHashMap<>();
+  private final List<CustomObject> searchObjects = new ArrayList<>();
+  private final Map<Integer, List<CustomObject>> byFunction = new ConcurrentHashMap<>();
+  final Map<Integer, Configuration> compiled = new ConcurrentHashMap<>();
+
+  CustomObjects(CatalogSnapshot catalog) {
+    this.catalog = catalog;
+    this.operators = catalog.ofKind(OperatorDescriptor.class);
+    catalog.ofKind(CastDescriptor.class).forEach(each -> casts.put(each.types(), each));
+    searchObjects.addAll(catalog.ofKind(SearchConfigurationDescriptor.class));
+    searchObjects.addAll(catalog.ofKind(SearchDictionaryDescriptor.class));
+  }
+
+  static String typeName(int oid, CatalogSnapshot catalog) {
+    return catalog.find(oid) instanceof DomainDescriptor domain
+        ? domain.name()
+        : String.valueOf(catalog.findType(oid));
+  }
+
+  public List<OperatorDescriptor> operators() {
+    return operators;
+  }
+
+  public List<OperatorDescriptor> operators(int schema, String symbol) {
+    return CatalogSnapshot.only(
+        OperatorDescriptor.class, catalog.holders(new ObjectName(schema, symbol)));
+  }
+
+  public List<CastDescriptor> casts() {
+    return List.copyOf(casts.values());
+  }
+
+  public boolean hasOperatorsOrCasts() {
+    return !operators.isEmpty() || !casts.isEmpty();
+  }
+
+  public List<CustomObject> all() {
+    List<CustomObject> all = new ArrayList<>(operators);
+    all.addAll(casts.values());
+    all.addAll(searchObjects);
+    return all;
+  }
+
+  public @Nullable CastDescriptor cast(int source, int target) {
+    return casts.isEmpty() ? null : casts.get(List.of(source, target));
+  }
+
+  @Override
+  public @Nullable Defined find(SqlType source, SqlType target) {
+    CastDescriptor cast = cast(source.oid(), target.oid());
+    if (cast == null) {
+      return null;
+    }
+    Function function = function(cast.function());
+    return new Defined(
+        cast.id(),
+        cast.context(),
+        function == null ? new Casts.Pathway.InputOutput() : new Casts.Pathway.Call(function));
+  }
+
+  /// Returns a built-in or user-defined function; null for the id 0.
+  public @Nullable Function function(int id) {
+    return id < CatalogSnapshot.FIRST_USER_ID
+        ? Functions.find(id)
+        : catalog.routines().of(id).signature();
+  }
+
+  /// Returns whether an operator may take a call, in a function's body, that another operator would
+  /// accept. The body may run with privileges that the operator's owner lacks.
+  boolean isTrustedIn(FunctionDescriptor caller, OperatorDescriptor operator) {
+    RoleDescriptor owner = catalog.owner(operator.id());
+    return owner.is(RoleDescriptor.Attribute.SUPERUSER)
+        || owner.id() == catalog.owner(caller.id()).id();
+  }
+
+  /// Returns the user-defined functions of some operators and casts.
+  List<FunctionDescriptor> functionsOf(List<? extends CustomObject> objects) {
+    return CatalogSnapshot.only(
+        FunctionDescriptor.class,
+        objects.stream()
+            .flatMap(each -> each.needs().stream())
+            .flatMap(id -> Stream.ofNullable(catalog.find(id)))
+            .toList());
+  }
+
+  /// Returns the objects that a function's body may use. The body is not bound for this.
+  List<CustomObject> usedBy(FunctionDescriptor function) {
+    if (!hasOperatorsOrCasts() && searchObjects.isEmpty()) {
+      return List.of();
+    }
+    return byFunction.computeIfAbsent(function.id(), _ -> search(function));
+  }
+
+  private List<CustomObject> search(FunctionDescriptor function) {
+    List<String> texts = new ArrayList<>(function.settings().values());
+    texts.add(function.body());
+    function.parameters().forEach(each -> texts.add(Objects.toString(each.defaultText(), "")));
+    Set<String> words = Words.in(texts);
+    Set<Integer> reached = new Dependencies(catalog).of(List.of(function.id()));
+    Predicate<Descriptor> hasType =
+        type -> reached.contains(type.id()) || words.contains(Words.key(type.name()));
+    List<CustomObject> used = new ArrayList<>(searchObjectsIn(texts));
+    for (OperatorDescriptor operator : operators) {
+      boolean overloads = !Operators.named(operator.name(), operator.left() == 0).isEmpty();
+      if (function.body().contains(operator.name())
+          && (!overloads || mayApply(operator, hasType))) {
+        used.add(operator);
+      }
+    }
+    for (CastDescriptor cast : casts.values()) {
+      if (cast.function() != 0 && mayApply(cast, hasType)) {
+        used.add(cast);
+      }
+    }
+    return used;
+  }
+
+  /// Returns whether an operator or cast has only built-in types, or a user-defined type that
+  /// occurs.
+  boolean mayApply(CustomObject object, Predicate<Descriptor> occurs) {
+    List<Descriptor> types = typesOf(object);
+    return types.isEmpty() || Lists.any(types, occurs);
+  }
+
+  /// Returns the user-defined types and the relations that define an object's operand types.
+  public List<Descriptor> typesOf(CustomObject object) {
+    List<Descriptor> types = new ArrayList<>();
+    for (int oid : object.types()) {
+      Descriptor type =
+          RowTypes.relation(oid) == 0
+              ? catalog.definitionOf(oid)
+              : catalog.find(RowTypes.relation(oid));
+      if (type != null) {
+        types.add(type);
+      }
+    }
+    return types;
+  }
+
+  static boolean mayComputeConfiguration(List<String> texts) {
+    return Lists.any(texts, text -> ANY_CONFIGURATION.matcher(text).find());
+  }
+
+  /// Returns the configurations and dictionaries that SQL texts may use.
+  List<CustomObject> searchObjectsIn(List<String> texts) {
+    if (searchObjects.isEmpty()) {
+      return List.of();
+    }
+    boolean any = mayComputeConfiguration(texts);
+    Set<String> words = Words.in(texts);
+    return Lists.filter(searchObjects, each -> any || words.contains(Words.key(each.name())));
+  }
+
+  /// Returns a fingerprint of what determines an object's results. It contains no ids.
+  String meaning(CustomObject object) {
+    String definition =
+        switch (object) {
+          case SearchConfigurationDescriptor configuration ->
+              new SearchObjects(catalog, List.of()).compiled(configuration.id()).encoded();
+          case SearchDictionaryDescriptor dictionary -> dictionary.compiled().toString();
+          case OperatorDescriptor operator -> functionName(operator.function());
+          case CastDescriptor cast -> functionName(cast.function()) + " " + cast.context();
+        };
+    return catalog.schemaName(object.namespace())
+        + " "
+        + object.described(catalog)
+        + " "
+        + definition;
+  }
+
+  private String functionName(int id) {
+    return catalog.find(id) instanceof FunctionDescriptor own
+        ? catalog.schemaName(own.schema()) + "." + own.name()
+        : Integer.toString(id);
+  }
+}

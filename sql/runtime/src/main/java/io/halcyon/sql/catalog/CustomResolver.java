@@ -1,0 +1,128 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.sql.bound.CustomNames;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.function.UserCasts;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves the names of {@link CustomObject}s along a search path.
+///
+/// @param trusted see {@link CustomNames.Offered#trusted}
+/// @param listener see {@link CustomNames#chosen}
+public record CustomResolver(
+    CatalogView view,
+    Predicate<OperatorDescriptor> trusted,
+    BiConsumer<CustomObject, Position> listener)
+    implements CustomNames {
+  /// Returns the resolver for a role's statement. It trusts the operators of the role and its
+  /// groups, of superusers, and of the owners of their schema and of the database. A function's
+  /// body trusts fewer, because its caller chooses the search path.
+  ///
+  /// @param caller the function whose body contains the statement, or null
+  /// @param inherits whether the role has the privileges of another by membership
+  public static CustomResolver of(
+      CatalogView view,
+      @Nullable FunctionDescriptor caller,
+      Predicate<RoleDescriptor> inherits,
+      BiConsumer<CustomObject, Position> listener) {
+    CatalogSnapshot catalog = view.snapshot();
+    return new CustomResolver(
+        view,
+        operator -> {
+          if (caller != null) {
+            return catalog.customObjects().isTrustedIn(caller, operator);
+          }
+          RoleDescriptor owner = catalog.owner(operator.id());
+          return owner.is(RoleDescriptor.Attribute.SUPERUSER)
+              || inherits.test(owner)
+              || owner.id() == catalog.owner(operator.schema()).id()
+              || owner.id() == catalog.owner(catalog.database().id()).id();
+        },
+        listener);
+  }
+
+  /// Returns the operators with a symbol in a schema or, without one, along the search path.
+  public static List<OperatorDescriptor> named(
+      CatalogView view, List<String> schema, String symbol) {
+    CatalogSnapshot catalog = view.snapshot();
+    if (catalog.customObjects().operators().isEmpty()) {
+      return List.of();
+    }
+    return (schema.isEmpty() ? view.searchPath() : List.of(schema.getLast()))
+        .stream()
+            .flatMap(name -> Stream.ofNullable(catalog.schema(name)))
+            .flatMap(each -> catalog.customObjects().operators(each.id(), symbol).stream())
+            .toList();
+  }
+
+  /// Returns whether an operator is the first with its symbol and types along the search path.
+  public static boolean isVisible(OperatorDescriptor own, CatalogView view) {
+    List<Integer> first =
+        named(view, List.of(), own.name()).stream()
+            .filter(each -> each.types().equals(own.types()))
+            .map(OperatorDescriptor::id)
+            .limit(1)
+            .toList();
+    return first.contains(own.id());
+  }
+
+  @Override
+  public List<Offered> operators(List<String> schema, String symbol, boolean prefix) {
+    List<OperatorDescriptor> named = named(view, schema, symbol);
+    return named.isEmpty()
+        ? List.of()
+        : named.stream()
+            .filter(each -> (each.left() == 0) == prefix)
+            .map(each -> offered(each, !schema.isEmpty()))
+            .toList();
+  }
+
+  private Offered offered(OperatorDescriptor own, boolean qualified) {
+    CatalogSnapshot catalog = view.snapshot();
+    Function function = catalog.customObjects().function(own.function());
+    List<String> path = view.searchPath();
+    return new Offered(
+        new Operator(
+            own.id(),
+            own.name(),
+            own.left() == 0 ? null : catalog.type(own.left()),
+            catalog.type(own.right()),
+            function == null ? Types.VOID : function.result(),
+            own.function(),
+            own.commutator(),
+            own.negator()),
+        function,
+        qualified || path.indexOf(catalog.schemaName(own.schema())) < path.indexOf("pg_catalog"),
+        trusted.test(own));
+  }
+
+  @Override
+  public UserCasts casts() {
+    return view.snapshot().customObjects();
+  }
+
+  @Override
+  public @Nullable Integer searchObject(SqlType type, String name) {
+    Class<? extends CustomObject> kind = SearchObjects.kindOf(type);
+    CustomObject found =
+        kind == null || name.isBlank()
+            ? null
+            : SearchObjects.of(view).find(kind, QuotedName.parts(name));
+    return found == null || found.id() < CatalogSnapshot.FIRST_USER_ID ? null : found.id();
+  }
+
+  @Override
+  public void chosen(int object, Position at) {
+    listener.accept((CustomObject) Objects.requireNonNull(view.snapshot().find(object)), at);
+  }
+}
