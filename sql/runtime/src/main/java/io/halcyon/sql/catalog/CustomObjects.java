@@ -180,7 +180,11 @@ public final class CustomObjects implements UserCasts {
     }
     boolean any = mayComputeConfiguration(texts);
     Set<String> words = Words.in(texts);
-    return Lists.filter(searchObjects, each -> any || words.contains(Words.key(each.name())));
+    return Lists.filter(
+        searchObjects,
+        each ->
+            (any && each instanceof SearchConfigurationDescriptor)
+                || words.contains(Words.key(each.name())));
   }
 
   /// Returns a fingerprint of what determines an object's results. It contains no ids.

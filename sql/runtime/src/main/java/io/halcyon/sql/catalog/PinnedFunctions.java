@@ -89,15 +89,15 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
     if (stored.id() < 0 || custom.all().isEmpty()) {
       return List.of();
     }
-    boolean any =
-        Lists.any(columns(table, stored), each -> SearchObjects.kindOf(each.sqlType()) != null);
-    return any
-        ? custom.searchObjectsIn(List.of("regconfig"))
-        : Lists.filter(
-            custom.searchObjectsIn(stored.texts()),
-            each ->
-                each.namedIn(stored.texts(), catalog)
-                    || CustomObjects.mayComputeConfiguration(stored.texts()));
+    boolean computed = CustomObjects.mayComputeConfiguration(stored.texts());
+    return Lists.filter(
+        custom.all(),
+        each ->
+            (computed && each instanceof SearchConfigurationDescriptor)
+                || (!(each instanceof OperatorDescriptor) && each.namedIn(stored.texts(), catalog))
+                || Lists.any(
+                    columns(table, stored),
+                    column -> each.getClass().equals(SearchObjects.kindOf(column.sqlType()))));
   }
 
   private static List<ColumnDescriptor> columns(TableDescriptor table, Stored stored) {

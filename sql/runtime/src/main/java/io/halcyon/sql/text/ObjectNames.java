@@ -169,7 +169,9 @@ final class ObjectNames {
           }
           default -> Long.toString(oid);
         };
-    return name == null ? (oid == 0 ? "-" : Long.toString(oid)) : name;
+    // A hyphen is the name of an operator.
+    boolean hyphen = oid == 0 && !type.name().startsWith("regoper");
+    return name == null ? (hyphen ? "-" : Long.toString(oid)) : name;
   }
 
   private static @Nullable String searchObjectName(SqlType type, long oid, SessionContext session) {

@@ -2,8 +2,12 @@ package io.halcyon.sql.ddl.routine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.TxnConflict;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /// What differs from PostgreSQL on purpose, or cannot be recorded from it.
@@ -91,15 +95,24 @@ class CustomObjectsTest {
 
   @Test
   void aReplayKeepsTheTransactionId() {
-    SessionRunner other = new SessionRunner(sql.storage);
-    sql.run("create table t (id int primary key, n int, tx bigint); insert into t values (1, 0)");
+    sql.run("create table t (id int primary key, tx bigint)");
     sql.run("begin");
-    List<String> id = sql.run("select txid_current() from t");
-    other.run("update t set n = n + 1");
-    sql.run("update t set n = n + 1, tx = txid_current()");
+    List<String> id = sql.run("select txid_current()");
+    sql.run("insert into t values (1, txid_current())");
+    AtomicBoolean conflicted = new AtomicBoolean();
+    sql.storage.committing =
+        _ -> {
+          if (!conflicted.getAndSet(true)) {
+            throw new HalcyonException(
+                new Failure.MustRestart(
+                    new TxnConflict(TxnConflict.Cause.WRITE_CHANGED, "", new byte[0], 0, "")));
+          }
+        };
     sql.run("commit");
-    assertThat(sql.run("select tx from t where n = 2")).isEqualTo(id);
-    assertThat(other.run("select txid_current() > tx from t")).containsExactly("t");
+    assertThat(conflicted).isTrue();
+    assertThat(sql.run("select tx from t")).isEqualTo(id);
+    assertThat(new SessionRunner(sql.storage).run("select txid_current() > tx from t"))
+        .containsExactly("t");
   }
 
   @Test
