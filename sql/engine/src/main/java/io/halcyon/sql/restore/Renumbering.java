@@ -325,15 +325,16 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         old.parts().stream()
             .map(part ->
                 new IndexDescriptor.Part(
-                    part.column(),
-                    part.expression(),
-                    id(part.type()),
-                    part.descending(),
-                    part.nullsFirst(),
-                    part.terms(),
-                    part.exclusion(),
-                    part.vector(),
-                    collation(part.collation())))
+                        part.column(),
+                        part.expression(),
+                        id(part.type()),
+                        part.descending(),
+                        part.nullsFirst(),
+                        part.terms(),
+                        part.exclusion(),
+                        part.vector(),
+                        collation(part.collation()))
+                    .declaredAs(part.declared()))
             .toList(),
         old.include(),
         old.predicate(),

@@ -5,8 +5,10 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -86,6 +88,9 @@ final class BindContext {
 
   /// Records the function that a call or an operator resolves to.
   void resolved(io.halcyon.sql.function.Function function, Position at) {
+    if (Extension.needsVersion17(function) && !at.stored()) {
+      session.services().requireClusterVersion(CatalogVersionGate.LOGICAL_REPLICATION);
+    }
     if (resolutions != null && view == 0) {
       resolutions.add(function, at);
     }

@@ -5,6 +5,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.CustomNames;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
@@ -15,6 +16,7 @@ import io.halcyon.sql.function.Casts;
 import io.halcyon.sql.function.Casts.Pathway;
 import io.halcyon.sql.function.Coercibility;
 import io.halcyon.sql.function.CommonType;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.UserCasts;
 import io.halcyon.sql.text.CheckedNames;
 import io.halcyon.sql.text.TextFormats;
@@ -87,6 +89,9 @@ final class Coercion {
   /// domain.
   @Nullable BoundExpression toDeclared(
       BoundExpression operand, SqlType target, int modifier, Cast.Context context, Position at) {
+    if (Extension.needsVersion17(target.oid()) && !at.stored()) {
+      session.services().requireClusterVersion(CatalogVersionGate.LOGICAL_REPLICATION);
+    }
     BoundExpression value = toTarget(operand, target.declaredAs(null), modifier, context, at);
     if (value == null || (value.type().domain() == null && target.domain() == null)) {
       return value;

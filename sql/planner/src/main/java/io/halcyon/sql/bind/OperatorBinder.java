@@ -111,7 +111,6 @@ final class OperatorBinder {
 
   private Operator find(
       OperatorName name, List<SqlType> types, List<CustomNames.Offered> offered, Position at) {
-    boolean prefix = types.size() == 1;
     // Stored SQL text may name the schema that an extension was in when the text was written.
     boolean ofExtension = Lists.any(types, Extension::has) || name.symbol().matches("%|<->");
     boolean builtIn = name.schema().isEmpty() || name.schema().getFirst().equals("pg_catalog");
@@ -122,7 +121,7 @@ final class OperatorBinder {
           at);
     }
     List<Operator> system =
-        plausible(catalog.operators(name.schema(), name.symbol(), prefix), types);
+        plausible(ExtensionOperators.candidates(catalog, name, types, at), types);
     // Unless its schema is named, an untrusted role's operator takes only the calls that no other
     // operator accepts.
     List<Operator> fitting =

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// one part with range bounds.
 ///
 /// @param equal the `=`, `IN` or `IS NULL` comparison of each leading part
-/// @param lower the lower bound or `IS NOT NULL` of the next part; null for none
+/// @param lower the lower bound, `<@` or `IS NOT NULL` of the next part; null for none
 /// @param upper the upper bound of the next part; null for none
 public record IndexMatch(
     EntryLayout layout,
@@ -33,6 +33,10 @@ public record IndexMatch(
       if (point != null) {
         equal.add(point);
         continue;
+      }
+      Comparison subtrees = first(ofPart, Comparison.Kind.DESCENDANT, Comparison.Kind.DESCENDANT);
+      if (subtrees != null) {
+        return new IndexMatch(layout, List.copyOf(equal), subtrees, null);
       }
       Comparison lower = first(ofPart, Comparison.Kind.GREATER, Comparison.Kind.GREATER_OR_EQUAL);
       Comparison upper = first(ofPart, Comparison.Kind.LESS, Comparison.Kind.LESS_OR_EQUAL);

@@ -78,6 +78,7 @@ public record PartitionPruner(
     SqlType type = scheme.types().get(part);
     return comparison.subject().equals(key.get(part))
         && comparison.kind() != Comparison.Kind.NOT_NULL
+        && comparison.kind() != Comparison.Kind.DESCENDANT
         && IndexMatch.comparable(type, comparison.valueType())
         && comparison.agreesWith(type)
         && !type.hasOutdatedKeys();
@@ -120,7 +121,7 @@ public record PartitionPruner(
   private static boolean namesValues(Comparison comparison) {
     return switch (comparison.kind()) {
       case EQUAL, IN, IS_NULL -> true;
-      case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL, NOT_NULL -> false;
+      case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL, NOT_NULL, DESCENDANT -> false;
     };
   }
 

@@ -9,7 +9,11 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.text.Trigrams;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.BooleanQuery;
+import io.halcyon.sql.value.Cube;
 import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.LabelPath;
+import io.halcyon.sql.value.PathPattern;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.TsQuery;
 import java.util.ArrayList;
@@ -41,7 +45,10 @@ public record TermCondition(
     MATCHES,
     EQUALS,
     IS_SIMILAR,
-    ANSWERS
+    ANSWERS,
+    IS_AMONG,
+    IS_ANCESTOR,
+    IS_DESCENDANT
   }
 
   /// The kinds by operator function, if the indexed part is the left operand.
@@ -51,6 +58,19 @@ public record TermCondition(
           Map.entry("arraycontains", Kind.CONTAINS),
           Map.entry("arraycontained", Kind.IS_CONTAINED),
           Map.entry("arrayoverlap", Kind.OVERLAPS),
+          Map.entry("_int_contains", Kind.CONTAINS),
+          Map.entry("_int_contained", Kind.IS_CONTAINED),
+          Map.entry("_int_overlap", Kind.OVERLAPS),
+          Map.entry("boolop", Kind.ANSWERS),
+          Map.entry("cube_contains", Kind.CONTAINS),
+          Map.entry("cube_contained", Kind.IS_CONTAINED),
+          Map.entry("cube_overlap", Kind.OVERLAPS),
+          Map.entry("ltree_isparent", Kind.IS_ANCESTOR),
+          Map.entry("_ltree_isparent", Kind.IS_ANCESTOR),
+          Map.entry("ltree_risparent", Kind.IS_DESCENDANT),
+          Map.entry("_ltree_risparent", Kind.IS_DESCENDANT),
+          Map.entry("ltq_regex", Kind.IS_DESCENDANT),
+          Map.entry("_ltq_regex", Kind.IS_DESCENDANT),
           Map.entry("jsonb_exists", Kind.HAS_KEY),
           Map.entry("jsonb_exists_any", Kind.HAS_ANY_KEY),
           Map.entry("jsonb_exists_all", Kind.HAS_ALL_KEYS),
@@ -61,13 +81,26 @@ public record TermCondition(
 
   /// The same if the indexed part is the right operand.
   private static final Map<String, Kind> SWAPPED =
-      Map.of(
-          "jsonb_contained", Kind.CONTAINS,
-          "arraycontained", Kind.CONTAINS,
-          "arraycontains", Kind.IS_CONTAINED,
-          "arrayoverlap", Kind.OVERLAPS,
-          "ts_match_qv", Kind.ANSWERS,
-          "similarity_op", Kind.IS_SIMILAR);
+      Map.ofEntries(
+          Map.entry("jsonb_contained", Kind.CONTAINS),
+          Map.entry("arraycontained", Kind.CONTAINS),
+          Map.entry("arraycontains", Kind.IS_CONTAINED),
+          Map.entry("arrayoverlap", Kind.OVERLAPS),
+          Map.entry("_int_contained", Kind.CONTAINS),
+          Map.entry("_int_contains", Kind.IS_CONTAINED),
+          Map.entry("_int_overlap", Kind.OVERLAPS),
+          Map.entry("rboolop", Kind.ANSWERS),
+          Map.entry("cube_contained", Kind.CONTAINS),
+          Map.entry("cube_contains", Kind.IS_CONTAINED),
+          Map.entry("cube_overlap", Kind.OVERLAPS),
+          Map.entry("ltree_risparent", Kind.IS_ANCESTOR),
+          Map.entry("_ltree_isparent_commuted", Kind.IS_ANCESTOR),
+          Map.entry("ltree_isparent", Kind.IS_DESCENDANT),
+          Map.entry("_ltree_risparent_commuted", Kind.IS_DESCENDANT),
+          Map.entry("ltq_regex_commuted", Kind.IS_DESCENDANT),
+          Map.entry("_ltq_regex_commuted", Kind.IS_DESCENDANT),
+          Map.entry("ts_match_qv", Kind.ANSWERS),
+          Map.entry("similarity_op", Kind.IS_SIMILAR));
 
   /// Returns the predicates that an index can serve.
   static List<TermCondition> among(List<BoundExpression> conditions, IndexLayout index) {
@@ -95,10 +128,12 @@ public record TermCondition(
   private record TermOperation(Kind kind, BoundExpression value) {
     static @Nullable TermOperation of(BoundExpression condition, BoundExpression subject) {
       Comparison comparison = Comparison.of(condition);
-      if (comparison != null && comparison.kind() == Comparison.Kind.EQUAL) {
+      if (comparison != null
+          && (comparison.kind() == Comparison.Kind.EQUAL || comparison.kind() == Comparison.Kind.IN)
+          && !Comparison.isFixed(comparison.subject())) {
         return IndexMatch.comparable(subject.type(), comparison.valueType())
             ? of(
-                Kind.EQUALS,
+                comparison.kind() == Comparison.Kind.IN ? Kind.IS_AMONG : Kind.EQUALS,
                 comparison.subject(),
                 Objects.requireNonNull(comparison.value()),
                 subject)
@@ -147,6 +182,8 @@ public record TermCondition(
   private static boolean serves(OperatorClass operators, Kind kind) {
     return switch (kind) {
       case CONTAINS, IS_CONTAINED, OVERLAPS, HAS_ELEMENT, ANSWERS -> true;
+      case IS_AMONG -> operators == OperatorClass.SCALAR;
+      case IS_ANCESTOR, IS_DESCENDANT -> operators == OperatorClass.LTREE_OPS;
       case HAS_KEY, HAS_ANY_KEY, HAS_ALL_KEYS -> operators == OperatorClass.JSONB_OPS;
       case MATCHES, IS_SIMILAR -> operators == OperatorClass.GIN_TRGM_OPS;
       case EQUALS -> operators == OperatorClass.GIN_TRGM_OPS || operators == OperatorClass.SCALAR;
@@ -170,13 +207,23 @@ public record TermCondition(
     if (given == null) {
       return TermSearch.anyOf(terms);
     }
+    if (given instanceof Cube region) {
+      return terms.addRegion(part, region, kind == Kind.CONTAINS) ? TermSearch.anyOf(terms) : null;
+    }
+    if (operators == OperatorClass.LTREE_OPS && kind == Kind.IS_CONTAINED) {
+      // Empty arrays of paths have no term.
+      return null;
+    }
     add(given, terms);
     return switch (kind) {
-      case ANSWERS -> TermSearch.of((TsQuery) given, part);
-      case IS_CONTAINED, OVERLAPS, HAS_ANY_KEY -> TermSearch.anyOf(terms);
+      case ANSWERS ->
+          given instanceof BooleanQuery query
+              ? TermSearch.of(query, part)
+              : TermSearch.of((TsQuery) given, part);
+      case IS_CONTAINED, OVERLAPS, HAS_ANY_KEY, IS_AMONG, IS_ANCESTOR -> TermSearch.anyOf(terms);
       // Similar texts share at least the threshold fraction of either text's trigrams.
       case IS_SIMILAR -> TermSearch.fractionOf(terms, threshold.getAsDouble());
-      case CONTAINS, HAS_ELEMENT, HAS_KEY, HAS_ALL_KEYS, MATCHES, EQUALS ->
+      case CONTAINS, HAS_ELEMENT, HAS_KEY, HAS_ALL_KEYS, MATCHES, EQUALS, IS_DESCENDANT ->
           TermSearch.allOf(terms.all());
     };
   }
@@ -193,6 +240,12 @@ public record TermCondition(
           terms.addNoElements(part);
         }
       }
+      case IS_AMONG -> terms.addElements(part, (SqlArray) given);
+      case IS_ANCESTOR ->
+          terms.addElements(part, SqlArray.of(Types.LTREE, LabelPath.ancestors((String) given)));
+      case IS_DESCENDANT ->
+          terms.addAncestor(
+              part, given instanceof PathPattern pattern ? pattern.prefix() : (String) given);
       case HAS_ELEMENT -> terms.addValue(part, value.type(), given);
       case HAS_KEY -> terms.addKey(part, (String) given);
       case HAS_ANY_KEY, HAS_ALL_KEYS ->

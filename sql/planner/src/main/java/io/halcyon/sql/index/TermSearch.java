@@ -3,12 +3,15 @@ package io.halcyon.sql.index;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.encoding.Terms;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.BooleanQuery;
 import io.halcyon.sql.value.TsQuery;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +81,25 @@ public record TermSearch(List<Long> terms, int needed) {
         yield search;
       }
     };
+  }
+
+  /// Returns a search that finds at least the arrays that satisfy a `query_int`; null if there is
+  /// none.
+  static @Nullable TermSearch of(BooleanQuery query, int part) {
+    if (query.nodes() > ANY_MAX) {
+      return null;
+    }
+    return query
+        .<Optional<TermSearch>>fold(
+            element -> {
+              Terms one = new Terms();
+              one.addValue(part, Types.INT4, element);
+              return Optional.ofNullable(allOf(one.all()));
+            },
+            _ -> Optional.empty(),
+            (a, b) -> Optional.ofNullable(both(Arrays.asList(a.orElse(null), b.orElse(null)))),
+            (a, b) -> Optional.ofNullable(either(a.orElse(null), b.orElse(null))))
+        .orElse(null);
   }
 
   private static @Nullable TermSearch either(

@@ -11,6 +11,7 @@ import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.catalog.ColumnStatistics;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.value.LabelPath;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -184,7 +185,7 @@ public record Selectivity(
           !(comparison.value() instanceof Constant
               || comparison.value() instanceof RuntimeValue
               || comparison.value() instanceof BoundExpression.ArrayConstructor);
-      case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
+      case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL, DESCENDANT ->
           ConstantValues.comparableTo(column, comparison.value()) == null;
     };
   }
@@ -192,7 +193,7 @@ public record Selectivity(
   private static boolean isRange(Comparison comparison) {
     return switch (comparison.kind()) {
       case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> true;
-      case EQUAL, IN, IS_NULL, NOT_NULL -> false;
+      case EQUAL, IN, IS_NULL, NOT_NULL, DESCENDANT -> false;
     };
   }
 
@@ -204,7 +205,18 @@ public record Selectivity(
       case IS_NULL -> column == null ? EQUALITY : column.nullFraction();
       case NOT_NULL -> 1 - (column == null ? EQUALITY : column.nullFraction());
       case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> range(comparison, column);
+      case DESCENDANT -> subtree(comparison, column);
     };
+  }
+
+  private static double subtree(Comparison comparison, @Nullable ColumnStatistics column) {
+    if (column != null
+        && ConstantValues.comparableTo(column, comparison.value()) instanceof String root) {
+      double inside = column.lessThan(LabelPath.subtreeEnd(root)) - column.lessThan(root);
+      return Math.clamp(Math.max(inside, column.equalTo(root)), 0, 1);
+    }
+    boolean several = comparison.value() != null && comparison.value().type().isArray();
+    return Math.min(1, EQUALITY * (several ? Math.max(1, length(comparison)) : 1));
   }
 
   private static double among(Comparison in, @Nullable ColumnStatistics column) {

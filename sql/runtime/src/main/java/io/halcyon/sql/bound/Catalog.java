@@ -150,7 +150,7 @@ public interface Catalog {
 
         @Override
         public @Nullable SqlType type(List<String> name) {
-          SqlType found = Types.find(name.getLast());
+          SqlType found = Types.findDeclared(name.getLast());
           return isBuiltIn(name) || (found != null && Extension.has(found)) ? found : null;
         }
 

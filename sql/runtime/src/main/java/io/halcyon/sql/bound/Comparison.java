@@ -28,7 +28,9 @@ public record Comparison(
     GREATER_OR_EQUAL,
     IN,
     IS_NULL,
-    NOT_NULL;
+    NOT_NULL,
+    /// An `ltree` is a descendant of the value, or of any of its elements.
+    DESCENDANT;
 
     /// Returns whether the comparison is a lower bound.
     public boolean fromBelow() {
@@ -41,7 +43,7 @@ public record Comparison(
         case LESS_OR_EQUAL -> GREATER_OR_EQUAL;
         case GREATER -> LESS;
         case GREATER_OR_EQUAL -> LESS_OR_EQUAL;
-        case EQUAL, IN, IS_NULL, NOT_NULL -> this;
+        case EQUAL, IN, IS_NULL, NOT_NULL, DESCENDANT -> this;
       };
     }
   }
@@ -85,6 +87,13 @@ public record Comparison(
           when !all && BY_FUNCTION.get(function.id()) == Kind.EQUAL && isFixed(array) ->
           new Comparison(subject(left), Kind.IN, array, Types.elementOf(array.type()));
       // On a row, it tests the fields.
+      case BoundExpression.Call _, BoundExpression.QuantifiedArray _ -> {
+        Ancestry test = Ancestry.of(condition);
+        yield test != null && isFixed(test.ancestor()) && !isFixed(test.descendant())
+            ? new Comparison(
+                subject(test.descendant()), Kind.DESCENDANT, test.ancestor(), Types.LTREE)
+            : null;
+      }
       case BoundExpression.IsNull(_, var operand, boolean negated) when !operand.type().isRow() ->
           new Comparison(
               subject(operand), negated ? Kind.NOT_NULL : Kind.IS_NULL, null, operand.type());
@@ -147,7 +156,7 @@ public record Comparison(
   /// if it is an equality test.
   public boolean agreesWith(SqlType key) {
     return switch (kind) {
-      case IS_NULL, NOT_NULL -> true;
+      case IS_NULL, NOT_NULL, DESCENDANT -> true;
       case EQUAL, IN -> !key.hasOutdatedKeys() && key.equatesLike(valueType);
       case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
           !key.hasOutdatedKeys() && key.collatesLike(valueType);

@@ -3,6 +3,7 @@ package io.halcyon.sql.bytes;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.JsonText;
+import io.halcyon.sql.text.scalar.QueryText;
 import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
@@ -10,12 +11,14 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.BoundOrder;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.Cube;
 import io.halcyon.sql.value.Cut;
 import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Multirange;
 import io.halcyon.sql.value.Numeric;
+import io.halcyon.sql.value.ParsedQuery;
 import io.halcyon.sql.value.Range;
 import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
@@ -48,6 +51,8 @@ import org.jspecify.annotations.Nullable;
 /// | numeric | `00 \| scale \| unscaled value, two's complement`, or 01, 02, 03: Infinity, -Infinity, NaN |
 /// | interval | months, days, microseconds |
 /// | timetz | microseconds, zone |
+/// | cube | see {@link Cube#toBytes} |
+/// | ltree, lquery, ltxtquery, query_int | their text |
 /// | jsonb, hstore | JSON text, parsed again when it is read |
 /// | bit, varbit | its digits |
 /// | ranges, multiranges | the bounds of each part: 0 or 1 for below or above all, else `2 (length + 1) + whether above \| bytes` |
@@ -76,6 +81,11 @@ public final class ValueCodec {
           "jsonb",
           "citext",
           "hstore",
+          "ltree",
+          "lquery",
+          "ltxtquery",
+          "query_int",
+          "cube",
           "tsvector",
           "tsquery",
           "bit",
@@ -120,6 +130,8 @@ public final class ValueCodec {
         out.signed(micros);
         out.signed(zone);
       }
+      case Cube cube -> out.bytes(cube.toBytes());
+      case ParsedQuery query -> out.utf8(query.toString());
       case Json json -> out.utf8(JsonText.write(json));
       case BitString(String digits) -> out.utf8(digits);
       case TsVector vector -> out.bytes(SearchBytes.write(vector));
@@ -246,6 +258,8 @@ public final class ValueCodec {
       case "vector" -> DenseVector.read(ByteBuffer.wrap(in.rest()));
       case "interval" -> new Interval((int) in.signed(), (int) in.signed(), in.signed());
       case "timetz" -> new TimeWithZone(in.signed(), (int) in.signed());
+      case "cube" -> Cube.read(ByteBuffer.wrap(in.rest()));
+      case "lquery", "ltxtquery", "query_int" -> QueryText.read(type, in.utf8());
       case "jsonb", "hstore" -> JsonText.readStored(in.utf8());
       case "bit", "varbit" -> new BitString(in.utf8());
       case "tsvector" -> SearchBytes.readVector(ByteBuffer.wrap(in.rest()));

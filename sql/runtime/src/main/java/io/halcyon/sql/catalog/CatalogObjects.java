@@ -206,7 +206,7 @@ final class CatalogObjects {
         define(type);
       }
       ResolvedType known = types.find(oid);
-      return known == null ? Types.find(oid) : known.type();
+      return known == null ? DomainDescriptor.builtIn(oid) : known.type();
     }
 
     private SqlType require(int oid) {

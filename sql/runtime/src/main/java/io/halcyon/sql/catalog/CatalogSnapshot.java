@@ -5,7 +5,6 @@ import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
-import io.halcyon.sql.type.Types;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -435,7 +434,7 @@ public final class CatalogSnapshot {
     if (RowTypes.relation(oid) != 0) {
       return RowTypes.find(oid, this);
     }
-    SqlType builtIn = Types.find(oid);
+    SqlType builtIn = DomainDescriptor.builtIn(oid);
     CatalogObjects.ResolvedType own = builtIn == null ? objects.type(oid) : null;
     return own == null || find(own.definition()) == null ? builtIn : own.type();
   }

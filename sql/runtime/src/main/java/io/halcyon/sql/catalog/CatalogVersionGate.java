@@ -167,6 +167,7 @@ public final class CatalogVersionGate {
       case CustomObject _ -> LOGICAL_REPLICATION;
       case TableDescriptor table when types(table).anyMatch(CatalogVersionGate::isXid8) ->
           LOGICAL_REPLICATION;
+      case Descriptor _ when SearchExtensionUse.in(object) -> LOGICAL_REPLICATION;
       case TablespaceDescriptor _ -> TABLESPACES;
       case TableDescriptor table when table.group() != 0 -> TABLESPACES;
       case DatabaseDescriptor database when database.tablespace() != 0 -> TABLESPACES;

@@ -241,7 +241,8 @@ public final class CatalogView implements Catalog {
     // User-defined types with these names may predate the built-in ones.
     if (builtIn != null
         && !((builtIn.equals(Types.VECTOR) || builtIn.equals(Types.HSTORE))
-            && userType(name) != null)) {
+            && userType(name) != null)
+        && !(Extension.needsVersion17(builtIn.oid()) && hidesExtensionType(name, builtIn))) {
       return builtIn;
     }
     UserDefinedType userType = userType(name);
@@ -259,6 +260,22 @@ public final class CatalogView implements Catalog {
     return of == null
         ? null
         : of.domain() == null ? Types.arrayOf(of) : DomainDescriptor.arrayOf(of);
+  }
+
+  /// A table hides an extension's type with its row type only until the extension is created.
+  private boolean hidesExtensionType(List<String> name, SqlType type) {
+    return userType(name) != null
+        || (find(name) != null && !isCreatedIn(Extension.of(type), schemas(name)));
+  }
+
+  private boolean isCreatedIn(Extension extension, List<String> schemas) {
+    for (String name : schemas) {
+      SchemaDescriptor schema = snapshot.schema(name);
+      if (schema != null && schema.extensions().contains(extension.sqlName())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Predefined collations come first, so that a new one cannot change what a stored text means.
@@ -361,6 +378,16 @@ public final class CatalogView implements Catalog {
     if (builtIn.isEmpty() || routines.isEmpty()) {
       return functions(name);
     }
+    if (Extension.needsVersion17(builtIn.getFirst()) && !alongPath(name).isEmpty()) {
+      // User-defined functions may predate these, which join them only once they are created.
+      List<Function> all =
+          new ArrayList<>(Lists.map(alongPath(name), own -> routines.of(own.id()).signature()));
+      Extension extension = Objects.requireNonNull(Extension.of(builtIn.getFirst()));
+      if (isCreatedIn(extension, schemas(name))) {
+        all.addAll(builtIn);
+      }
+      return all;
+    }
     // An extension's built-in functions replace ones that users would have installed, so
     // user-defined functions take precedence.
     int systemAt =
@@ -417,7 +444,11 @@ public final class CatalogView implements Catalog {
 
   @Override
   public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {
-    return Catalog.BUILT_IN.operators(schema, symbol, prefix);
+    List<String> searched = schema.isEmpty() ? searchPath : schema;
+    return Lists.filter(
+        Catalog.BUILT_IN.operators(schema, symbol, prefix),
+        each ->
+            Extension.of(each) != Extension.INTARRAY || isCreatedIn(Extension.INTARRAY, searched));
   }
 
   /// Without a role, only the operators of superusers and of the owners of their schema or the

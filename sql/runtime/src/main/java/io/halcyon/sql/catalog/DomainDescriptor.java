@@ -68,6 +68,13 @@ public record DomainDescriptor(
                 domain));
   }
 
+  /// Returns a built-in type, the built-in domain or its array type; null for other OIDs.
+  static @Nullable SqlType builtIn(int oid) {
+    return oid == arrayOf(Types.EARTH.declaredOid())
+        ? arrayOf(Types.EARTH)
+        : Types.findDeclared(oid);
+  }
+
   /// Returns the resolved type.
   ///
   /// @param over the base type

@@ -120,6 +120,7 @@ public record IndexDescriptor(
   /// @param vector null unless this is the single part of a vector index, which is inverted
   /// @param collation null for the column's collation, or for code point order in an expression
   /// @param ownType the resolved type of an expression if it is not built in; set by the catalog
+  /// @param declared null if the stored structure implies the access method and operator class
   public record Part(
       int column,
       @Nullable String expression,
@@ -130,7 +131,8 @@ public record IndexDescriptor(
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Exclusion exclusion,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable VectorIndexOptions vector,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation,
-      @JsonIgnore @Nullable SqlType ownType) {
+      @JsonIgnore @Nullable SqlType ownType,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DeclaredClass declared) {
     /// A part whose type is built in, or not resolved yet.
     public Part(
         int column,
@@ -152,6 +154,7 @@ public record IndexDescriptor(
           exclusion,
           vector,
           collation,
+          null,
           null);
     }
 
@@ -180,7 +183,8 @@ public record IndexDescriptor(
           exclusion,
           options,
           collation,
-          ownType);
+          ownType,
+          declared);
     }
 
     Part withExpression(String text, int newType) {
@@ -194,7 +198,8 @@ public record IndexDescriptor(
           exclusion,
           vector,
           collation,
-          newType == type ? ownType : null);
+          newType == type ? ownType : null,
+          declared);
     }
 
     /// Returns this part, which is an expression, with the type of its values.
@@ -209,7 +214,8 @@ public record IndexDescriptor(
           exclusion,
           vector,
           collation,
-          as.details() == null ? null : as.declaredAs(null));
+          as.details() == null ? null : as.declaredAs(null),
+          declared);
     }
 
     /// Returns this part with its user-defined type resolved, if `types` knows it.
@@ -221,7 +227,17 @@ public record IndexDescriptor(
     /// Returns this part for an inverted index.
     public Part inverted(OperatorClass by) {
       return new Part(
-          column, expression, type, descending, nullsFirst, by, null, null, collation, ownType);
+          column,
+          expression,
+          type,
+          descending,
+          nullsFirst,
+          by,
+          null,
+          null,
+          collation,
+          ownType,
+          declared);
     }
 
     /// Returns this part for a vector index.
@@ -233,7 +249,17 @@ public record IndexDescriptor(
     /// Returns this part for an exclusion constraint.
     public Part excluding(Exclusion by) {
       return new Part(
-          column, expression, type, descending, nullsFirst, null, by, null, collation, ownType);
+          column,
+          expression,
+          type,
+          descending,
+          nullsFirst,
+          null,
+          by,
+          null,
+          collation,
+          ownType,
+          declared);
     }
 
     /// Returns the operator of a part of an exclusion constraint.
@@ -243,7 +269,32 @@ public record IndexDescriptor(
 
     public Part collated(@Nullable Collation by) {
       return new Part(
-          column, expression, type, descending, nullsFirst, terms, exclusion, vector, by, ownType);
+          column,
+          expression,
+          type,
+          descending,
+          nullsFirst,
+          terms,
+          exclusion,
+          vector,
+          by,
+          ownType,
+          declared);
+    }
+
+    public Part declaredAs(@Nullable DeclaredClass as) {
+      return new Part(
+          column,
+          expression,
+          type,
+          descending,
+          nullsFirst,
+          terms,
+          exclusion,
+          vector,
+          collation,
+          ownType,
+          as);
     }
 
     /// Returns the type of its values, with the collation of its keys.
@@ -332,7 +383,9 @@ public record IndexDescriptor(
         .sorted(
             Comparator.comparingInt(part ->
                 part.exclusion() == null
-                    ? declared.indexOf(part.column())
+                    ? part.declared() == null
+                        ? declared.indexOf(part.column())
+                        : part.declared().place()
                     : part.exclusion().place()))
         .toList();
   }

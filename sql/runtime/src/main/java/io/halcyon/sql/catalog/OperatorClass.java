@@ -22,6 +22,10 @@ public enum OperatorClass {
   TSVECTOR_OPS,
   /// The value itself, as with PostgreSQL's `btree_gin`: `=`.
   SCALAR,
+  /// An `ltree`, or each of an array, and its ancestors: `@>`, `<@`, and `~` with a fixed prefix.
+  LTREE_OPS,
+  /// The grid cells of a `cube`: `&&`, `@>`, `<@`.
+  CUBE_OPS,
   /// The nearest centroid of a vector, for `ORDER BY … <->`.
   VECTOR_L2_OPS,
   /// The same for `<#>`.
@@ -47,6 +51,9 @@ public enum OperatorClass {
     if (type.equals(Types.TSVECTOR)) {
       return TSVECTOR_OPS;
     }
+    if (type.equals(Types.CUBE)) {
+      return CUBE_OPS;
+    }
     return type.isArray()
         ? ARRAY_OPS
         : type.equals(Types.JSONB) || type.equals(Types.HSTORE) ? JSONB_OPS : SCALAR;
@@ -60,6 +67,7 @@ public enum OperatorClass {
       case "jsonb_path_ops" -> JSONB_PATH_OPS;
       case "tsvector_ops" -> TSVECTOR_OPS;
       case "array_ops" -> ARRAY_OPS;
+      case "gin__int_ops" -> type.elementOid() == Types.INT4_OID ? ARRAY_OPS : null;
       case "gin_trgm_ops" -> GIN_TRGM_OPS;
       default -> name.equals(type.name() + "_ops") ? SCALAR : null;
     };
@@ -69,7 +77,8 @@ public enum OperatorClass {
     return switch (this) {
       case JSONB_PATH_OPS -> type.equals(Types.JSONB);
       case GIN_TRGM_OPS -> type.equals(Types.TEXT) || type.equals(Types.VARCHAR);
-      case JSONB_OPS, ARRAY_OPS, TSVECTOR_OPS, SCALAR -> usual(type) == this;
+      case LTREE_OPS -> type.equals(Types.LTREE) || type.elementOid() == Types.LTREE.oid();
+      case JSONB_OPS, ARRAY_OPS, TSVECTOR_OPS, CUBE_OPS, SCALAR -> usual(type) == this;
       case VECTOR_L2_OPS, VECTOR_IP_OPS, VECTOR_COSINE_OPS, VECTOR_L1_OPS ->
           type.equals(Types.VECTOR);
     };

@@ -77,7 +77,9 @@ public final class ExpressionCodec {
   private static boolean needsVersion14(BoundExpression expression) {
     SqlType type = expression.type();
     return type.hasLinguisticOrder()
-        || (Extension.has(type) && Extension.of(type) != Extension.CITEXT)
+        || (Extension.has(type)
+            && Extension.of(type) != Extension.CITEXT
+            && !Extension.needsVersion17(type.oid()))
         || Lists.any(BoundTrees.functions(expression), Extension::needsVersion14)
         || BoundTrees.anyChild(expression, ExpressionCodec::needsVersion14);
   }

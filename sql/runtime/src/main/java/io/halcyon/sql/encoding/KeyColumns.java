@@ -10,6 +10,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.CollatedText;
+import io.halcyon.sql.value.Cube;
 import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
@@ -59,6 +60,8 @@ public final class KeyColumns {
       case "text", "varchar", "bpchar", "name", "char", "citext" -> Scalar.TEXT;
       case "bytea", "inet", "cidr", "jsonb", "hstore", "vector" -> Scalar.BYTEA;
       case "uuid" -> Scalar.UUID;
+      case "ltree" -> Scalar.TEXT;
+      case "cube" -> Scalar.BYTEA;
       case "timetz" -> Scalar.TIMETZ;
       case "interval" -> Scalar.INTERVAL;
       case "oid", "regclass", "regtype", "regproc", "regnamespace", "regrole", "regconfig" ->
@@ -77,6 +80,7 @@ public final class KeyColumns {
         && !type.equals(Types.JSONB)
         && !type.equals(Types.HSTORE)
         && !type.equals(Types.BPCHAR)
+        && !type.equals(Types.CUBE)
         && !type.equals(Types.CITEXT);
   }
 
@@ -100,6 +104,7 @@ public final class KeyColumns {
       case Bytes(byte[] bytes) -> bytes;
       case Ranges ranges -> RangeKeys.of(type, ranges);
       case Row row -> CompositeKeys.of(type, row);
+      case Cube cube -> cube.toKey();
       case Json json -> JsonKeys.of(json);
       case TimeWithZone(long micros, int zoneSeconds) -> new TimeTzKey(micros, zoneSeconds);
       case Interval(int months, int days, long micros) -> new IntervalKey(months, days, micros);

@@ -8,10 +8,14 @@ import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.text.Trigrams;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Cube;
 import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.LabelPath;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.TsVector;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
@@ -36,6 +40,8 @@ public final class Terms {
   private static final int PATH = 5;
   private static final int LEXEME = 6;
   private static final int BEGINNING = 7;
+  private static final int ANCESTOR = 8;
+  private static final int CELL = 9;
 
   /// A prefix search for lexemes uses this many leading characters.
   private static final int BEGINNING_LENGTH = 3;
@@ -85,6 +91,15 @@ public final class Terms {
         }
       }
       case SCALAR -> addValue(part, type, value);
+      case LTREE_OPS -> {
+        for (Object each : value instanceof SqlArray array ? array.list() : List.of(value)) {
+          if (each instanceof String path) {
+            addValue(part, Types.LTREE, path);
+            LabelPath.ancestors(path).forEach(ancestor -> addAncestor(part, ancestor));
+          }
+        }
+      }
+      case CUBE_OPS -> CubeGrid.ofRow((Cube) value, list -> addCell(part, list));
       case VECTOR_L2_OPS, VECTOR_IP_OPS, VECTOR_COSINE_OPS, VECTOR_L1_OPS ->
           throw new IllegalArgumentException(operators + " has no terms");
     }
@@ -122,6 +137,24 @@ public final class Terms {
         addValue(part, array.elementType(), element);
       }
     }
+  }
+
+  /// Adds the term of a path's descendants. The empty path has none.
+  public void addAncestor(int part, String path) {
+    if (!path.isEmpty()) {
+      add(hash(part, ANCESTOR).putString(path).getAsLong());
+    }
+  }
+
+  /// Adds terms of which each cube that overlaps a region has one. Returns false if there are none.
+  ///
+  /// @param containing whether only the cubes that contain the region are wanted
+  public boolean addRegion(int part, Cube region, boolean containing) {
+    return CubeGrid.ofSearch(region, containing, list -> addCell(part, list));
+  }
+
+  private void addCell(int part, long[] name) {
+    add(hash(part, CELL).putLongArray(name).getAsLong());
   }
 
   public void addNoElements(int part) {

@@ -8,6 +8,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.Cube;
 import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Numeric;
@@ -101,6 +102,7 @@ public final class StateCodec {
       case Bytes _ -> Types.BYTEA;
       case UUID _ -> Types.UUID;
       case DenseVector _ -> Types.VECTOR;
+      case Cube _ -> Types.CUBE;
       case Interval _ -> Types.byOid(Types.INTERVAL_OID);
       case TimeWithZone _ -> Types.byOid(Types.TIMETZ_OID);
       case TsVector _ -> Types.TSVECTOR;

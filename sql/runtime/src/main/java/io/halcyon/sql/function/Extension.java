@@ -33,7 +33,12 @@ public enum Extension {
   PG_STAT_STATEMENTS(
       "pg_stat_statements",
       "1.10",
-      "track planning and execution statistics of all SQL statements executed");
+      "track planning and execution statistics of all SQL statements executed"),
+  LTREE("ltree", "1.2", "data type for hierarchical tree-like structures"),
+  INTARRAY("intarray", "1.5", "functions, operators, and index support for 1-D arrays of integers"),
+  CUBE("cube", "1.5", "data type for multidimensional cubes"),
+  EARTHDISTANCE(
+      "earthdistance", "1.1", "calculate great-circle distances on the surface of the Earth");
 
   /// The OIDs of extension types, functions and operators lie between those of PostgreSQL's own
   /// objects and those of user-defined objects.
@@ -62,6 +67,11 @@ public enum Extension {
               Map.entry(15_200, UNACCENT),
               Map.entry(15_210, FUZZYSTRMATCH),
               Map.entry(15_250, PGCRYPTO),
+              Map.entry(15_270, LTREE),
+              Map.entry(15_340, INTARRAY),
+              Map.entry(15_370, BTREE_GIST),
+              Map.entry(15_390, EARTHDISTANCE),
+              Map.entry(15_420, CUBE),
               Map.entry(15_700, VECTOR),
               Map.entry(16_000, AMCHECK),
               Map.entry(16_001, UUID_OSSP),
@@ -108,12 +118,33 @@ public enum Extension {
 
   /// Returns whether a function requires cluster version 14.
   public static boolean needsVersion14(Function function) {
-    return function.id() >= 15_100 && function.id() < 15_400;
+    return function.id() >= 15_100 && function.id() < 15_270;
+  }
+
+  /// Returns whether a function requires cluster version 17.
+  public static boolean needsVersion17(Function function) {
+    return function.id() >= 15_270 && function.id() < 15_500;
+  }
+
+  /// Returns whether a type requires cluster version 17.
+  public static boolean needsVersion17(int type) {
+    return type >= Types.LTREE.oid() && type <= Types.EARTH.declaredOid();
+  }
+
+  /// Returns whether a schema may list this extension only from cluster version 17.
+  public boolean needsVersion17() {
+    return this == LTREE || this == INTARRAY || this == CUBE || this == EARTHDISTANCE;
   }
 
   /// Returns the extension functions with a name.
   public static List<Function> overloads(String name) {
     return Lists.filter(Functions.named(name), each -> of(each) != null);
+  }
+
+  /// Returns the extension of a built-in operator; null for core operators.
+  public static @Nullable Extension of(Operator operator) {
+    Function function = has(operator) ? Functions.find(operator.function()) : null;
+    return function == null ? null : of(function);
   }
 
   /// Returns whether an operator belongs to an extension.
@@ -123,15 +154,17 @@ public enum Extension {
 
   /// Returns whether a built-in type belongs to an extension.
   public static boolean has(SqlType type) {
-    return type.oid() >= OIDS_FROM
-        && Types.find(type.oid()) != null
-        && named(elementName(type)).isPresent();
+    return type.oid() >= OIDS_FROM && Types.find(type.oid()) != null;
   }
 
-  /// Returns the extension that {@linkplain #has(SqlType) has} a type. Such an extension is named
-  /// after its type.
+  /// Returns the extension that {@linkplain #has(SqlType) has} a type.
   public static Extension of(SqlType type) {
-    return named(elementName(type)).orElseThrow();
+    return switch (elementName(type)) {
+      case "lquery", "ltxtquery" -> LTREE;
+      case "query_int" -> INTARRAY;
+      case "cube" -> Types.isEarth(type) ? EARTHDISTANCE : CUBE;
+      case String name -> named(name).orElseThrow();
+    };
   }
 
   private static String elementName(SqlType type) {

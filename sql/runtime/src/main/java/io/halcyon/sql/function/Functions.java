@@ -55,7 +55,7 @@ public final class Functions {
   /// Returns null if the signature uses an unsupported type.
   private static @Nullable Function parse(String[] row) {
     @Nullable List<SqlType> arguments = types(row[8]);
-    @Nullable SqlType result = Types.find(Integer.parseInt(row[7]));
+    @Nullable SqlType result = Types.findDeclared(Integer.parseInt(row[7]));
     @Nullable List<SqlType> all = types(row[10]);
     if (arguments == null || result == null || all == null) {
       return null;

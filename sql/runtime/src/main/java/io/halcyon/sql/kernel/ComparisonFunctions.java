@@ -52,6 +52,7 @@ final class ComparisonFunctions {
           Map.entry("pg_lsn_", Types.LSN),
           Map.entry("uuid_", Types.UUID),
           Map.entry("vector_", Types.VECTOR),
+          Map.entry("cube_", Types.CUBE),
           Map.entry("numeric_", Types.NUMERIC),
           Map.entry("interval_", Types.INTERVAL),
           Map.entry("timetz_", Types.TIMETZ),

@@ -72,7 +72,7 @@ final class DateTimeFunctions {
     return Calendar.isFinite(midnight) ? Timestamps.checked(midnight + time) : midnight;
   }
 
-  private static int minus(Integer a, Integer b) {
+  static int minus(Integer a, Integer b) {
     if (!Calendar.isFinite(a) || !Calendar.isFinite(b)) {
       throw new SqlError(SqlState.DATETIME_FIELD_OVERFLOW, "cannot subtract infinite dates");
     }

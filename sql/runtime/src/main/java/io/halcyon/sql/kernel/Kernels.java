@@ -65,6 +65,11 @@ public final class Kernels {
     DictionaryFunctions.define(TABLE);
     CitextFunctions.define(TABLE);
     HstoreFunctions.define(TABLE);
+    LtreeFunctions.define(TABLE);
+    IntArrayFunctions.define(TABLE);
+    CubeFunctions.define(TABLE);
+    EarthFunctions.define(TABLE);
+    ScalarDistances.define(TABLE);
     FuzzyMatchFunctions.define(TABLE);
     CryptoFunctions.define(TABLE);
   }

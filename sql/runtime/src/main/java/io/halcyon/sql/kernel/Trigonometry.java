@@ -36,7 +36,7 @@ final class Trigonometry {
     table.two("datan2d", (Double a, Double b) -> Degrees.ofArcTangent(Math.atan2(a, b)));
   }
 
-  private static double finite(double value) {
+  static double finite(double value) {
     if (Double.isInfinite(value)) {
       throw FloatFunctions.inputOutOfRange();
     }

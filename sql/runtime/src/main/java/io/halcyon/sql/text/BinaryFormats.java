@@ -16,12 +16,14 @@ import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.Cube;
 import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Lsn;
 import io.halcyon.sql.value.Network;
 import io.halcyon.sql.value.Numeric;
+import io.halcyon.sql.value.ParsedQuery;
 import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
@@ -70,6 +72,9 @@ public final class BinaryFormats {
               : ByteBuffer.allocate(8).putDouble(number).array();
       case String text when type.equals(Types.CHAR) ->
           new byte[] {text.isEmpty() ? 0 : (byte) text.charAt(0)};
+      case String path when type.equals(Types.LTREE) -> versioned(encoding.encode(path));
+      case ParsedQuery query -> versioned(encoding.encode(query.toString()));
+      case Cube cube -> cube.toBytes();
       case String text -> encoding.encode(text);
       case Bytes bytes when Types.isNetwork(type) -> network(type, Network.of(bytes));
       case Bytes(byte[] bytes) -> bytes;
@@ -270,6 +275,9 @@ public final class BinaryFormats {
       case "timetz" -> BinaryTimes.timeWithZone(in);
       case "bit", "varbit" -> readBits(in);
       case "hstore" -> HstoreFormats.readBinary(in, encoding);
+      case "ltree", "lquery", "ltxtquery", "query_int" ->
+          TextFormats.read(type, -1, readVersioned(in, encoding), SessionContext.FOR_TEXTS);
+      case "cube" -> Cube.read(in);
       case "jsonb" -> JsonText.read(readVersioned(in, encoding));
       case "jsonpath" -> JsonPath.parse(readVersioned(in, encoding));
       default -> throw SqlError.unsupported("type " + type + " in binary format");

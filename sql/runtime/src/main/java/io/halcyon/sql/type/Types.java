@@ -82,6 +82,31 @@ public final class Types {
   /// Its values are JSON objects of strings and nulls, whose keys have the same order.
   public static final SqlType HSTORE = named("hstore");
 
+  /// Its values are strings.
+  public static final SqlType LTREE = named("ltree");
+
+  public static final SqlType LQUERY = named("lquery");
+  public static final SqlType LTXTQUERY = named("ltxtquery");
+  public static final SqlType QUERY_INT = named("query_int");
+  public static final SqlType CUBE = named("cube");
+
+  /// The only built-in domain: the points on the Earth's surface.
+  public static final SqlType EARTH =
+      CUBE.declaredAs(
+          new Domain(
+              15_530,
+              "public",
+              "earth",
+              -1,
+              false,
+              null,
+              List.of(
+                  new Domain.Check("not_3d", "cube_dim(VALUE) <= 3"),
+                  new Domain.Check("not_point", "cube_is_point(VALUE)"),
+                  new Domain.Check(
+                      "on_surface", "abs(cube_distance(VALUE, '(0)') / earth() - 1) < 1e-6")),
+              null));
+
   public static final SqlType RECORD = named("record");
   public static final SqlType VOID = named("void");
   public static final SqlType TRIGGER = named("trigger");
@@ -128,6 +153,20 @@ public final class Types {
   /// Returns a built-in type by its OID, or null.
   public static @Nullable SqlType find(int oid) {
     return BY_OID.get(oid);
+  }
+
+  /// Like {@link #find(int)}, but also finds the built-in domain.
+  public static @Nullable SqlType findDeclared(int oid) {
+    return oid == EARTH.declaredOid() ? EARTH : find(oid);
+  }
+
+  /// Like {@link #find(String)}, but also finds the built-in domain.
+  public static @Nullable SqlType findDeclared(String name) {
+    return name.equals("earth") ? EARTH : find(name);
+  }
+
+  public static boolean isEarth(SqlType type) {
+    return type.declaredOid() == EARTH.declaredOid();
   }
 
   /// Returns a built-in type that is known to exist.

@@ -54,7 +54,7 @@ public final class Order {
       return (left, right) -> ((Ranges) left).compareTo((Ranges) right);
     }
     return switch (type.isComposite() ? "record" : type.name()) {
-      case "text", "varchar", "name", "char" ->
+      case "text", "varchar", "name", "char", "ltree" ->
           (left, right) -> strings((String) left, (String) right);
       case "bpchar" ->
           (left, right) -> strings(withoutPadding((String) left), withoutPadding((String) right));
@@ -72,6 +72,7 @@ public final class Order {
       case "pg_lsn" -> (left, right) -> ((Lsn) left).compareTo((Lsn) right);
       case "uuid" -> (left, right) -> uuids((UUID) left, (UUID) right);
       case "jsonb", "hstore" -> (left, right) -> ((Json) left).compareTo((Json) right);
+      case "cube" -> (left, right) -> ((Cube) left).compareTo((Cube) right);
       case "record" -> (left, right) -> rows((Row) left, (Row) right);
       default -> null;
     };

@@ -65,7 +65,8 @@ class FunctionsDocumentTest {
       Pattern.compile(
           "starts_with|array_(append|cat|prepend)|jsonb?_extract_path(_text)?|tsquery_phrase"
               + "|jsonb_exists(_all|_any)?|(cosine|l1|l2)_distance"
-              + "|exist|exists_(all|any)|delete|hstore_to_(array|matrix)|populate_record");
+              + "|exist|exists_(all|any)|delete|hstore_to_(array|matrix)|populate_record"
+              + "|icount|idx|cube_distance");
 
   private static final Map<String, String> SHORT_TYPE_NAMES =
       Map.of(

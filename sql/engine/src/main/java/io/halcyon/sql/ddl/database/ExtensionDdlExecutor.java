@@ -50,6 +50,12 @@ public record ExtensionDdlExecutor(CatalogEditor editor) {
       List<String> all = new ArrayList<>(into.extensions());
       all.add(extension.sqlName());
       editor.transaction().edit().put(into.withExtensions(all));
+    } else if (extension == Extension.INTARRAY
+        && InstalledExtensions.recordedSchema(extension, editor.snapshot()) == null) {
+      // Its operators apply only where it is recorded.
+      throw new SqlError(
+              SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to create extension \"intarray\"")
+          .withHint("Name a schema in which you may create objects.");
     } else {
       notice(extension, "skipping");
     }

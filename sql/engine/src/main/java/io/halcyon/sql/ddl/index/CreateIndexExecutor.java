@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.index;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.MaintenanceStatement;
@@ -34,6 +35,7 @@ import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /// Executes the catalog change of `CREATE INDEX`. A {@link
@@ -71,7 +73,7 @@ public final class CreateIndexExecutor {
     TableDescriptor table =
         ObjectLookup.tableOrMaterializedView(editor.view(), create.table().name());
     new TablePlacement(editor).requireOfTable(table, create.parameters(), create.at());
-    IndexDescriptor index = buildDescriptor(create, method, table);
+    IndexDescriptor index = buildDescriptor(create, method, table, false);
     if (editor.snapshot().isNameTaken(table.schema(), index.name())) {
       editor.skipOrThrow(create.ifNotExists(), DdlErrors.duplicateRelation(index.name()));
       return "CREATE INDEX";
@@ -131,17 +133,37 @@ public final class CreateIndexExecutor {
   }
 
   /// Returns the descriptor of the new index, numbered as the table's next index.
+  ///
+  /// @param excludes whether it is for an exclusion constraint, which implies its access method
   IndexDescriptor buildDescriptor(
-      TableStatement.CreateIndex create, IndexMethod method, TableDescriptor table) {
+      TableStatement.CreateIndex create,
+      IndexMethod method,
+      TableDescriptor table,
+      boolean excludes) {
     RelationDescriptor relation = table.relation(editor.snapshot().schemaName(table.schema()));
     RowExpressions expressions = RowExpressions.over(editor.view(), editor.session(), relation);
     List<IndexDescriptor.Part> parts = new ArrayList<>();
     List<String> names = new ArrayList<>();
     for (IndexElement element : create.elements()) {
-      parts.add(
-          method.withOperatorClass(
-              collatedPart(element, table, expressions), element, create, table));
+      parts.add(collatedPart(element, table, expressions));
       names.add(nameOf(element));
+    }
+    List<SqlType> types = Lists.map(parts, part -> part.typeIn(table));
+    boolean gist = !excludes && DeclaredClasses.isGist(create, types, editor.storage());
+    for (int i = 0; i < parts.size(); i++) {
+      IndexDescriptor.Part part = parts.get(i);
+      IndexElement element = create.elements().get(i);
+      parts.set(
+          i,
+          gist
+              ? DeclaredClasses.ofGist(part, element, i, types.get(i), method)
+              : method.withOperatorClass(part, element, create, table));
+    }
+    if (gist && method == IndexMethod.BTREE) {
+      // Ranges cannot bound a scan, so they must not precede the parts that can.
+      parts.sort(Comparator.comparing(part -> part.typeIn(table).isRanges()));
+    } else if (method == IndexMethod.GIN && !gist) {
+      DeclaredClasses.declareIntArrays(parts, create);
     }
     VectorIndexOptions.Method ofVectors = method.vectorMethod();
     if (ofVectors != null) {
@@ -258,6 +280,7 @@ public final class CreateIndexExecutor {
     for (IndexDescriptor.Part part : index.parts()) {
       SqlType type = part.typeIn(table);
       OperatorClass terms = part.terms();
+      DeclaredClasses.requireAccepted(part, type);
       if (terms != null && !terms.accepts(type)) {
         throw new SqlError(
             SqlState.DATATYPE_MISMATCH,

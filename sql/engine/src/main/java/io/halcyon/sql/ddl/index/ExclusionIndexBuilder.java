@@ -36,7 +36,7 @@ public record ExclusionIndexBuilder(CatalogEditor editor, TableDescriptor table)
     new TablePlacement(editor).requireOfTable(table, written.parameters(), constraint.at());
     method.requireParameters(written.parameters());
     IndexDescriptor plain =
-        new CreateIndexExecutor(editor).buildDescriptor(create, IndexMethod.BTREE, table);
+        new CreateIndexExecutor(editor).buildDescriptor(create, IndexMethod.BTREE, table, true);
     List<IndexDescriptor.Part> parts = new ArrayList<>();
     for (IndexDescriptor.Part part : plain.parts()) {
       Constraint.ExclusionElement element = written.elements().get(parts.size());

@@ -14,6 +14,7 @@ import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,15 @@ enum IndexMethod {
     AccessMethod requested = AccessMethod.named(create.method());
     requested.requireSupportedFeatures(create);
     requested.requireParameters(create.parameters());
+    List<SqlType> types =
+        requested == AccessMethod.GIST
+            ? Lists.map(create.elements(), each -> typeOf(each, create, editor))
+            : List.of();
+    if (DeclaredClasses.isGist(create, types, editor.storage())) {
+      IndexMethod stored = DeclaredClasses.areOrdered(create, types) ? BTREE : GIN;
+      stored.accessMethod().requireSupportedFeatures(create);
+      return stored;
+    }
     IndexMethod method =
         switch (requested) {
           case BTREE, HASH, BRIN -> BTREE;

@@ -39,6 +39,8 @@ record OperatorClassRules(AccessMethod method) {
     types.put("citext_ops", Types.CITEXT.oid());
     types.put("citext_pattern_ops", Types.CITEXT.oid());
     types.put("btree_hstore_ops", Types.HSTORE.oid());
+    types.put("ltree_ops", Types.LTREE.oid());
+    types.put("cube_ops", Types.CUBE.oid());
     types.put("vector_ops", Types.VECTOR_OID);
     return Map.copyOf(types);
   }
@@ -90,8 +92,12 @@ record OperatorClassRules(AccessMethod method) {
     }
     String name = element.operatorClass().last();
     List<StorageParameter> known = List.of();
-    if (method == AccessMethod.GIST && name.matches("(tsvector|gist_trgm|gist_hstore)_ops")) {
-      known = List.of(StorageParameter.integer("siglen", 1, 2024));
+    if (method == AccessMethod.GIST
+        && name.matches("(tsvector|gist_(trgm|hstore|_?ltree|_intbig))_ops")) {
+      known =
+          List.of(StorageParameter.integer("siglen", name.equals("gist_ltree_ops") ? 4 : 1, 2024));
+    } else if (name.equals("gist__int_ops")) {
+      known = List.of(StorageParameter.integer("numranges", 1, 252));
     } else if (name.endsWith("_minmax_multi_ops")) {
       known = List.of(StorageParameter.integer("values_per_range", 8, 256));
     } else if (name.endsWith("_bloom_ops")) {

@@ -118,7 +118,7 @@ abstract class CatalogServices implements DeparsingServices {
     }
     String name = DdlDeparser.typeName(type, seen.searchPath(), seen.snapshot());
     // An extension's type may be schema-qualified and may have a modifier.
-    return oid < CatalogSnapshot.FIRST_USER_ID
+    return oid < CatalogSnapshot.FIRST_USER_ID && type.domain() == null
         ? name.substring(0, name.lastIndexOf('.') + 1) + TypeNames.display(type, modifier)
         : name;
   }

@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.DeclaredClass;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.Exclusion;
@@ -310,6 +311,10 @@ public final class DdlDeparser {
             : array ? type.elementOid() : type.oid();
     int relation = RowTypes.relation(oid);
     String brackets = array ? "[]" : "";
+    if (oid == Types.EARTH.declaredOid()) {
+      return InstalledExtensions.of(catalog).name(Extension.EARTHDISTANCE, "earth", path)
+          + brackets;
+    }
     return switch (catalog.find(relation == 0 ? oid : relation)) {
       case UserDefinedType userType ->
           QuotedName.along(path, catalog.schemaName(userType.schema()), userType.name()) + brackets;
@@ -318,7 +323,7 @@ public final class DdlDeparser {
       case null, default ->
           Extension.has(type)
               ? InstalledExtensions.of(catalog)
-                      .name(Extension.of(type), Extension.of(type).sqlName(), path)
+                      .name(Extension.of(type), (array ? Types.elementOf(type) : type).name(), path)
                   + brackets
               : TypeNames.display(type, -1);
     };
@@ -404,6 +409,10 @@ public final class DdlDeparser {
     if (vector != null) {
       return vector.method().sqlName();
     }
+    DeclaredClass declared = index.parts().getFirst().declared();
+    if (declared != null) {
+      return declared.method();
+    }
     boolean gist =
         index.excludes() && index.parts().getLast().operator() != Exclusion.Operator.EQUAL;
     return index.inverted() ? "gin" : gist ? "gist" : "btree";
@@ -427,7 +436,7 @@ public final class DdlDeparser {
       parts.add(
           asConstraint
               ? exclusionElement(text, one, one.typeIn(table), method(index), path, catalog)
-              : text + operatorClass(one, path, catalog) + order + nulls);
+              : text + operatorClass(one, table, path, catalog) + order + nulls);
     }
     String where =
         index.predicate() == null
@@ -460,7 +469,24 @@ public final class DdlDeparser {
   }
 
   private static String operatorClass(
-      IndexDescriptor.Part part, List<String> path, CatalogSnapshot catalog) {
+      IndexDescriptor.Part part,
+      TableDescriptor table,
+      List<String> path,
+      CatalogSnapshot catalog) {
+    DeclaredClass declared = part.declared();
+    if (declared != null) {
+      String name = declared.name();
+      Extension extension = declared.extension(part.typeIn(table));
+      StringJoiner options = new StringJoiner(", ", " (", ")").setEmptyValue("");
+      declared.options().forEach((key, value) -> options.add(key + "='" + value + "'"));
+      return name == null
+          ? ""
+          : " "
+              + (extension == null
+                  ? name
+                  : InstalledExtensions.of(catalog).name(extension, name, path))
+              + options;
+    }
     OperatorClass terms = part.terms();
     if (terms == OperatorClass.GIN_TRGM_OPS) {
       return " " + InstalledExtensions.of(catalog).name(Extension.PG_TRGM, terms.sqlName(), path);

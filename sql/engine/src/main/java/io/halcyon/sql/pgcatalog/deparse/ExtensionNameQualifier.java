@@ -85,7 +85,7 @@ final class ExtensionNameQualifier implements Spelling {
 
   @Override
   public QualifiedName type(QualifiedName name) {
-    SqlType type = Types.find(name.last());
+    SqlType type = Types.findDeclared(name.last());
     return type != null
             && Extension.has(type)
             && !InstalledExtensions.isUserDefinedType(name.parts(), catalog)

@@ -55,6 +55,9 @@ public final class InstalledExtensions {
   private static final Pattern NAME =
       Pattern.compile("'[^']*+'|--[^\\n]*+|(?:\"?([\\w$]++)\"?\\.)?\"?([\\w$]++)\"?(\\s*+\\()?");
 
+  /// Names of functions that may also precede a parenthesis as keywords or aliases.
+  private static final Set<String> COMMON_NAMES = Set.of("index", "idx", "sort");
+
   private static final Map<CatalogSnapshot, InstalledExtensions> CACHE =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -135,6 +138,9 @@ public final class InstalledExtensions {
         Dependencies.texts(object).forEach(this::inText);
         inObject(object);
       }
+      if (used.contains(Extension.EARTHDISTANCE)) {
+        used.add(Extension.CUBE);
+      }
       String usual =
           catalog.schema(SchemaDescriptor.PUBLIC_NAME) == null
               ? SYSTEM
@@ -146,6 +152,7 @@ public final class InstalledExtensions {
     private void inObject(Descriptor object) {
       switch (object) {
         case TableDescriptor table -> {
+          table.columns().forEach(column -> inType(column.declaredType()));
           table.columns().forEach(column -> inType(column.type()));
           table.indexes().forEach(index -> inIndex(table, index));
         }
@@ -181,7 +188,7 @@ public final class InstalledExtensions {
     }
 
     private void inType(int oid) {
-      SqlType type = Types.find(oid);
+      SqlType type = Types.findDeclared(DomainDescriptor.idOf(oid));
       if (type != null && Extension.has(type)) {
         used.add(Extension.of(type));
       }
@@ -189,7 +196,12 @@ public final class InstalledExtensions {
 
     private void inIndex(TableDescriptor table, IndexDescriptor index) {
       for (IndexDescriptor.Part part : index.parts()) {
-        if (part.terms() == OperatorClass.GIN_TRGM_OPS) {
+        if (part.declared() != null) {
+          Extension extension = part.declared().extension(part.typeIn(table));
+          if (extension != null) {
+            used.add(extension);
+          }
+        } else if (part.terms() == OperatorClass.GIN_TRGM_OPS) {
           used.add(Extension.PG_TRGM);
         } else if (part.terms() == OperatorClass.SCALAR) {
           used.add(Extension.BTREE_GIN);
@@ -210,7 +222,11 @@ public final class InstalledExtensions {
             type != null && Extension.has(type)
                 ? Extension.of(type)
                 : found.group(3) == null ? null : Extension.ofFunctions(name);
-        if (name.equals(Types.VECTOR.name()) && !isCastToVector(text, found)) {
+        boolean commonName =
+            type == null
+                ? COMMON_NAMES.contains(name)
+                : type.equals(Types.VECTOR) || Extension.needsVersion17(type.oid());
+        if (commonName && (type == null || !isCastTo(type, text, found))) {
           continue;
         }
         if (extension != null && catalog.routines().named(name).isEmpty()) {
@@ -223,15 +239,15 @@ public final class InstalledExtensions {
       }
     }
 
-    /// Only a cast counts as a use, because many columns and some user-defined types are named
+    /// Only a cast counts as a use, because many columns and some user-defined types are named like
     /// `vector`.
-    private boolean isCastToVector(String text, Matcher name) {
+    private boolean isCastTo(SqlType type, String text, Matcher name) {
       boolean cast =
           text.startsWith("::", name.start() - "::".length())
               || (text.startsWith(" AS ", name.start() - " AS ".length())
                   && (name.group(3) != null || text.startsWith(")", name.end())));
       String schema = Objects.requireNonNullElse(name.group(1), SchemaDescriptor.PUBLIC_NAME);
-      return cast && !isUserDefinedType(List.of(schema, Types.VECTOR.name()), catalog);
+      return cast && !isUserDefinedType(List.of(schema, type.name()), catalog);
     }
 
     /// Binds the stored SQL, because only the operand types distinguish the trigram operator `%`

@@ -95,7 +95,7 @@ public final class TableDeparser {
   private String column(ColumnDescriptor column) {
     SqlType type = column.sqlType();
     String typeName =
-        type.declaredOid() < CatalogSnapshot.FIRST_USER_ID
+        type.declaredOid() < CatalogSnapshot.FIRST_USER_ID && type.domain() == null
             ? TypeNames.display(type, column.modifier())
             : DdlDeparser.typeName(type, List.of(), catalog);
     return QuotedName.of(column.name())

@@ -180,6 +180,10 @@ public final class DependencyGraph {
                 own,
                 MEMBER);
           }
+          if (extension == Extension.EARTHDISTANCE) {
+            needs(own, EXTENSION.at(Extension.CUBE.oid()));
+            add(TYPE.at(Types.EARTH.declaredOid()), own, MEMBER);
+          }
           for (SqlType type :
               Lists.filter(
                   Types.all(), each -> Extension.has(each) && Extension.of(each) == extension)) {

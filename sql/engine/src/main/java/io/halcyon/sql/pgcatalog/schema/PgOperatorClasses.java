@@ -1,6 +1,8 @@
 package io.halcyon.sql.pgcatalog.schema;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.DeclaredClass;
+import io.halcyon.sql.catalog.GistClass;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -88,6 +90,21 @@ final class PgOperatorClasses {
     }
     addOfExtension(all, BTREE, "btree_hstore_ops", Types.HSTORE.oid(), true);
     addOfExtension(all, GIN, "gin_hstore_ops", Types.HSTORE.oid(), true);
+    addOfExtension(all, BTREE, "ltree_ops", Types.LTREE.oid(), true);
+    addOfExtension(all, BTREE, "cube_ops", Types.CUBE.oid(), true);
+    addOfExtension(all, GIN, "gin__int_ops", Types.INT4.arrayOid(), false);
+    for (GistClass gist : GistClass.ALL) {
+      if (!Lists.any(
+          all,
+          each ->
+              each.method() == GIST
+                  && (each.name().equals(gist.name())
+                      || (gist.isDefault()
+                          && each.isDefault()
+                          && each.type() == gist.input().oid())))) {
+        addOfExtension(all, GIST, gist.name(), gist.input().oid(), gist.isDefault());
+      }
+    }
     return List.copyOf(all);
   }
 
@@ -102,6 +119,13 @@ final class PgOperatorClasses {
     long method = PgRelations.methodOf(index);
     OperatorClass named = part.terms();
     int type = inputType(part.typeIn(table)).oid();
+    DeclaredClass declared = part.declared();
+    String written = declared == null ? null : declared.className(part.typeIn(table));
+    for (Entry each : LazyEntries.ALL) {
+      if (each.method() == method && each.name().equals(written)) {
+        return each.oid();
+      }
+    }
     return LazyEntries.ALL.stream()
         .filter(each -> each.method() == method)
         .filter(each ->

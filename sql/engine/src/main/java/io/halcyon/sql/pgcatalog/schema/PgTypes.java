@@ -47,6 +47,15 @@ final class PgTypes {
               : SystemOids.PG_CATALOG,
           SystemOids.OWNER);
     }
+    long earthSchema = SystemOids.schemaId(installed.schemaOf(Extension.EARTHDISTANCE), catalog);
+    type(rows, Types.CUBE, earthSchema, SystemOids.OWNER);
+    TypeStorage.ofDomain(rows);
+    var _ =
+        rows.set("oid", Types.EARTH.declaredOid())
+            .set("typname", "earth")
+            .set("typtype", "d")
+            .set("typbasetype", Types.CUBE.oid())
+            .set("typarray", 0);
     for (SystemTable table : SystemTables.all()) {
       long schema = SystemOids.schemaId(table.relation().schema(), catalog);
       withArray(rows, table.rowType(), schema, SystemOids.OWNER, table.relation().id());

@@ -12,11 +12,13 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.LabelPath;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The key ranges of an {@link IndexMatch}, computed once the compared values are known.
@@ -52,10 +54,14 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
     boolean point = used == layout.parts().size() && match.isUnique();
     boolean bounded =
         used == match.equal().size() && (match.lower() != null || match.upper() != null);
+    Comparison lower = match.lower();
     for (Prefix prefix : prefixes) {
       byte[] part = part(prefix, layout, used);
       if (point) {
         ranges.add(new KeyRange(trailed(prefix), null, part));
+      } else if (bounded && lower != null && lower.kind() == Comparison.Kind.DESCENDANT) {
+        List<String> roots = roots(evaluate(lower, context), RANGES_MAX / prefixes.size());
+        ranges.addAll(subtrees(prefix.bytes(), layout.parts().get(used), roots, part));
       } else if (bounded) {
         KeyRange range = bounded(prefix.bytes(), layout.parts().get(used), match, part, context);
         if (range != null && keyset != null) {
@@ -68,7 +74,45 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
         ranges.add(new KeyRange(prefix.bytes(), end(prefix.bytes()), part));
       }
     }
-    return new KeyRanges(ranges, used == match.equal().size());
+    boolean mayBeWidened =
+        lower != null
+            && lower.kind() == Comparison.Kind.DESCENDANT
+            && Objects.requireNonNull(lower.value()).type().isArray();
+    return new KeyRanges(ranges, used == match.equal().size() && !mayBeWidened);
+  }
+
+  /// Returns the roots of disjoint subtrees that contain the descendants of a path or of an array's
+  /// paths. If there would be too many, returns the root of all paths.
+  private static List<String> roots(@Nullable Object value, int countMax) {
+    Stream<Object> paths =
+        value instanceof SqlArray array
+            ? Arrays.stream(array.elements()).filter(Objects::nonNull)
+            : Stream.ofNullable(value);
+    List<String> roots = LabelPath.roots(paths.map(String.class::cast).toList());
+    return roots.size() > countMax ? List.of("") : roots;
+  }
+
+  /// Returns the range of each subtree, in key order.
+  private static List<KeyRange> subtrees(
+      byte[] prefix, KeyPart part, List<String> roots, byte @Nullable [] shard) {
+    List<KeyRange> ranges = new ArrayList<>();
+    boolean descending = part.order().descending();
+    for (String root : descending ? roots.reversed() : roots) {
+      byte[] first = encode(part, root);
+      if (first == null) {
+        continue; // No key is long enough.
+      }
+      byte[] from = concat(prefix, first);
+      byte[] after = encode(part, LabelPath.subtreeEnd(root));
+      // If the bound is too long for a key, so are all descendants but the root.
+      byte[] to = after == null ? null : concat(prefix, after);
+      byte[] start = cut(descending && to != null ? end(to) : from);
+      byte[] end = cut(descending || to == null ? end(from) : to);
+      if (Arrays.compareUnsigned(start, end) < 0) {
+        ranges.add(new KeyRange(start, end, shard));
+      }
+    }
+    return ranges;
   }
 
   private static byte[] trailed(Prefix prefix) {
@@ -153,7 +197,7 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
     List<@Nullable Object> values = new ArrayList<>();
     switch (comparison.kind()) {
       case IS_NULL -> values.add(null);
-      case NOT_NULL -> throw new IllegalArgumentException("it names no values");
+      case NOT_NULL, DESCENDANT -> throw new IllegalArgumentException("it names no values");
       case IN -> {
         if (evaluate(comparison, context) instanceof SqlArray array) {
           for (Object element : array.elements()) {

@@ -66,6 +66,11 @@ class EveryFunctionTest {
       jsonpath   $.a ; $[*] ? (@ > 0)
       citext     ; Éa
       hstore     ; a=>NULL, b=>1e999999
+      ltree      ; a.b_c
+      lquery     * ; !a%@*{2,}.b
+      ltxtquery  a ; !(a | b*)
+      query_int  1 ; !1 & -2
+      cube       () ; (nan),(inf) ; (1,2),(0,3) ; (6378168,0,0)
       regconfig  simple ; english ; 1
       tsvector   ; a ; a:1A,16383 b:2
       tsquery    ; !a ; a:* <16384> (b | !a)

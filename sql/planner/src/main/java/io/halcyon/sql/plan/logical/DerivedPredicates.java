@@ -1,8 +1,10 @@
 package io.halcyon.sql.plan.logical;
 
+import io.halcyon.sql.bound.Ancestry;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Call;
 import io.halcyon.sql.bound.BoundExpression.Constant;
+import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.text.scalar.Calendar;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// | predicate | implies |
 /// |---|---|
 /// | `t LIKE 'ab%c'` | `t >= 'ab'`, `t < 'ac'` |
+/// | `path @> 'a.b'` | `path IN ('', 'a', 'a.b')` |
+/// | `path ~ 'a.b.*'` | `path <@ 'a.b'` |
 /// | `(a, b) > (1, 2)` | `a >= 1` |
 /// | `a = 1 AND b = 2 OR a = 3 AND b = 4` | `a IN (1, 3)`, `b IN (2, 4)` |
 /// | `a > 1 OR a = 1 AND b > 2` | `a >= 1` |
@@ -37,6 +41,7 @@ public record DerivedPredicates(PlanningContext context) {
   public List<BoundExpression> by(List<BoundExpression> conditions) {
     List<BoundExpression> all = new ArrayList<>();
     for (BoundExpression known : conditions) {
+      ofPaths(known, all);
       switch (known) {
         case Call call when call.arguments().size() == 2 -> ofCall(call, all);
         case BoundExpression.RowComparison rows -> ofRows(rows, all);
@@ -51,6 +56,17 @@ public record DerivedPredicates(PlanningContext context) {
       }
     }
     return all;
+  }
+
+  private static void ofPaths(BoundExpression known, List<BoundExpression> all) {
+    Ancestry test = Ancestry.of(known);
+    if (test != null && Comparison.isFixed(test.descendant()) && !test.ofSeveral()) {
+      all.add(test.asMembership());
+    }
+    Ancestry implied = Ancestry.impliedBy(known);
+    if (implied != null && Comparison.isFixed(implied.ancestor())) {
+      all.add(implied.asPredicate());
+    }
   }
 
   private void ofCall(Call call, List<BoundExpression> all) {

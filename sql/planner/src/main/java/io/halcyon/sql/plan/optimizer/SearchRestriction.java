@@ -1,5 +1,6 @@
 package io.halcyon.sql.plan.optimizer;
 
+import io.halcyon.sql.bound.Ancestry;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.QuantifiedArray;
 import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
@@ -64,11 +65,11 @@ record SearchRestriction(Planner planner) {
       Alternatives alternatives, int leftRows, List<Binding> bindings) {
     List<BoundExpression> operands = new ArrayList<>();
     for (Alternatives.Match match : alternatives.matches()) {
-      Function function = match.function();
       SqlType array = match.left().type().isArray() ? null : Types.arrayOf(match.left().type());
-      if (function == null
-          || array == null
-          || Fallibility.dependsOnRow(match.right().expression())) {
+      BoundExpression descendant = Ancestry.pathOf(match.right().expression());
+      BoundExpression subject = descendant == null ? match.right().expression() : descendant;
+      Function function = descendant == null ? match.function() : Ancestry.IS_DESCENDANT;
+      if (function == null || array == null || Fallibility.dependsOnRow(subject)) {
         return List.of();
       }
       RuntimeValue values = planner.context().runtimeValue(array, leftRows);
@@ -77,8 +78,7 @@ record SearchRestriction(Planner planner) {
               values,
               match.left().elements() ? Binding.Summary.ELEMENTS : Binding.Summary.VALUES,
               match.left().expression()));
-      operands.add(
-          new QuantifiedArray(values.at(), function, false, match.right().expression(), values));
+      operands.add(new QuantifiedArray(values.at(), function, false, subject, values));
     }
     return operands.size() == 1
         ? operands

@@ -1,5 +1,6 @@
 package io.halcyon.sql.plan.physical;
 
+import io.halcyon.sql.bound.Ancestry;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.function.Function;
@@ -13,7 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A disjunction of join equalities, of which matching rows satisfy at least one: `u.id = m.sender
-/// OR u.id = m.receiver`, or `t.id = ANY (p.tags)`. The join builds one hash table per equality.
+/// OR u.id = m.receiver`, or `t.id = ANY (p.tags)`. The join builds one hash table per equality. An
+/// {@link Ancestry} is an equality with any of the ancestors of a path.
 public record Alternatives(List<Match> matches) implements JoinSearch {
   private static final int MATCHES_MAX = 8;
 
@@ -49,6 +51,10 @@ public record Alternatives(List<Match> matches) implements JoinSearch {
           new Values(equality.left(), false),
           new Values(equality.right(), false),
           equality.function());
+    }
+    Ancestry test = Ancestry.of(condition);
+    if (test != null && !test.ofSeveral()) {
+      return match(test.asMembership(), leftWidth);
     }
     if (!(condition instanceof BoundExpression.QuantifiedArray in)
         || in.all()
