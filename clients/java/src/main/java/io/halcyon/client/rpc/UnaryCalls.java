@@ -36,7 +36,11 @@ public final class UnaryCalls {
   /// Like [#call], without blocking. The future fails with a [HalcyonException].
   public <Q, R> CompletableFuture<R> start(
       int router, UnaryMethod<Q, R> method, Q request, long timeoutNanos, String traceparent) {
-    UnaryAnswer<R> answer = new UnaryAnswer<>(method.descriptor.getFullMethodName());
+    UnaryAnswer<R> answer =
+        new UnaryAnswer<>(
+            method.equals(UnaryMethod.EXECUTE)
+                ? "transactions"
+                : method.descriptor.getFullMethodName());
     ClientCalls.asyncUnaryCall(
         channel(router, traceparent).newCall(method.descriptor, within(timeoutNanos)),
         request,
