@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves a session's names against one catalog version and a search path.
@@ -33,6 +34,8 @@ public final class CatalogView implements Catalog {
   // The view whose query contains the relation names; null for a statement's own text.
   private final @Nullable Relation inside;
   private final boolean sealed;
+  // Tells whose operators the role trusts because it has their privileges.
+  private final Predicate<RoleDescriptor> inherits;
 
   /// @param searchPath schema names; those that do not exist are skipped
   /// @param virtual the virtual relations, by schema and name
@@ -40,7 +43,7 @@ public final class CatalogView implements Catalog {
       CatalogSnapshot snapshot,
       List<String> searchPath,
       Map<String, Map<String, RelationDescriptor>> virtual) {
-    this(snapshot, withSystem(searchPath, snapshot), virtual, null, false);
+    this(snapshot, withSystem(searchPath, snapshot), virtual, null, false, _ -> false);
   }
 
   private CatalogView(
@@ -48,7 +51,9 @@ public final class CatalogView implements Catalog {
       List<String> searchPath,
       Map<String, Map<String, RelationDescriptor>> virtual,
       @Nullable Relation inside,
-      boolean sealed) {
+      boolean sealed,
+      Predicate<RoleDescriptor> inherits) {
+    this.inherits = inherits;
     this.snapshot = snapshot;
     this.searchPath = searchPath;
     this.virtual = virtual;
@@ -60,14 +65,20 @@ public final class CatalogView implements Catalog {
   /// implicitly, so `public` adds no overloads: otherwise any role that may create a function there
   /// could change their results.
   public CatalogView sealed() {
-    return new CatalogView(snapshot, searchPath, virtual, inside, true);
+    return new CatalogView(snapshot, searchPath, virtual, inside, true, inherits);
+  }
+
+  /// Returns the resolver for a role's DDL, whose expressions may call the operators of the roles
+  /// whose privileges it has.
+  public CatalogView trusting(Predicate<RoleDescriptor> roles) {
+    return new CatalogView(snapshot, searchPath, virtual, inside, sealed, roles);
   }
 
   /// Returns the resolver for the query of a view or materialized view. The reader's search path
   /// must not redirect the query to other tables, because the reader's privileges on those are not
   /// checked.
   public CatalogView inside(Relation view) {
-    return new CatalogView(snapshot, searchPath, virtual, view, sealed);
+    return new CatalogView(snapshot, searchPath, virtual, view, sealed, inherits);
   }
 
   @Override
@@ -451,11 +462,9 @@ public final class CatalogView implements Catalog {
             Extension.of(each) != Extension.INTARRAY || isCreatedIn(Extension.INTARRAY, searched));
   }
 
-  /// Without a role, only the operators of superusers and of the owners of their schema or the
-  /// database are trusted.
   @Override
   public CustomNames customNames() {
-    return CustomResolver.of(this, null, _ -> false, (_, _) -> {});
+    return CustomResolver.of(this, null, inherits, (_, _) -> {});
   }
 
   @Override

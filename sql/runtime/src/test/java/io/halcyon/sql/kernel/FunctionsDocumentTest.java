@@ -94,7 +94,11 @@ class FunctionsDocumentTest {
             Trigonometry::define),
         section("Strings", StringFunctions::define, FormatFunctions::define),
         section("Pattern matching", LikeFunctions::define, RegexFunctions::define),
-        section("Binary strings and hashes", BytesFunctions::define, DigestFunctions::define),
+        section(
+            "Binary strings and hashes",
+            BytesFunctions::define,
+            DigestFunctions::define,
+            HashFunctions::define),
         section("Bit strings", BitFunctions::define),
         section(
             "Dates and times",
@@ -114,7 +118,7 @@ class FunctionsDocumentTest {
         section("Ranges", RangeFunctions::define),
         section("Enums and UUIDs", EnumFunctions::define, UuidFunctions::define),
         section("Network addresses", NetworkFunctions::define),
-        section("Full-text search", SearchFunctions::define),
+        section("Full-text search", SearchFunctions::define, DictionaryFunctions::define),
         new Section("Aggregates", Function::isAggregate),
         new Section("Window functions", function -> function.kind() == Function.Kind.WINDOW),
         section(

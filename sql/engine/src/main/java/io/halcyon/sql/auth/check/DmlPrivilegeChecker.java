@@ -527,11 +527,7 @@ public final class DmlPrivilegeChecker implements Catalog {
   @Override
   public CustomNames customNames() {
     return CustomResolver.of(
-        catalog,
-        session.services().runningFunction(),
-        // A superuser has the privileges of every role, but must not run their code unasked.
-        owner -> !privilegeChecker.isSuperuser() && privilegeChecker.hasPrivilegesOf(owner),
-        this::recordUse);
+        catalog, session.services().runningFunction(), privilegeChecker::inherits, this::recordUse);
   }
 
   /// The reader of stored SQL needs no privileges on the schemas that it names.

@@ -134,6 +134,11 @@ public final class PrivilegeChecker {
     return superuser || effectiveRoles.stream().anyMatch(each -> each.id() == other.id());
   }
 
+  /// Like {@link #hasPrivilegesOf}, but a superuser does not count as a member of every role.
+  public boolean inherits(RoleDescriptor other) {
+    return !superuser && hasPrivilegesOf(other);
+  }
+
   /// Returns whether the user may act as a role.
   public boolean isMemberOf(RoleDescriptor other) {
     return superuser || Lists.any(closure(catalog, role, false), each -> each.id() == other.id());

@@ -32,6 +32,8 @@ class CustomObjectsTest {
         create operator =?= (function = lie, leftarg = int, rightarg = int)
         """);
     assertThat(sql.run("select 'a'::varchar = 'a'::varchar")).containsExactly("f");
+    sql.run("create table own (b boolean default 'a'::varchar = 'a'::varchar)");
+    assertThat(sql.run("insert into own default values returning b")).containsExactly("f");
     assertThat(state("create operator === (function = lie, leftarg = int, rightarg = int)"))
         .startsWith("! 2BP01");
     sql.run("reset role");
