@@ -271,7 +271,7 @@ public record TableDescriptor(
 
   /// Returns a copy in which the user-defined types of columns and index expressions are resolved.
   public TableDescriptor resolved(IntFunction<@Nullable SqlType> types) {
-    if (Dependencies.userTypes(this).isEmpty()) {
+    if (Dependencies.userTypes(this).isEmpty() && !Lists.any(columns, each -> each.domain() != 0)) {
       return this;
     }
     Builder builder = new Builder(this);
