@@ -61,6 +61,7 @@ import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.sql.SqlSessions;
 import io.halcyon.router.sql.WarmUp;
+import io.halcyon.router.subscription.PostgresSource;
 import io.halcyon.router.txn.LargeTransactions;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.admin.TransactionAdmin;
@@ -270,6 +271,7 @@ public final class Router implements AutoCloseable {
             storage,
             clock,
             new ClusterNotifications(watches, () -> NotificationStore.now(storage)));
+    engine.connectSubscriptionsWith(PostgresSource::new);
     transactions.enableLargeTransactions(new LargeTransactions(engine.memory().space()));
     Access access = new Access(engine::catalog, clock, tls == null, config.auditAccess());
     if (!access.isOpen()) {

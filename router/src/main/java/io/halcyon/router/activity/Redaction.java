@@ -12,7 +12,8 @@ public final class Redaction {
 
   /// Everything after this pattern is dropped, because a wrongly quoted password is not a constant.
   private static final Pattern PASSWORD =
-      Pattern.compile("(?is)\\b(create|alter) (role|user|group)\\b.*?\\bpassword\\b");
+      Pattern.compile(
+          "(?is)\\b(create|alter) ((role|user|group)\\b.*?\\bpassword|subscription\\b.*?\\bconnection)\\b");
 
   private Redaction() {}
 

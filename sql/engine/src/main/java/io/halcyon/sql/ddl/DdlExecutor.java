@@ -7,6 +7,7 @@ import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.SubscriptionStatement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.auth.check.DdlPrivilegeChecker;
 import io.halcyon.sql.auth.role.RoleChanges;
@@ -50,6 +51,7 @@ import io.halcyon.sql.ddl.routine.FunctionEditor;
 import io.halcyon.sql.ddl.routine.PolicyDdlExecutor;
 import io.halcyon.sql.ddl.routine.TriggerDdlExecutor;
 import io.halcyon.sql.ddl.storage.TablespaceDdlExecutor;
+import io.halcyon.sql.ddl.subscription.SubscriptionDdlExecutor;
 import io.halcyon.sql.ddl.type.CollationDdlExecutor;
 import io.halcyon.sql.ddl.type.CompositeTypeDdlExecutor;
 import io.halcyon.sql.ddl.type.DomainDdlExecutor;
@@ -188,6 +190,10 @@ public final class DdlExecutor {
       case ObjectStatement.RefreshCollation refresh ->
           new CollationDdlExecutor(editor).refresh(refresh.object());
       case ObjectStatement.Custom custom -> new CustomObjectEditor(editor).define(custom);
+      case SubscriptionStatement subscription ->
+          new SubscriptionDdlExecutor(editor).run(subscription, autocommit);
+      case ObjectStatement.Drop drop when drop.kind() == ObjectKind.SUBSCRIPTION ->
+          new SubscriptionDdlExecutor(editor).drop(drop, autocommit);
       case ObjectStatement.Drop drop -> drop(drop);
       case ObjectStatement.Rename rename -> rename(rename);
       case ObjectStatement.SetSchema move -> new Renamer(editor).move(move);
@@ -241,6 +247,7 @@ public final class DdlExecutor {
           new FunctionEditor(editor).move(rename.object(), null, rename.newName());
       case TRIGGER -> new TriggerDdlExecutor(editor).rename(rename);
       case POLICY -> new PolicyDdlExecutor(editor).rename(rename);
+      case SUBSCRIPTION -> new SubscriptionDdlExecutor(editor).rename(rename);
       case PUBLICATION -> new PublicationDdlExecutor(editor).rename(rename);
       case COLLATION ->
           new CollationDdlExecutor(editor).move(rename.object(), null, rename.newName());
@@ -258,6 +265,7 @@ public final class DdlExecutor {
       case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> new FunctionEditor(editor).comment(comment);
       case TRIGGER -> new TriggerDdlExecutor(editor).comment(comment);
       case POLICY -> new PolicyDdlExecutor(editor).comment(comment);
+      case SUBSCRIPTION -> new SubscriptionDdlExecutor(editor).comment(comment);
       case PUBLICATION -> new PublicationDdlExecutor(editor).comment(comment);
       case COLLATION -> new CollationDdlExecutor(editor).comment(comment);
       case OPERATOR, CAST, TEXT_SEARCH_CONFIGURATION, TEXT_SEARCH_DICTIONARY ->

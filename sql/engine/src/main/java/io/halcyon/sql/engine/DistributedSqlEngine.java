@@ -6,6 +6,7 @@ import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.engine.apply.SubscriptionWorker;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.CatalogLeases;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
@@ -23,6 +24,7 @@ import io.halcyon.sql.engine.schemachange.Jobs;
 import io.halcyon.sql.engine.sequence.Sequences;
 import io.halcyon.sql.engine.session.DistributedEngineSession;
 import io.halcyon.sql.engine.session.DistributedSessionServices;
+import io.halcyon.sql.engine.subscription.Sources;
 import io.halcyon.sql.engine.transaction.ModificationCounts;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.error.SqlError;
@@ -36,6 +38,7 @@ import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.subscription.Source;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +70,7 @@ public final class DistributedSqlEngine implements SqlEngine {
   private final Backfills backfills;
   private final JobControl jobControl;
   private final AnalyzeRunner analyzer;
+  private final Sources sources = new Sources();
   private final ModificationCounts modifications = new ModificationCounts();
 
   /// Creates an engine whose sessions can notify, but not listen.
@@ -124,6 +128,7 @@ public final class DistributedSqlEngine implements SqlEngine {
             catalogs,
             jobControl,
             this::newJobAttempt,
+            this::runSubscription,
             config.jobLease(),
             clock,
             () -> maintenance().removeUnusedIfIdle());
@@ -157,6 +162,16 @@ public final class DistributedSqlEngine implements SqlEngine {
         checkCancelled);
   }
 
+  private void runSubscription(JobLease lease, BooleanSupplier closed) {
+    new SubscriptionWorker(storage, catalogs, sources, this::openSession, clock, lease, closed)
+        .run();
+  }
+
+  /// Lets subscriptions reach their sources. Called before the first statement.
+  public void connectSubscriptionsWith(Source.Factory factory) {
+    sources.use(factory);
+  }
+
   private DistributedSessionServices newServices(int database, BooleanSupplier cancelled) {
     return new DistributedSessionServices(
         storage,
@@ -188,6 +203,10 @@ public final class DistributedSqlEngine implements SqlEngine {
 
   @Override
   public EngineSession open(int database) {
+    return openSession(database);
+  }
+
+  private DistributedEngineSession openSession(int database) {
     return new DistributedEngineSession(
         database,
         storage,
@@ -195,6 +214,7 @@ public final class DistributedSqlEngine implements SqlEngine {
         cancelled -> newServices(database, cancelled),
         backfills,
         jobs,
+        sources,
         jobControl,
         analyzer,
         modifications,

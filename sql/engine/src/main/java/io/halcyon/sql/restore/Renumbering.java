@@ -26,6 +26,7 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
@@ -82,6 +83,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
               number(old.reservation()),
               old.options(),
               old.comment());
+      case SubscriptionDescriptor old -> old.restored(id(old.id()), id(old.database()));
       case PublicationDescriptor publication -> publication.renumbered(this::id);
       case CustomObject custom -> custom.renumbered(this::id);
       case EnumDescriptor listed -> enumOf(listed);

@@ -101,6 +101,7 @@ final class CatalogObjects {
     return switch (object) {
       case SchemaDescriptor schema -> schema.database();
       case PublicationDescriptor publication -> publication.database();
+      case SubscriptionDescriptor subscription -> subscription.database();
       case Relation relation -> databaseOfSchema(relation.schema());
       case UserDefinedType type -> databaseOfSchema(type.schema());
       case CollationDescriptor collation -> databaseOfSchema(collation.schema());

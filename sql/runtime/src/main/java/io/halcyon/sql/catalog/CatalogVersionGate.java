@@ -158,7 +158,7 @@ public final class CatalogVersionGate {
   /// Returns the minimum cluster version that is stored with an object; 0 if it needs none.
   static int requiredVersion(Descriptor object) {
     return switch (object) {
-      case PublicationDescriptor _ -> LOGICAL_REPLICATION;
+      case PublicationDescriptor _, SubscriptionDescriptor _ -> LOGICAL_REPLICATION;
       case RoleDescriptor role when role.is(RoleDescriptor.Attribute.REPLICATION) ->
           LOGICAL_REPLICATION;
       case TableDescriptor table when !table.replication().equals(TableReplication.DEFAULT) ->

@@ -69,7 +69,7 @@ public record DefaultPrivilege(
         case Relation _ -> TABLES;
         case FunctionDescriptor _ -> FUNCTIONS;
         case CustomObject _ -> null;
-        case PublicationDescriptor _ -> null;
+        case PublicationDescriptor _, SubscriptionDescriptor _ -> null;
         case CollationDescriptor _, UserDefinedType _, RoleDescriptor _ -> null;
       };
     }

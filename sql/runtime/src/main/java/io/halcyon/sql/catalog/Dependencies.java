@@ -211,6 +211,9 @@ public final class Dependencies {
     if (object instanceof SchemaDescriptor schema && !SchemaDescriptor.isTemporary(schema)) {
       ids.add(schema.database());
     }
+    if (object instanceof SubscriptionDescriptor subscription) {
+      ids.add(subscription.database());
+    }
     if (object instanceof PublicationDescriptor publication) {
       ids.add(publication.database());
       publication.schemas().forEach(each -> ids.add(each.schema()));

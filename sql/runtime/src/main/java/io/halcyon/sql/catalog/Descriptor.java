@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = DatabaseDescriptor.class, name = "database"),
+  @JsonSubTypes.Type(value = SubscriptionDescriptor.class, name = "subscription"),
   @JsonSubTypes.Type(value = TablespaceDescriptor.class, name = "tablespace"),
   @JsonSubTypes.Type(value = SchemaDescriptor.class, name = "schema"),
   @JsonSubTypes.Type(value = PublicationDescriptor.class, name = "publication"),
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 })
 public sealed interface Descriptor
     permits DatabaseDescriptor,
+        SubscriptionDescriptor,
         TablespaceDescriptor,
         SchemaDescriptor,
         PublicationDescriptor,

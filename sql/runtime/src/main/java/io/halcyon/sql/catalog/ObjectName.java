@@ -12,6 +12,9 @@ public record ObjectName(int within, String name) {
   static final int DATABASES = -2;
   static final int TABLESPACES = -3;
 
+  /// One namespace serves all databases, because a lookup sees only the objects of its own.
+  static final int SUBSCRIPTIONS = -4;
+
   static int within(Descriptor object) {
     return switch (object) {
       case Relation relation -> relation.schema();
@@ -22,6 +25,7 @@ public record ObjectName(int within, String name) {
       case RoleDescriptor _ -> ROLES;
       case DatabaseDescriptor _ -> DATABASES;
       case TablespaceDescriptor _ -> TABLESPACES;
+      case SubscriptionDescriptor _ -> SUBSCRIPTIONS;
       case SchemaDescriptor schema -> schema.database();
       case PublicationDescriptor publication -> -publication.database();
     };

@@ -71,6 +71,11 @@ public interface SessionServices {
   /// Sends a notice to the client, if the statement succeeds.
   default void notice(SqlError notice) {}
 
+  /// Resets the error counts of a subscription, or with null those of all.
+  default void resetSubscriptionStatistics(@Nullable Long oid) {
+    throw SqlError.unsupported("pg_stat_reset_subscription_stats here");
+  }
+
   /// Sends an `INFO` message to the client, if the statement succeeds.
   default void info(String message) {}
 

@@ -31,6 +31,13 @@ final class StatisticsFunctions {
             warnOfMissed(
                 forReset("pg_stat_reset", session).resetObject(database(session), 0), session));
     table.oneIn("pg_stat_reset_single_table_counters", StatisticsFunctions::resetObject);
+    table.any(
+        "pg_stat_reset_subscription_stats",
+        (a, session) -> {
+          var _ = forReset("pg_stat_reset_subscription_stats", session);
+          session.services().resetSubscriptionStatistics((Long) a[0]);
+          return VOID;
+        });
     // Counts are neither buffered by sessions nor cached by transactions.
     table.any("pg_stat_force_next_flush", (_, _) -> VOID);
     table.any("pg_stat_clear_snapshot", (_, _) -> VOID);

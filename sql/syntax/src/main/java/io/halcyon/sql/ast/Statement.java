@@ -12,6 +12,7 @@ public sealed interface Statement
         RoutineStatement,
         SessionStatement,
         TransactionStatement,
+        SubscriptionStatement,
         MaintenanceStatement,
         UnsupportedStatement {
   /// Returns where the statement begins.

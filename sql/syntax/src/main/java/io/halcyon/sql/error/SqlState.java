@@ -108,6 +108,7 @@ public final class SqlState {
   public static final String LOCK_NOT_AVAILABLE = "55P03";
   public static final String CANNOT_CONNECT_NOW = "57P03";
   public static final String INSUFFICIENT_PRIVILEGE = "42501";
+  public static final String CONNECTION_FAILURE = "08006";
   public static final String PROTOCOL_VIOLATION = "08P01";
   public static final String CANT_CHANGE_RUNTIME_PARAM = "55P02";
   public static final String INVALID_TRANSACTION_TERMINATION = "2D000";

@@ -89,6 +89,9 @@ final class AlterParser {
     if (common == null) {
       common = new CustomObjectParser(grammar).alter(at, object);
     }
+    if (common == null && kind == ObjectKind.SUBSCRIPTION) {
+      return new SubscriptionParser(grammar).alter(at, ((ObjectRef.Named) object).name().last());
+    }
     if (common == null && kind == ObjectKind.TABLESPACE) {
       return new TablespaceParser(grammar).alter(at, ((ObjectRef.Named) object).name().last());
     }

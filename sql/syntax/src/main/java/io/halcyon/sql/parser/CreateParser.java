@@ -49,6 +49,7 @@ final class CreateParser {
       case "domain" -> new TypeDefinitionParser(grammar).createDomain(at);
       case "function", "procedure" -> new RoutineParser(grammar).create(at, false);
       case "trigger", "constraint" -> new TriggerParser(grammar).createTrigger(at, false);
+      case "subscription" -> new SubscriptionParser(grammar).create(at);
       case "policy" -> new TriggerParser(grammar).createPolicy(at);
       default -> new DefinitionParser(grammar).create(at, start, false);
     };

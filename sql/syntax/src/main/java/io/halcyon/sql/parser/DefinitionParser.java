@@ -61,7 +61,6 @@ final class DefinitionParser {
       case "event" -> eventTrigger();
       case "operator" -> operator();
 
-      case "subscription" -> new PublicationParser(grammar).createSubscription();
       case "statistics" -> statistics();
       case "text" -> textSearch();
       case "foreign" -> new ForeignParser(grammar).createForeign();

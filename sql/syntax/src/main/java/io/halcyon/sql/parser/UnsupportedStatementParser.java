@@ -62,7 +62,6 @@ final class UnsupportedStatementParser {
 
       case OPERATOR_FAMILY -> new DefinitionParser(grammar).alterOperatorFamily();
 
-      case SUBSCRIPTION -> new PublicationParser(grammar).alterSubscription();
       case STATISTICS -> {
         cursor.expect("set", "statistics");
         names.signedInteger();

@@ -9,6 +9,7 @@ import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.SubscriptionStatement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TransactionStatement;
 import io.halcyon.sql.ast.UnsupportedStatement;
@@ -69,6 +70,8 @@ public final class Printer {
       case SessionStatement session -> sessions.print(session);
       case TransactionStatement transaction -> sessions.print(transaction);
       case MaintenanceStatement maintenance -> sessions.print(maintenance);
+      case SubscriptionStatement subscription ->
+          new SubscriptionPrinter(out, options).print(subscription);
       case UnsupportedStatement unsupported -> out.raw(unsupported.text());
     }
   }

@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
@@ -304,6 +305,7 @@ public final class PrivilegeChecker {
       case DatabaseDescriptor database -> "database " + database.name();
       case TablespaceDescriptor tablespace -> "tablespace " + tablespace.name();
       case SchemaDescriptor schema -> "schema " + schema.name();
+      case SubscriptionDescriptor subscription -> "subscription " + subscription.name();
       case PublicationDescriptor publication -> "publication " + publication.name();
       case UserDefinedType type -> "type " + type.name();
       case CollationDescriptor collation -> "collation " + collation.name();

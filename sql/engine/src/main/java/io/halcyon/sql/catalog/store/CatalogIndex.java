@@ -29,6 +29,10 @@ public enum CatalogIndex {
   JOBS(13),
   JOB_RUNS(14),
   NEXT_JOB(15),
+  /// See {@link SubscriptionStore}, also for the next two.
+  SUBSCRIPTION_PROGRESS(31),
+  SUBSCRIPTION_TABLES(32),
+  SUBSCRIPTION_JOBS(33),
   /// Contains no keys. A router deletes keys in it during warm-up.
   SCRATCH(16),
   /// See `sql.table.scan.MovedRows`.

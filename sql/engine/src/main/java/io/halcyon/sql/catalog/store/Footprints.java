@@ -28,6 +28,7 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
@@ -154,6 +155,7 @@ public final class Footprints {
       case FunctionDescriptor function ->
           function.with(function.volatility(), function.strict(), function.settings(), null);
       case TablespaceDescriptor tablespace -> tablespace.commented(null);
+      case SubscriptionDescriptor subscription -> subscription;
       case PublicationDescriptor publication -> publication.commented(null);
       case SchemaDescriptor schema ->
           new SchemaDescriptor(schema.id(), schema.database(), schema.name(), null);

@@ -1,11 +1,14 @@
 package io.halcyon.sql.catalog.store;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.text.PosixZone;
 import java.util.HashMap;
@@ -16,13 +19,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// An online schema change job: the DDL statement, the session that submitted it, and its state
-/// (docs/adr/0050). Immutable.
+/// (docs/adr/0050). A subscription has a job too, for as long as it is enabled. Immutable.
 ///
 /// @param table the name of the table whose rows the job processes
 /// @param reach null in jobs that earlier versions stored
 /// @param owner the only owner that may continue or end the job; each takeover uses a new id
 /// @param resumed the number of takeovers
 /// @param end null until the job has ended
+/// @param subscription the id of the subscription that the job runs; 0 for a schema change
 public record Job(
     int id,
     String statement,
@@ -32,7 +36,14 @@ public record Job(
     State state,
     long owner,
     int resumed,
-    @Nullable End end) {
+    @Nullable End end,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int subscription) {
+  /// Returns a job that has no owner yet.
+  static Job ofSubscription(int id, SubscriptionDescriptor subscription, Submitter submitter) {
+    String statement = "SUBSCRIPTION " + QuotedName.of(subscription.name());
+    return new Job(
+        id, statement, "", null, submitter, State.RUNNING, 0, 0, null, subscription.id());
+  }
 
   /// The state of a job.
   public enum State {
@@ -167,11 +178,13 @@ public record Job(
   }
 
   public Job withState(State newState) {
-    return new Job(id, statement, table, reach, asker, newState, owner, resumed, end);
+    return new Job(id, statement, table, reach, asker, newState, owner, resumed, end, subscription);
   }
 
   public Job takenOverBy(long newOwner) {
-    return new Job(id, statement, table, reach, asker, state, newOwner, resumed + 1, end);
+    int takeovers = owner == 0 ? 0 : resumed + 1;
+    return new Job(
+        id, statement, table, reach, asker, state, newOwner, takeovers, end, subscription);
   }
 
   /// @param problem null if the job succeeded
@@ -181,6 +194,6 @@ public record Job(
       last = problem.sqlState().equals(SqlState.QUERY_CANCELED) ? State.CANCELED : State.FAILED;
     }
     End how = new End(timestamp, rows, problem == null ? null : StoredError.of(problem));
-    return new Job(id, statement, table, reach, asker, last, owner, resumed, how);
+    return new Job(id, statement, table, reach, asker, last, owner, resumed, how, subscription);
   }
 }

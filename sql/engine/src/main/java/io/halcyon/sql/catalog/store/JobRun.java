@@ -66,6 +66,10 @@ public record JobRun(
     return new JobRun(until, positions, checkpoint, setbacks + 1, trouble);
   }
 
+  public JobRun withoutSetbacks() {
+    return new JobRun(until, positions, checkpoint, 0, null);
+  }
+
   public JobRun interruptedBy(String problem) {
     return new JobRun(until, positions, checkpoint, setbacks, problem);
   }

@@ -122,7 +122,7 @@ public final class JobStore {
     return index.key().appendInt4(id, KeyOrder.ASC_NULLS_LAST).distributedBy(0, 0).toBytes();
   }
 
-  private static byte[] format(Object value) {
+  static byte[] format(Object value) {
     try {
       return DescriptorCodec.JSON.writeValueAsBytes(value);
     } catch (JsonProcessingException e) {

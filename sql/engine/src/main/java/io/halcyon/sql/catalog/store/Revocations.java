@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
@@ -117,7 +118,11 @@ final class Revocations {
     return switch (after.find(id)) {
       case null -> List.of(id);
       case TableDescriptor _, RoleDescriptor _ -> List.of(id);
-      case DatabaseDescriptor _, TablespaceDescriptor _, PublicationDescriptor _ -> List.of();
+      case DatabaseDescriptor _,
+          TablespaceDescriptor _,
+          PublicationDescriptor _,
+          SubscriptionDescriptor _ ->
+          List.of();
       case ViewDescriptor view -> {
         List<Descriptor> sources = sources(view);
         boolean local = keepsAccess(access) || sources.stream().allMatch(this::usesOnlyRelations);

@@ -16,6 +16,7 @@ import io.halcyon.sql.ddl.publication.PublicationDdlExecutor;
 import io.halcyon.sql.ddl.routine.CustomObjectEditor;
 import io.halcyon.sql.ddl.routine.FunctionEditor;
 import io.halcyon.sql.ddl.storage.TablespaceDdlExecutor;
+import io.halcyon.sql.ddl.subscription.SubscriptionDdlExecutor;
 import io.halcyon.sql.ddl.type.CollationDdlExecutor;
 import io.halcyon.sql.ddl.type.TypeEditor;
 import io.halcyon.sql.error.SqlError;
@@ -33,6 +34,9 @@ public final class OwnerChanger {
     ObjectKind kind = set.object().kind();
     if (kind == ObjectKind.DATABASE) {
       return new DatabaseDdlExecutor(editor).changeOwner(set);
+    }
+    if (kind == ObjectKind.SUBSCRIPTION) {
+      return new SubscriptionDdlExecutor(editor).changeOwner(set);
     }
     if (kind == ObjectKind.PUBLICATION) {
       return new PublicationDdlExecutor(editor).changeOwner(set);

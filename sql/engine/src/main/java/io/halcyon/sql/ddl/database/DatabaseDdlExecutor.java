@@ -17,6 +17,7 @@ import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
+import io.halcyon.sql.ddl.subscription.SubscriptionDdlExecutor;
 import io.halcyon.sql.ddl.type.CollationDdlExecutor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -124,6 +125,7 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
       throw SqlError.unsupported("dropping the default database")
           .withHint("DROP SCHEMA … CASCADE empties it.");
     }
+    SubscriptionDdlExecutor.requireNoneIn(editor.snapshot().in(database.id()));
     awaitUnused(database, drop.force());
     CatalogSnapshot inside = editor.snapshot().in(database.id());
     List<Integer> dropped = new ArrayList<>(List.of(database.id()));

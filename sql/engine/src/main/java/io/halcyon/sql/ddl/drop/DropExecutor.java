@@ -59,8 +59,7 @@ public final class DropExecutor {
           ObjectKind.FOREIGN_TABLE,
           ObjectKind.RULE,
           ObjectKind.SERVER,
-          ObjectKind.STATISTICS,
-          ObjectKind.SUBSCRIPTION);
+          ObjectKind.STATISTICS);
 
   private final CatalogEditor editor;
 

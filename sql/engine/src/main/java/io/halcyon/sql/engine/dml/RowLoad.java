@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.dml;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Routines;
@@ -116,7 +117,8 @@ public final class RowLoad implements AutoCloseable {
       EngineTransaction transaction, TableDescriptor table, EvaluationContext context) {
     Routines routines = transaction.snapshot().routines();
     if (table.partitioned()
-        || Lists.any(table.triggers(), TriggerDescriptor::enabled)
+        || (Lists.any(table.triggers(), TriggerDescriptor::enabled)
+            && !ReplicationRole.isReplica(context.session()))
         || Lists.any(table.indexes(), transaction.tableModifier().deferredConstraints()::isDeferred)
         || Lists.any(table.indexes(), IndexDescriptor::excludes)
         || routines.mayWrite(UserCalls.in(transaction.layout(table.id()).defaults()))

@@ -5,6 +5,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.Tablespaces;
@@ -15,6 +16,7 @@ import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.catalog.store.StorageIdAllocator.UnreferencedStorage;
+import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.encoding.DroppedFields;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.engine.catalog.CatalogCache;
@@ -116,6 +118,9 @@ public final class SqlErasure {
       if (job.state() == Job.State.FAILED) {
         change(transaction -> JobStore.eraseError(transaction, job));
       }
+    }
+    for (Descriptor each : retry.call(catalogs::current).ofKind(SubscriptionDescriptor.class)) {
+      change(transaction -> SubscriptionStore.eraseError(transaction, each.id()));
     }
     eraseMovedRows(0);
     tablespaces.all().forEach(each -> eraseMovedRows(each.group()));

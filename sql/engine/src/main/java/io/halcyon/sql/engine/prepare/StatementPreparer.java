@@ -8,6 +8,7 @@ import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.SubscriptionStatement;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.UnsupportedStatement;
@@ -147,6 +148,7 @@ public final class StatementPreparer {
       }
       case TableStatement _,
           ObjectStatement _,
+          SubscriptionStatement _,
           MaintenanceStatement _,
           RoleStatement _,
           RoutineStatement.CreateFunction _,

@@ -50,6 +50,11 @@ public final class JobControl {
             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
             "job %d has ended already".formatted(job.id()));
       }
+      if (job.subscription() != 0) {
+        throw new SqlError(
+                SqlState.WRONG_OBJECT_TYPE, "job %d belongs to a subscription".formatted(job.id()))
+            .withHint("Use ALTER SUBSCRIPTION ... DISABLE or ENABLE.");
+      }
       switch (control.command()) {
         case PAUSE -> JobStore.put(transaction, job.withState(Job.State.PAUSED));
         case RESUME -> JobStore.put(transaction, job.withState(Job.State.RUNNING));

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +44,7 @@ public final class JobLease implements AutoCloseable {
   private volatile boolean lost;
 
   /// Signals that another process owns the job, or that the job has ended.
-  static final class Lost extends RuntimeException {
+  public static final class Lost extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     Lost() {
@@ -81,7 +82,8 @@ public final class JobLease implements AutoCloseable {
                   Job.State.RUNNING,
                   Randomness.identity(),
                   0,
-                  null);
+                  null,
+                  0);
           JobStore.put(transaction, job);
           return new LeasedJob(job, leased(transaction, job, JobRun.FIRST, length));
         });
@@ -114,14 +116,30 @@ public final class JobLease implements AutoCloseable {
       SqlError stuck =
           new SqlError(
                   SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                  "schema change job %d was interrupted repeatedly without making progress"
-                      .formatted(id))
+                  "%s job %d was interrupted repeatedly without making progress"
+                      .formatted(job.subscription() == 0 ? "schema change" : "subscription", id))
               .withDetail(run.trouble())
               .withHint("No changes were applied. Run halcyon doctor, then retry the statement.");
       JobStore.end(transaction, job, run.rows(), stuck);
     }
     JobStore.removeRun(transaction, id);
     return Optional.empty();
+  }
+
+  /// Takes over a job whether or not its lease has expired; null if it has ended. Only safe for a
+  /// job that reads its owner in every transaction that writes, as a subscription's does.
+  static @Nullable JobLease seize(Storage storage, Duration length, int id) {
+    return storage
+        .transact(transaction ->
+            Optional.ofNullable(JobStore.job(transaction, id))
+                .filter(job -> job.end() == null)
+                .map(job -> {
+                  Job taken = job.takenOverBy(Randomness.identity());
+                  JobStore.put(transaction, taken);
+                  return new LeasedJob(taken, leased(transaction, taken, JobRun.FIRST, length));
+                }))
+        .map(held -> new JobLease(storage, length, held).startRenewing())
+        .orElse(null);
   }
 
   private static JobRun leased(
@@ -152,7 +170,7 @@ public final class JobLease implements AutoCloseable {
     }
   }
 
-  Job job() {
+  public Job job() {
     return job;
   }
 
@@ -165,8 +183,13 @@ public final class JobLease implements AutoCloseable {
     return run.until();
   }
 
+  /// Returns whether the lease is known to be lost.
+  public boolean isLost() {
+    return lost;
+  }
+
   /// @throws Lost if the lease is known to be lost
-  void requireHeld() {
+  public void requireHeld() {
     if (lost) {
       throw new Lost();
     }
@@ -175,7 +198,7 @@ public final class JobLease implements AutoCloseable {
   /// Reads the job in a transaction, which then commits only if the job is unchanged.
   ///
   /// @throws Lost if the stored job has another owner or has ended
-  Job readOwnedJob(StorageTransaction transaction) {
+  public Job readOwnedJob(StorageTransaction transaction) {
     Job stored = JobStore.job(transaction, job.id());
     if (stored == null || stored.owner() != owner || stored.end() != null) {
       lost = true;
@@ -197,6 +220,35 @@ public final class JobLease implements AutoCloseable {
         });
     job = held.job();
     run = held.run();
+  }
+
+  /// Records that the job has made progress since its last takeover.
+  public void forgetSetbacks() {
+    if (run.setbacks() > 0) {
+      renew(_ -> run.withoutSetbacks());
+    }
+  }
+
+  /// Marks the job as succeeded if a condition holds in the same transaction, and returns whether
+  /// it did.
+  public synchronized boolean succeedIf(Predicate<StorageTransaction> done) {
+    return storage.transact(transaction -> {
+      Job stored = readOwnedJob(transaction);
+      boolean ends = done.test(transaction);
+      if (ends) {
+        JobStore.end(transaction, stored, run.rows(), null);
+        JobStore.removeRun(transaction, stored.id());
+      }
+      return ends;
+    });
+  }
+
+  /// Lets another process take over at once. Only safe for a job that can be {@linkplain #seize
+  /// seized}.
+  public synchronized void release() {
+    close();
+    storage.update(transaction ->
+        JobStore.putRun(transaction, readOwnedJob(transaction).id(), run.leasedUntil(0)));
   }
 
   /// Marks the job as failed; its changes have no effect.

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,17 +48,20 @@ public final class Jobs implements AutoCloseable {
   private final CatalogCache catalogs;
   private final JobControl control;
   private final JobAttempt.Factory attempts;
+  private final BiConsumer<JobLease, BooleanSupplier> subscriptions;
   private final Duration leaseDuration;
   private final PhysicalClock clock;
   private final Runnable onSearch;
   private final CountDownLatch closed = new CountDownLatch(1);
 
+  /// @param subscriptions runs the job of a subscription, given whether the process is closing
   /// @param onSearch runs after each search for orphaned jobs, on the same thread
   public Jobs(
       Storage storage,
       CatalogCache catalogs,
       JobControl control,
       JobAttempt.Factory attempts,
+      BiConsumer<JobLease, BooleanSupplier> subscriptions,
       Duration leaseDuration,
       PhysicalClock clock,
       Runnable onSearch) {
@@ -65,6 +69,7 @@ public final class Jobs implements AutoCloseable {
     this.catalogs = catalogs;
     this.control = control;
     this.attempts = attempts;
+    this.subscriptions = subscriptions;
     this.leaseDuration = leaseDuration;
     this.clock = clock;
     this.onSearch = onSearch;
@@ -80,18 +85,33 @@ public final class Jobs implements AutoCloseable {
       while (!closed.await(
           leaseDuration.toMillis() / SEARCHES * SystemClock.INSTANCE.slowdown(),
           TimeUnit.MILLISECONDS)) {
-        try {
-          adoptOrphans();
-          onSearch.run();
-        } catch (HalcyonException | SqlError e) {
-          log.atDebug()
-              .addKeyValue("problem", e.getMessage())
-              .log("jobs and unused keys could not be looked for");
-        }
+        searchOnce(onSearch);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private void searchOnce(Runnable afterwards) {
+    try {
+      adoptOrphans();
+      afterwards.run();
+    } catch (HalcyonException | SqlError e) {
+      log.atDebug()
+          .addKeyValue("problem", e.getMessage())
+          .log("jobs and unused keys could not be looked for");
+    }
+  }
+
+  /// Starts the jobs that have no owner, without waiting for the next search. Never blocks.
+  public void adoptOrphansSoon() {
+    Thread.ofVirtual().name("halcyon-sql-jobs").start(() -> searchOnce(() -> {}));
+  }
+
+  /// Keeps a subscription's job from running until the result is closed and its lease has expired.
+  /// Returns null if the job has ended.
+  public @Nullable JobLease seize(int id) {
+    return JobLease.seize(storage, leaseDuration, id);
   }
 
   private void adoptOrphans() {
@@ -223,6 +243,10 @@ public final class Jobs implements AutoCloseable {
         .addKeyValue("rows", lease.run().rows())
         .log(job.resumed() == 0 ? "job begun" : "job taken over");
     try (lease) {
+      if (job.subscription() != 0) {
+        subscriptions.accept(lease, this::isClosed);
+        return null;
+      }
       SqlError problem = attempt(lease, cancelled);
       SqlError unstored = null;
       if (problem == null) {

@@ -12,6 +12,8 @@ import io.halcyon.sql.engine.schemachange.Backfills;
 import io.halcyon.sql.engine.schemachange.Jobs;
 import io.halcyon.sql.engine.schemachange.SchemaChangeRunner;
 import io.halcyon.sql.engine.schemachange.TablespaceMove;
+import io.halcyon.sql.engine.subscription.Sources;
+import io.halcyon.sql.engine.subscription.SubscriptionSetup;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.WriteAccess;
 import io.halcyon.sql.table.backfill.BackfillPlan;
@@ -27,6 +29,7 @@ import java.util.function.Supplier;
 record DdlRunner(
     Backfills backfills,
     Jobs jobs,
+    Sources sources,
     int database,
     Supplier<TransactionState> state,
     Runnable discardTransaction,
@@ -91,6 +94,8 @@ record DdlRunner(
       discardTransaction.run();
       jobs.run(statement, backfill, Job.Submitter.of(context, database), cancelled);
     } else {
+      new SubscriptionSetup(sources, jobs, transaction, context, cancelled)
+          .complete(statement, before);
       runner.complete(before, changed, null, context);
     }
     return changed.tag();

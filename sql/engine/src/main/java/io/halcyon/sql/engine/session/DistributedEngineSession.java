@@ -22,6 +22,7 @@ import io.halcyon.sql.engine.prepare.StatementPreparer;
 import io.halcyon.sql.engine.schemachange.Backfills;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.engine.schemachange.Jobs;
+import io.halcyon.sql.engine.subscription.Sources;
 import io.halcyon.sql.engine.transaction.Attempts;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.HalloweenProtection;
@@ -89,6 +90,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       Function<BooleanSupplier, DistributedSessionServices> openServices,
       Backfills backfills,
       Jobs jobs,
+      Sources sources,
       JobControl jobControl,
       AnalyzeRunner analyzer,
       ModificationCounts modifications,
@@ -106,7 +108,13 @@ public final class DistributedEngineSession implements EngineSession, StatementS
     this.services = openServices.apply(this::isCancelled);
     this.ddl =
         new DdlRunner(
-            backfills, jobs, database, () -> state, this::discardTransaction, this::isCancelled);
+            backfills,
+            jobs,
+            sources,
+            database,
+            () -> state,
+            this::discardTransaction,
+            this::isCancelled);
     this.dispatcher =
         new StatementDispatcher(
             this, ddl, analyzer, jobControl, transactions, statistics, clock, this::isCancelled);
@@ -414,6 +422,16 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   public boolean isCurrent(Prepared prepared, SessionContext context) {
     return translatingErrors(
         () -> ((CachedStatement) prepared).isCurrent(currentTransaction().snapshot(), context));
+  }
+
+  /// Returns the current transaction to a job that reads and writes rows without statements.
+  public EngineTransaction transactionForJob(SessionContext sessionContext) {
+    return translatingErrors(() -> {
+      EngineTransaction transaction = currentTransaction();
+      transaction.markUsed();
+      transaction.actAs(sessionContext);
+      return transaction;
+    });
   }
 
   @Override

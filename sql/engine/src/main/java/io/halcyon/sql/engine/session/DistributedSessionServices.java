@@ -26,6 +26,8 @@ import io.halcyon.sql.catalog.store.AdvisoryLockStore;
 import io.halcyon.sql.catalog.store.JobListing;
 import io.halcyon.sql.catalog.store.JobReport;
 import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.catalog.store.SubscriptionReport;
+import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.context.AdvisoryLock;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.ClusterLocks;
@@ -75,7 +77,7 @@ import org.jspecify.annotations.Nullable;
 /// privileges. All other calls are delegated to the SQL session's services. Owned by the session's
 /// thread.
 public final class DistributedSessionServices extends CatalogServices
-    implements JobListing, AdvisoryLockListing {
+    implements JobListing, SubscriptionReport.Listing, AdvisoryLockListing {
   private static final long PAUSE_MILLIS_MAX = 50;
   private static final String SESSION_LOCKS = "it has changed session-level advisory locks";
 
@@ -272,6 +274,17 @@ public final class DistributedSessionServices extends CatalogServices
   public List<AdvisoryLockStore.Granted> advisoryLocks(
       Predicate<AdvisoryLockStore.Granted> wanted) {
     return storage.readSnapshot(snapshot -> AdvisoryLockStore.granted(snapshot, wanted));
+  }
+
+  @Override
+  public List<SubscriptionReport> subscriptions() {
+    return SubscriptionReport.all(storage, view().snapshot(), superuser() && !readsPast);
+  }
+
+  @Override
+  public void resetSubscriptionStatistics(@Nullable Long oid) {
+    requirePresent("pg_stat_reset_subscription_stats");
+    SubscriptionStore.resetErrorCounts(storage, view().snapshot(), oid, nowMicros());
   }
 
   @Override

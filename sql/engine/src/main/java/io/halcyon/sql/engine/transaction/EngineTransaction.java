@@ -82,6 +82,7 @@ public final class EngineTransaction implements DdlTransaction {
   private @Nullable DdlSerializer ddlSerializer;
   private @Nullable TableModifier tableModifier;
   private @Nullable ShadowStorageLeases shadowStorage;
+  private final List<Runnable> endActions = new ArrayList<>();
   private TransactionMode mode;
   // The committed catalog; the next field adds the temporary objects.
   private CatalogSnapshot stored;
@@ -566,7 +567,15 @@ public final class EngineTransaction implements DdlTransaction {
       if (ddlSerializer != null) {
         ddlSerializer.close();
       }
+      while (!endActions.isEmpty()) {
+        endActions.removeFirst().run();
+      }
     }
+  }
+
+  /// Adds an action that runs when the transaction has ended, whether or not it has committed.
+  public void onEnd(Runnable action) {
+    endActions.add(action);
   }
 
   public DdlSerializer ddlSerializer() {

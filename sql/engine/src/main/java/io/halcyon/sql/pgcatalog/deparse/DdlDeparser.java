@@ -25,6 +25,7 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
@@ -253,6 +254,7 @@ public final class DdlDeparser {
           case "pg_class" -> found == null || found instanceof Relation;
           case "pg_database" -> found instanceof DatabaseDescriptor;
           case "pg_tablespace" -> found instanceof TablespaceDescriptor;
+          case "pg_subscription" -> found instanceof SubscriptionDescriptor;
           case "pg_publication" -> found instanceof PublicationDescriptor;
           case "pg_proc" -> found instanceof FunctionDescriptor;
           case "pg_collation" -> found instanceof CollationDescriptor;

@@ -56,6 +56,7 @@ record PrivilegeFunctionEvaluator(
       Set.of(
           "pg_reload_conf",
           "pg_stat_reset",
+          "pg_stat_reset_subscription_stats",
           "pg_stat_reset_single_table_counters",
           "pg_stat_statements_reset");
 

@@ -52,7 +52,7 @@ final class JobRows {
     } else if (run != null) {
       var _ =
           rows.set("rows_done", run.rows())
-              .set("fraction_completed", fraction(run))
+              .set("fraction_completed", job.subscription() == 0 ? fraction(run) : null)
               .set("error", run.trouble());
     }
   }

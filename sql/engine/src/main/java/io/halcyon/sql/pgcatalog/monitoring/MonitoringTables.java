@@ -18,6 +18,7 @@ public final class MonitoringTables implements SystemTableProvider {
             PgEmpty.tables(),
             PgLocks.tables(),
             JobRows.tables(),
+            SubscriptionRows.tables(),
             ReplicationRows.tables(),
             ActivityRows.tables())
         .flatMap(List::stream)

@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
@@ -110,6 +111,7 @@ final class PgServer {
   static long catalogOf(Descriptor descriptor) {
     return switch (descriptor) {
       case SchemaDescriptor _ -> 2615;
+      case SubscriptionDescriptor _ -> 6100;
       case PublicationDescriptor _ -> PgPublications.CATALOG;
       case DatabaseDescriptor _ -> 1262;
       case TablespaceDescriptor _ -> PgTablespaces.CATALOG;

@@ -1,0 +1,54 @@
+package io.halcyon.router.subscription;
+
+import io.halcyon.sql.subscription.ConnectionString;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.net.SocketOption;
+import java.util.concurrent.atomic.AtomicLong;
+import jdk.net.ExtendedSocketOptions;
+
+/// A socket that counts the bytes that it receives, because the driver hides the keepalive messages
+/// that show that a source is alive.
+final class SourceSocket extends Socket {
+  private final AtomicLong received;
+
+  SourceSocket(AtomicLong received) {
+    this.received = received;
+  }
+
+  /// Sets the times of TCP keepalive, which alone notices a lost source during a query or a copy.
+  void configureKeepAlive(ConnectionString connection) throws IOException {
+    set(ExtendedSocketOptions.TCP_KEEPIDLE, connection.get("keepalives_idle", "30"));
+    set(ExtendedSocketOptions.TCP_KEEPINTERVAL, connection.get("keepalives_interval", "10"));
+    set(ExtendedSocketOptions.TCP_KEEPCOUNT, connection.get("keepalives_count", "3"));
+  }
+
+  /// Zero means the system's default.
+  private void set(SocketOption<Integer> option, String digits) throws IOException {
+    int value = Integer.parseInt(digits);
+    if (value > 0 && supportedOptions().contains(option)) {
+      setOption(option, value);
+    }
+  }
+
+  @Override
+  public InputStream getInputStream() throws IOException {
+    return new FilterInputStream(super.getInputStream()) {
+      @Override
+      public int read() throws IOException {
+        int value = in.read();
+        received.addAndGet(value < 0 ? 0 : 1);
+        return value;
+      }
+
+      @Override
+      public int read(byte[] bytes, int offset, int length) throws IOException {
+        int count = in.read(bytes, offset, length);
+        received.addAndGet(Math.max(0, count));
+        return count;
+      }
+    };
+  }
+}

@@ -1,0 +1,242 @@
+package io.halcyon.sql.engine.apply;
+
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.auth.privilege.ReplicationRole;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.SubscriptionDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.AuditAndQuotaHook;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.Sessions;
+import io.halcyon.sql.engine.session.DistributedEngineSession;
+import io.halcyon.sql.engine.subscription.TargetTables;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.engine.transaction.HalloweenProtection;
+import io.halcyon.sql.engine.transaction.StatementStack;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.session.SilentClient;
+import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.session.Timeouts;
+import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.statement.RowSink;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.text.scalar.Calendar;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The session in which a subscription writes: its owner's, with `session_replication_role =
+/// replica`. Owned by the job's thread, except {@link #cancel}.
+final class ApplySession implements AutoCloseable {
+  /// Settings of the database or the role do not apply: a plain role may have chosen them.
+  private static final Map<String, String> SETTINGS =
+      Map.of(ReplicationRole.SETTING, "replica", "search_path", "pg_catalog");
+
+  private static final String SAVEPOINT = "apply";
+
+  private final DistributedEngineSession engine;
+  private final SqlSession session;
+  private final SubscriptionDescriptor subscription;
+  private final String owner;
+  private @Nullable EngineTransaction transaction;
+
+  /// @param catalog the subscription's database
+  ApplySession(
+      DistributedEngineSession engine,
+      CatalogSnapshot catalog,
+      SubscriptionDescriptor subscription,
+      PhysicalClock clock) {
+    this.engine = engine;
+    this.subscription = subscription;
+    this.owner = catalog.owner(subscription.id()).name();
+    this.session =
+        new SqlSession(
+            engine,
+            new Settings(owner, SETTINGS),
+            new Identity(
+                owner,
+                catalog.database().name(),
+                subscription.database(),
+                0,
+                true,
+                AuditAndQuotaHook.NONE),
+            () -> Calendar.ofUnixMillis(clock.wallMillis()),
+            Timeouts.NEVER,
+            Sessions.NONE,
+            PreparedMemory.ofHeap());
+  }
+
+  /// @throws SqlError 42501 unless a subscription's owner is a superuser
+  static void requireSuperuser(CatalogSnapshot catalog, SubscriptionDescriptor subscription) {
+    if (!PrivilegeChecker.of(catalog, catalog.owner(subscription.id()).name()).isSuperuser()) {
+      throw new SqlError(
+              SqlState.INSUFFICIENT_PRIVILEGE,
+              "the owner of subscription \"%s\" is not a superuser".formatted(subscription.name()))
+          .withHint("Choose another with ALTER SUBSCRIPTION ... OWNER TO.");
+    }
+  }
+
+  /// Begins a transaction. It takes no row locks, whose number is limited; its commit validates the
+  /// rows instead.
+  void begin() {
+    EngineTransaction begun = open();
+    begun.chooseLockingPolicy(true, false);
+    if (!begun.snapshot().owner(subscription.id()).name().equals(owner)) {
+      throw new CommitFence.Outdated();
+    }
+    requireSuperuser(begun.snapshot(), subscription);
+  }
+
+  private EngineTransaction open() {
+    run("BEGIN ISOLATION LEVEL SERIALIZABLE");
+    session.context().services().inputs().preventReplay("it belongs to a subscription");
+    transaction = engine.transactionForJob(session.context());
+    return transaction;
+  }
+
+  /// Disables the subscription in a transaction of its own, which its owner may always do.
+  ///
+  /// @param fence as for {@link #commit}
+  void disable(Consumer<StorageTransaction> fence) {
+    var _ = open();
+    run("ALTER SUBSCRIPTION " + QuotedName.of(subscription.name()) + " DISABLE");
+    commit(fence);
+  }
+
+  EngineTransaction transaction() {
+    return Objects.requireNonNull(transaction, "no transaction");
+  }
+
+  /// Commits.
+  ///
+  /// @param last adds the fence and the subscription's state to the transaction
+  void commit(Consumer<StorageTransaction> last) {
+    var _ =
+        engine.translatingErrors(() -> {
+          last.accept(transaction().storage());
+          return true;
+        });
+    run("COMMIT");
+    transaction = null;
+  }
+
+  void rollback() {
+    transaction = null;
+    run("ROLLBACK");
+  }
+
+  void run(String sql) {
+    session.query(sql, SilentClient.INSTANCE);
+  }
+
+  /// Sets whether deferrable constraints wait for the commit. Those that no longer do are checked.
+  void deferConstraints(boolean deferred) {
+    engine.setConstraints(List.of(), deferred, session.context());
+  }
+
+  /// Runs work, and undoes its writes if it fails for a reason other than a temporary one.
+  long atomically(LongSupplier work) {
+    engine.savepoint(SAVEPOINT);
+    try {
+      long result = work.getAsLong();
+      engine.release(SAVEPOINT);
+      return result;
+    } catch (SqlError e) {
+      if (!ApplyFailure.of(e).isTemporary()) {
+        engine.rollbackTo(SAVEPOINT);
+        engine.release(SAVEPOINT);
+      }
+      throw e;
+    }
+  }
+
+  /// Returns the local table for a published one. DDL on it waits for the transaction from now on.
+  TableDescriptor lock(String schema, String name) {
+    return engine.translatingErrors(() -> {
+      while (true) {
+        TableDescriptor table = find(schema, name);
+        if (transaction().lockTablesShared(List.of(table.id()), List.of(table.id()), false)) {
+          return table;
+        }
+      }
+    });
+  }
+
+  private TableDescriptor find(String schema, String name) {
+    try {
+      return TargetTables.require(transaction().snapshot(), schema, name);
+    } catch (SqlError e) {
+      if (!transaction().refreshCatalog()) {
+        throw e;
+      }
+      return TargetTables.require(transaction().snapshot(), schema, name);
+    }
+  }
+
+  /// Returns whether a table's values may be stored only in its tablespace.
+  boolean isPinned(TableDescriptor table) {
+    return Lists.any(
+        transaction().snapshot().partitions().subtree(table), each -> each.group() != 0);
+  }
+
+  /// Runs work that evaluates the expressions of a table, as a statement on that table does.
+  <R> R evaluating(TableDescriptor table, Function<EvaluationContext, R> work) {
+    return engine.translatingErrors(() -> {
+      SessionContext own = session.context();
+      try (MemoryBudget budget = engine.memory()) {
+        var frame =
+            new StatementStack.StatementFrame(
+                true, Reach.WRITES, own, new HalloweenProtection(budget));
+        frame.targets(id -> id == table.id());
+        EvaluationContext context =
+            new Executor(transaction().tables(), budget)
+                .context(engine.withServices(own, transaction()), List.of());
+        return transaction().statementStack().run(frame, () -> work.apply(context));
+      }
+    });
+  }
+
+  /// Within {@link #evaluating}, runs work as a table's owner. Defaults and domains are that role's
+  /// code, which must get neither a superuser's privileges nor this session's settings.
+  <R> R asOwnerOf(
+      TableDescriptor table, EvaluationContext context, Function<EvaluationContext, R> work) {
+    String role = transaction().snapshot().owner(table.id()).name();
+    if (role.equals(owner)) {
+      return work.apply(context);
+    }
+    SessionContext own = context.session();
+    return session
+        .settings()
+        .runAndRestore(
+            () -> own.services().runAs(role, own, other -> work.apply(context.in(other))));
+  }
+
+  /// Opens a table for a copy of all its columns but the generated ones.
+  RowSink insertInto(String schema, String name) {
+    return engine.insertInto(List.of(schema, name), List.of(), session.context());
+  }
+
+  /// Makes the current call and all later ones fail. Any thread may call it.
+  void cancel() {
+    engine.cancel();
+  }
+
+  @Override
+  public void close() {
+    session.close();
+  }
+}

@@ -1,0 +1,238 @@
+package io.halcyon.sql.engine.apply;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.subscription.StreamMessage;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.dml.TableModifier;
+import io.halcyon.sql.table.dml.Triggers;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Applies consecutive changes of one table as one statement. It reads all affected rows at once,
+/// performs the changes on them in memory and in order, and writes only the difference. A row that
+/// changes a thousand times is thus written once. Serves one statement.
+final class NetChanges {
+  private final ApplySession session;
+  private final TableDescriptor table;
+  private final ColumnMatch columns;
+  private final RowFinder finder;
+  private final EvaluationContext context;
+
+  // The rows that exist after the changes so far, by key.
+  private final Map<Bytes, Deque<ChangedRow>> live = new HashMap<>();
+  private final List<ChangedRow> touched = new ArrayList<>();
+  private long missingRows;
+
+  /// A change with local rows.
+  private record Parsed(
+      @Nullable Object @Nullable [] oldRow,
+      @Nullable Object @Nullable [] newRow,
+      Set<Integer> unchanged) {}
+
+  /// One row before and after the changes.
+  private static final class ChangedRow {
+    // Followed by its stored value; null for a new row.
+    private final @Nullable Object @Nullable [] before;
+    // Null for a deleted row.
+    private @Nullable Object @Nullable [] after;
+    private boolean changed;
+
+    ChangedRow(@Nullable Object @Nullable [] before, @Nullable Object[] after) {
+      this.before = before;
+      this.after = after;
+    }
+  }
+
+  NetChanges(
+      ApplySession session,
+      TableDescriptor table,
+      StreamMessage.SourceTable source,
+      EvaluationContext context) {
+    this.session = session;
+    this.table = table;
+    this.context = context;
+    this.columns = new ColumnMatch(table, source.schema(), source.columns());
+    this.finder =
+        new RowFinder(
+            session.transaction(),
+            table,
+            source,
+            Lists.map(source.identity(), columns.ordinals()::get),
+            context);
+  }
+
+  /// Returns how many updates and deletes have found no row.
+  ///
+  /// @throws SqlError if the changes cannot be applied together; they may succeed in smaller parts
+  long apply(List<StreamMessage.RowChange> changes) {
+    TableModifier modifier = session.transaction().tableModifier();
+    modifier.beginStatement(context);
+    modifier.registerWrite(table);
+    List<Parsed> parsed = session.asOwnerOf(table, context, owner -> parse(changes, owner));
+    boolean searches = Lists.any(parsed, each -> each.oldRow() != null);
+    if (searches) {
+      read(parsed);
+    }
+    for (Parsed change : parsed) {
+      @Nullable Object[] oldRow = change.oldRow();
+      ChangedRow row = oldRow == null ? inserted(change) : changed(oldRow, change);
+      if (row != null && searches) {
+        makeLive(row);
+      }
+    }
+    write(modifier.triggers());
+    modifier.endStatement(session.transaction().statementStack()::markRowsDone);
+    return missingRows;
+  }
+
+  private List<Parsed> parse(List<StreamMessage.RowChange> changes, EvaluationContext owner) {
+    Function<List<@Nullable String>, @Nullable Object[]> parser = columns.parser(owner.session());
+    List<Parsed> parsed = new ArrayList<>();
+    for (StreamMessage.RowChange change : changes) {
+      StreamMessage.Tuple oldTuple = change.oldRow();
+      StreamMessage.Tuple newTuple = change.newRow();
+      @Nullable Object[] newRow = newTuple == null ? null : parser.apply(newTuple.texts());
+      @Nullable Object[] oldRow = null;
+      if (oldTuple != null) {
+        oldRow = oldTuple.equals(newTuple) ? newRow : parser.apply(oldTuple.texts());
+      }
+      parsed.add(new Parsed(oldRow, newRow, newTuple == null ? Set.of() : newTuple.unchanged()));
+    }
+    return parsed;
+  }
+
+  private void read(List<Parsed> changes) {
+    Map<Bytes, RowFinder.Search> searches = new LinkedHashMap<>();
+    for (Parsed change : changes) {
+      @Nullable Object[] oldRow = change.oldRow();
+      if (oldRow != null) {
+        searches.merge(
+            finder.keyOf(oldRow),
+            new RowFinder.Search(oldRow, 1),
+            (first, _) -> new RowFinder.Search(first.row(), first.countMax() + 1));
+      }
+    }
+    finder.find(
+        searches,
+        (key, row) ->
+            live.computeIfAbsent(key, _ -> new ArrayDeque<>())
+                .add(new ChangedRow(row, Arrays.copyOf(row, table.columns().size()))));
+  }
+
+  private ChangedRow inserted(Parsed change) {
+    // A row filter turns an update into an insert if the row has begun to match.
+    if (!change.unchanged().isEmpty()) {
+      throw new SqlError(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "the publisher has sent a new row without one of its large values")
+          .withHint("A table with a row filter and large values needs REPLICA IDENTITY FULL.");
+    }
+    ChangedRow row = new ChangedRow(null, Objects.requireNonNull(change.newRow()));
+    touch(row);
+    return row;
+  }
+
+  /// Updates or deletes one of the rows that have a key. Returns null if there is none.
+  private @Nullable ChangedRow changed(@Nullable Object[] oldRow, Parsed change) {
+    Deque<ChangedRow> equal = live.get(finder.keyOf(oldRow));
+    ChangedRow row = equal == null ? null : equal.poll();
+    if (row == null) {
+      missingRows++;
+      return null;
+    }
+    @Nullable Object[] values = change.newRow();
+    if (values == null) {
+      row.after = null;
+    } else {
+      @Nullable Object[] after = Objects.requireNonNull(row.after);
+      List<Integer> ordinals = columns.ordinals();
+      for (int i = 0; i < ordinals.size(); i++) {
+        if (!change.unchanged().contains(i)) {
+          after[ordinals.get(i)] = values[ordinals.get(i)];
+        }
+      }
+    }
+    touch(row);
+    return row;
+  }
+
+  private void touch(ChangedRow row) {
+    if (!row.changed) {
+      row.changed = true;
+      touched.add(row);
+    }
+  }
+
+  /// Lets later changes find a row. A later delete must not hide a duplicate key from the writer.
+  private void makeLive(ChangedRow row) {
+    @Nullable Object[] after = row.after;
+    if (after == null) {
+      return;
+    }
+    Deque<ChangedRow> equal = live.computeIfAbsent(finder.keyOf(after), _ -> new ArrayDeque<>());
+    if (finder.isUnique() && !equal.isEmpty()) {
+      throw new SqlError(SqlState.UNIQUE_VIOLATION, "duplicate key value");
+    }
+    equal.add(row);
+  }
+
+  /// Deletes come first and inserts last, so that each frees its unique keys for the next.
+  private void write(Triggers writer) {
+    List<@Nullable Object[]> deleted = new ArrayList<>();
+    List<@Nullable Object[]> updatedFrom = new ArrayList<>();
+    List<@Nullable Object[]> updatedTo = new ArrayList<>();
+    List<@Nullable Object[]> inserted = new ArrayList<>();
+    for (ChangedRow row : touched) {
+      @Nullable Object[] before = row.before;
+      @Nullable Object[] after = row.after;
+      if (before != null && after != null) {
+        updatedFrom.add(before);
+        updatedTo.add(after);
+      } else if (before != null) {
+        deleted.add(before);
+      } else if (after != null) {
+        inserted.add(after);
+      }
+    }
+    List<OutputColumn> stored =
+        session.transaction().tableModifier().relationWithStoredValues(table).outputs();
+    if (!deleted.isEmpty()) {
+      var _ = writer.delete(table, Batches.of(deleted, stored));
+    }
+    if (!updatedFrom.isEmpty()) {
+      Batch after = Batches.of(updatedTo, table.relation("").outputs());
+      var _ =
+          writer.update(
+              table,
+              Batches.of(updatedFrom, stored),
+              after,
+              Set.copyOf(columns.ordinals()),
+              _ -> {});
+    }
+    if (!inserted.isEmpty()) {
+      TableLayout layout = session.transaction().layout(table.id());
+      Batch rows =
+          session.asOwnerOf(
+              table, context, owner -> columns.withDefaults(inserted, layout, _ -> true, owner));
+      var _ = writer.insert(table, rows, _ -> {});
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package io.halcyon.sql.engine.apply;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.SubscriptionDescriptor;
+import io.halcyon.sql.catalog.store.SubscriptionProgress;
+import io.halcyon.sql.catalog.store.SubscriptionStore;
+import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import io.halcyon.sql.engine.schemachange.JobLease;
+import io.halcyon.sql.engine.session.DistributedEngineSession;
+import io.halcyon.sql.engine.subscription.Sources;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.subscription.Watchdog;
+import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.value.Lsn;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the job of a subscription for as long as this process holds its lease. It makes one attempt
+/// after another, each from the stored state, and stores their errors. The job ends when the
+/// subscription is disabled. Owned by the job's thread.
+public final class SubscriptionWorker {
+  private static final Logger log = LoggerFactory.getLogger(SubscriptionWorker.class);
+  private static final Duration DEFINITION_POLL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration TEMPORARY_ERROR_PAUSE = Duration.ofSeconds(1);
+
+  /// As PostgreSQL's `wal_retrieve_retry_interval`.
+  private static final Duration ERROR_PAUSE = Duration.ofSeconds(5);
+
+  private static final Duration IDLE_PAUSE = Duration.ofMinutes(1);
+
+  private final Storage storage;
+  private final CatalogCache catalogs;
+  private final Sources sources;
+  private final IntFunction<DistributedEngineSession> sessions;
+  private final PhysicalClock clock;
+  private final JobLease lease;
+  private final BooleanSupplier closed;
+  private final int id;
+
+  // The last error that was logged, without its time.
+  private String logged = "";
+
+  // When a watchdog has last read the definition.
+  private volatile long polledNanos;
+
+  /// @param sessions opens a session on a database
+  /// @param closed whether the process is shutting down; called by any thread
+  public SubscriptionWorker(
+      Storage storage,
+      CatalogCache catalogs,
+      Sources sources,
+      IntFunction<DistributedEngineSession> sessions,
+      PhysicalClock clock,
+      JobLease lease,
+      BooleanSupplier closed) {
+    this.storage = storage;
+    this.catalogs = catalogs;
+    this.sources = sources;
+    this.sessions = sessions;
+    this.clock = clock;
+    this.lease = lease;
+    this.closed = closed;
+    this.id = lease.job().subscription();
+    this.polledNanos = clock.monotonicNanos();
+  }
+
+  /// Returns when the job has ended or the process is shutting down.
+  ///
+  /// @throws JobLease.Lost if the job has passed to another process
+  public void run() {
+    while (!closed.getAsBoolean()) {
+      lease.requireHeld();
+      try {
+        SubscriptionDescriptor subscription =
+            storage.<@Nullable SubscriptionDescriptor>readSnapshot(this::definitionIfEnabled);
+        if (subscription != null) {
+          attempt(new CommitFence(storage, lease, subscription));
+        } else if (lease.succeedIf(transaction -> definitionIfEnabled(transaction) == null)) {
+          return;
+        }
+      } catch (CommitFence.Outdated e) {
+        log.atDebug().addKeyValue("job", lease.job().id()).log("subscription changed");
+      } catch (HalcyonException | SqlError e) {
+        log.atDebug()
+            .addKeyValue("problem", e.getMessage())
+            .log("the state of a subscription could not be read or stored");
+        LockWaitTimeout.sleep(TEMPORARY_ERROR_PAUSE);
+      }
+    }
+    // The job writes only behind its fence, so the next owner need not wait.
+    lease.release();
+  }
+
+  private @Nullable SubscriptionDescriptor definitionIfEnabled(StorageTransaction transaction) {
+    SubscriptionDescriptor subscription = SubscriptionStore.definition(transaction, id);
+    return subscription != null && subscription.enabled() ? subscription : null;
+  }
+
+  private void attempt(CommitFence fence) {
+    SubscriptionDescriptor subscription = fence.subscription();
+    CatalogSnapshot catalog = catalogs.current().in(subscription.database());
+    SubscriptionAttempt attempt = new SubscriptionAttempt(fence, catalog, clock);
+    try (Watchdog watchdog = Watchdog.start(() -> mustStop(fence))) {
+      if (!attempt.copies() && !subscription.options().follow()) {
+        fence.changeProgress(stored -> stored.copying(subscription.revision(), null));
+        lease.forgetSetbacks();
+        watchdog.await(IDLE_PAUSE);
+        return;
+      }
+      try (ApplySession session = open(catalog, subscription)) {
+        watchdog.onFired(session::cancel);
+        ApplySession.requireSuperuser(catalog, subscription);
+        sources.with(
+            subscription, watchdog, source -> attempt.run(source, session, watchdog::hasFired));
+      } catch (JobLease.Lost | CommitFence.Outdated e) {
+        throw e;
+      } catch (RuntimeException e) {
+        if (!watchdog.hasFired()) {
+          watchdog.await(onFailure(fence, catalog, e, attempt.copies()));
+        }
+      }
+    }
+  }
+
+  private ApplySession open(CatalogSnapshot catalog, SubscriptionDescriptor subscription) {
+    return new ApplySession(sessions.apply(subscription.database()), catalog, subscription, clock);
+  }
+
+  /// Ends an attempt early. The fence, not this check, keeps it from committing.
+  private boolean mustStop(CommitFence fence) {
+    if (closed.getAsBoolean() || lease.isLost()) {
+      return true;
+    }
+    if (clock.monotonicNanos() - polledNanos < DEFINITION_POLL_INTERVAL.toNanos()) {
+      return false;
+    }
+    polledNanos = clock.monotonicNanos();
+    try {
+      return !storage.readSnapshot(fence::isCurrent);
+    } catch (HalcyonException e) {
+      // A copy may outlast a failover of the catalog's shard.
+      return false;
+    }
+  }
+
+  /// Stores an error, and returns how long to wait before the next attempt.
+  private Duration onFailure(
+      CommitFence fence, CatalogSnapshot catalog, RuntimeException thrown, boolean inCopy) {
+    SubscriptionDescriptor subscription = fence.subscription();
+    ApplyFailure failure = ApplyFailure.of(thrown);
+    SubscriptionProgress.Problem problem =
+        failure.toProblem(subscription.revision(), Calendar.ofUnixMillis(clock.wallMillis()));
+    logOnce(subscription, problem, thrown);
+    fence.changeProgress(stored -> stored.failed(problem, inCopy));
+    lease.forgetSetbacks();
+    if (!failure.isTemporary() && subscription.options().disableOnError()) {
+      try (ApplySession session = open(catalog, subscription)) {
+        session.disable(fence::require);
+      }
+    }
+    return failure.isTemporary() ? TEMPORARY_ERROR_PAUSE : ERROR_PAUSE;
+  }
+
+  /// Omits the message and the key, which may quote rows.
+  private void logOnce(
+      SubscriptionDescriptor subscription,
+      SubscriptionProgress.Problem problem,
+      RuntimeException thrown) {
+    String summary = problem.revision() + " " + problem.sqlState() + " " + problem.finishLsn();
+    if (summary.equals(logged)) {
+      return;
+    }
+    logged = summary;
+    boolean expected =
+        thrown instanceof ApplyFailure
+            || thrown instanceof SqlError
+            || thrown instanceof HalcyonException;
+    log.atWarn()
+        .addKeyValue("subscription", subscription.name())
+        .addKeyValue("sqlstate", problem.sqlState())
+        .addKeyValue("table", Objects.requireNonNullElse(problem.table(), ""))
+        .addKeyValue("lsn", new Lsn(problem.finishLsn()))
+        .setCause(expected ? null : thrown)
+        .log(
+            problem.temporary()
+                ? "subscription interrupted; halcyon_subscriptions has the error"
+                : "subscription stopped; halcyon_subscriptions has the error");
+  }
+}
