@@ -13,6 +13,7 @@ import io.halcyon.sql.plan.optimizer.PlanCacheMode;
 import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.text.Trigrams;
 import io.halcyon.sql.text.scalar.Encoding;
+import io.halcyon.sql.text.scalar.XmlText;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Collections;
@@ -178,6 +179,8 @@ public final class SettingValues {
       "off",
       "transaction_timeout",
       "0",
+      XmlText.SETTING,
+      "content",
     };
     for (int i = 0; i < defaults.length; i += 2) {
       DEFAULTS.put(defaults[i], defaults[i + 1]);
@@ -209,8 +212,7 @@ public final class SettingValues {
   /// Returns whether setting this parameter raises a "no effect" notice. Parameters that `pg_dump`
   /// sets are exempt.
   public static boolean needsNotice(String name) {
-    return isIgnored(name)
-        && !name.matches("(?i)xmloption|synchronize_seqscans|escape_string_warning");
+    return isIgnored(name) && !name.matches("(?i)synchronize_seqscans|escape_string_warning");
   }
 
   /// Returns whether a setting is accepted and has no effect.

@@ -106,6 +106,7 @@ public final class AnswerCorpus {
           "acting",
           "policies",
           "publications",
+          "scalars",
           "through",
           "partitions",
           "shared",

@@ -127,6 +127,6 @@ class NoticesTest {
   void whatThereIsNotFailsAtOnce() {
     assertThat(sql.ask("create extension postgis").lines().toString())
         .contains("0A000", "These are built in: amcheck, pgcrypto");
-    assertThat(sql.ask("create table t (at point)").lines().toString()).contains("0A000", "point");
+    assertThat(sql.ask("create table t (at box)").lines().toString()).contains("0A000", "box");
   }
 }

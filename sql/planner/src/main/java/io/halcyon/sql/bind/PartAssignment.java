@@ -26,6 +26,10 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
   private static final Function OF_JSONB = function("jsonb_assign");
   private static final Function OF_PATH = function("path_assign");
 
+  private static final Function COORDINATE =
+      Function.internal(
+          "point_coordinate", "point_coordinate", true, Function.Volatility.IMMUTABLE, List.of());
+
   private static Function function(String name) {
     return Function.internal(name, name, false, Function.Volatility.IMMUTABLE, List.of());
   }
@@ -127,6 +131,9 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
     if (isField(step)) {
       return whole.fields().get(fieldIndex(whole, step)).type().declaredAs(null);
     }
+    if (whole.equals(Types.POINT) && isSlice(step)) {
+      throw sliceOfPoint();
+    }
     for (Accessor subscript : step.path()) {
       if (subscript instanceof Accessor.Slice && whole.equals(Types.JSONB)) {
         throw new SqlError(
@@ -168,6 +175,22 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
       }
     }
     return arguments;
+  }
+
+  /// Binds `point[subscript]`, which is NULL unless there is one subscript, and that is 0 or 1.
+  BoundExpression coordinate(BoundExpression point, List<Accessor> path, Position at) {
+    if (Lists.any(path, Accessor.Slice.class::isInstance)) {
+      throw sliceOfPoint();
+    }
+    return path.size() == 1 && path.getFirst() instanceof Accessor.Element(Expression written)
+        ? new BoundExpression.Call(
+            at, COORDINATE, Types.FLOAT8, -1, List.of(point, expressions.index(written)), false)
+        : new BoundExpression.Constant(at, Types.FLOAT8, -1, null);
+  }
+
+  private static SqlError sliceOfPoint() {
+    return new SqlError(
+        SqlState.FEATURE_NOT_SUPPORTED, "slices of fixed-length arrays not implemented");
   }
 
   /// Binds the subscript of an `hstore`.
@@ -224,6 +247,9 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
   public static SqlType partOf(SqlType whole, Position at) {
     if (whole.equals(Types.HSTORE)) {
       return Types.TEXT;
+    }
+    if (whole.equals(Types.POINT)) {
+      return Types.FLOAT8;
     }
     if (!whole.equals(Types.JSONB) && !whole.isArray()) {
       throw new SqlError(

@@ -263,6 +263,10 @@ final class ValueBinder {
             throw SqlError.unsupported("expansion of a row", indirection.at());
       }
     }
+    if (base.type().equals(Types.POINT)) {
+      return new PartAssignment(context, expressions)
+          .coordinate(base, subscripts, indirection.at());
+    }
     if (base.type().equals(Types.HSTORE)) {
       BoundExpression key =
           new PartAssignment(context, expressions).hstoreKey(subscripts, indirection.at());

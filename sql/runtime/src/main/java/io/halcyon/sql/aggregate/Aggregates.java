@@ -5,6 +5,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.kernel.Intervals;
+import io.halcyon.sql.kernel.MoneyFunctions;
 import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -118,6 +119,7 @@ public final class Aggregates {
       case "numeric" -> new NumericSum(false);
       case "float4" -> new FloatSum(true);
       case "float8" -> new FloatSum(false);
+      case "money" -> new Fold((left, right) -> MoneyFunctions.add((Long) left, (Long) right));
       case "vector" ->
           new Fold((left, right) -> ((DenseVector) left).combine((DenseVector) right, Double::sum));
       case "interval" ->

@@ -5,6 +5,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.kernel.JsonBuild;
+import io.halcyon.sql.text.scalar.XmlText;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Bytes;
@@ -28,6 +29,7 @@ final class Collections {
           "array_agg",
           "range_agg",
           "string_agg",
+          "xmlagg",
           "json_agg",
           "jsonb_agg",
           "json_object_agg",
@@ -40,6 +42,7 @@ final class Collections {
       case "array_agg" -> collected(call, rows -> arrayOf(rows, call));
       case "range_agg" -> collected(call, Collections::union);
       case "string_agg" -> collected(call, Collections::joined);
+      case "xmlagg" -> collected(call, Collections::xml);
       case "json_agg" -> collected(call, rows -> jsonArray(rows, call));
       case "jsonb_agg" -> collected(call, rows -> jsonbArray(rows, call));
       case "json_object_agg" -> collected(call, rows -> jsonObject(rows, call));
@@ -72,6 +75,12 @@ final class Collections {
     return given.isEmpty()
         ? null
         : Multirange.of(given.stream().flatMap(each -> each.parts().stream()).toList());
+  }
+
+  private static @Nullable Object xml(List<@Nullable Object[]> rows) {
+    List<String> given =
+        rows.stream().map(row -> (String) row[0]).filter(Objects::nonNull).toList();
+    return given.isEmpty() ? null : XmlText.concatenated(given);
   }
 
   private static @Nullable Object joined(List<@Nullable Object[]> rows) {

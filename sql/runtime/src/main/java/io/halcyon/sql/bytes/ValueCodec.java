@@ -19,6 +19,7 @@ import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Multirange;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.ParsedQuery;
+import io.halcyon.sql.value.Point;
 import io.halcyon.sql.value.Range;
 import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
@@ -42,8 +43,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | type | bytes |
 /// |---|---|
-/// | string types, json | UTF-8 |
-/// | bytea | unchanged |
+/// | string types, json, xml | UTF-8 |
+/// | bytea, macaddr, macaddr8 | unchanged |
+/// | point | see {@link Point#toBytes} |
 /// | tsvector, tsquery | see {@link SearchBytes} |
 /// | inet, cidr | see {@link io.halcyon.sql.value.Network} |
 /// | uuid | 16 |
@@ -73,6 +75,10 @@ public final class ValueCodec {
           "bytea",
           "inet",
           "cidr",
+          "macaddr",
+          "macaddr8",
+          "point",
+          "xml",
           "uuid",
           "vector",
           "numeric",
@@ -134,6 +140,7 @@ public final class ValueCodec {
       case ParsedQuery query -> out.utf8(query.toString());
       case Json json -> out.utf8(JsonText.write(json));
       case BitString(String digits) -> out.utf8(digits);
+      case Point point -> out.bytes(point.toBytes());
       case TsVector vector -> out.bytes(SearchBytes.write(vector));
       case TsQuery query -> out.bytes(SearchBytes.write(query));
       case SqlArray array ->
@@ -252,7 +259,8 @@ public final class ValueCodec {
       return CompositeCodec.read(type, in);
     }
     return switch (type.name()) {
-      case "bytea", "inet", "cidr" -> new Bytes(in.rest());
+      case "bytea", "inet", "cidr", "macaddr", "macaddr8" -> new Bytes(in.rest());
+      case "point" -> Point.read(ByteBuffer.wrap(in.rest()));
       case "uuid" -> new UUID(in.fixed64(), in.fixed64());
       case "numeric" -> numeric(in);
       case "vector" -> DenseVector.read(ByteBuffer.wrap(in.rest()));

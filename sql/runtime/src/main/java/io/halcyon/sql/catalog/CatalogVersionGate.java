@@ -161,6 +161,7 @@ public final class CatalogVersionGate {
       case PublicationDescriptor _, SubscriptionDescriptor _ -> LOGICAL_REPLICATION;
       case RoleDescriptor role when role.is(RoleDescriptor.Attribute.REPLICATION) ->
           LOGICAL_REPLICATION;
+      case Descriptor _ when ScalarTypeUse.in(object) -> LOGICAL_REPLICATION;
       case TableDescriptor table when !table.replication().equals(TableReplication.DEFAULT) ->
           LOGICAL_REPLICATION;
       case Descriptor _ when ContainerTypeUse.in(object) -> CONTAINER_TYPES;

@@ -37,6 +37,8 @@ public final class PartitionHash {
           Types.NAME,
           Types.CITEXT,
           Types.BYTEA,
+          Types.MACADDR,
+          Types.MACADDR8,
           Types.UUID,
           Types.DATE,
           Types.TIME,

@@ -7,6 +7,7 @@ import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.TypeCodec;
 import io.halcyon.sql.bytes.ValueCodec;
+import io.halcyon.sql.catalog.ScalarTypeUse;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Extension;
@@ -71,6 +72,7 @@ public final class ExpressionCodec {
   /// @param width the number of input columns
   public static boolean writes(BoundExpression expression, int width) {
     return writes(expression, width, 0)
+        && ScalarTypeUse.isKnownToAllNodes(expression)
         && (!needsVersion14(expression) || provesVersion14(expression));
   }
 

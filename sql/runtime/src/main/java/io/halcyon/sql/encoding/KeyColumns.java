@@ -8,6 +8,7 @@ import io.halcyon.core.key.TimeTzKey;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.CollatedText;
 import io.halcyon.sql.value.Cube;
@@ -16,6 +17,7 @@ import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.LetterCase;
 import io.halcyon.sql.value.Numeric;
+import io.halcyon.sql.value.Point;
 import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
@@ -54,11 +56,12 @@ public final class KeyColumns {
     return switch (type.name()) {
       case "bool" -> Scalar.BOOL;
       case "int2", "int4", "date" -> Scalar.INT4;
-      case "int8", "xid8", "time", "timestamp", "timestamptz" -> Scalar.INT8;
+      case "int8", "xid8", "time", "timestamp", "timestamptz", "money" -> Scalar.INT8;
       case "float4", "float8" -> Scalar.FLOAT8;
       case "numeric" -> Scalar.NUMERIC;
       case "text", "varchar", "bpchar", "name", "char", "citext" -> Scalar.TEXT;
       case "bytea", "inet", "cidr", "jsonb", "hstore", "vector" -> Scalar.BYTEA;
+      case "macaddr", "macaddr8", "bit", "varbit", "point" -> Scalar.BYTEA;
       case "uuid" -> Scalar.UUID;
       case "ltree" -> Scalar.TEXT;
       case "cube" -> Scalar.BYTEA;
@@ -79,6 +82,9 @@ public final class KeyColumns {
         && !type.hasLinguisticOrder()
         && !type.equals(Types.JSONB)
         && !type.equals(Types.HSTORE)
+        && !type.equals(Types.BIT)
+        && !type.equals(Types.VARBIT)
+        && !type.equals(Types.POINT)
         && !type.equals(Types.BPCHAR)
         && !type.equals(Types.CUBE)
         && !type.equals(Types.CITEXT);
@@ -101,6 +107,8 @@ public final class KeyColumns {
     return switch (value) {
       case Numeric numeric -> numericKey(numeric);
       case DenseVector vector -> vector.toKey();
+      case BitString bits -> bits.toKey();
+      case Point point -> point.toKey();
       case Bytes(byte[] bytes) -> bytes;
       case Ranges ranges -> RangeKeys.of(type, ranges);
       case Row row -> CompositeKeys.of(type, row);

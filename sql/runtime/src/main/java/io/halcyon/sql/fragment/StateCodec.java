@@ -12,6 +12,7 @@ import io.halcyon.sql.value.Cube;
 import io.halcyon.sql.value.DenseVector;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Numeric;
+import io.halcyon.sql.value.Point;
 import io.halcyon.sql.value.TimeWithZone;
 import io.halcyon.sql.value.TsQuery;
 import io.halcyon.sql.value.TsVector;
@@ -101,6 +102,7 @@ public final class StateCodec {
       case Numeric _ -> Types.byOid(Types.NUMERIC_OID);
       case Bytes _ -> Types.BYTEA;
       case UUID _ -> Types.UUID;
+      case Point _ -> Types.POINT;
       case DenseVector _ -> Types.VECTOR;
       case Cube _ -> Types.CUBE;
       case Interval _ -> Types.byOid(Types.INTERVAL_OID);

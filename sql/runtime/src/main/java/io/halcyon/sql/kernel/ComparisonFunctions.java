@@ -37,6 +37,7 @@ final class ComparisonFunctions {
           "int84",
           "oid",
           "xid8",
+          "cash_",
           "date_",
           "time_",
           "timestamp_");
@@ -50,6 +51,8 @@ final class ComparisonFunctions {
           Map.entry("bytea", Types.BYTEA),
           Map.entry("network_", Types.INET),
           Map.entry("pg_lsn_", Types.LSN),
+          Map.entry("macaddr_", Types.MACADDR),
+          Map.entry("macaddr8_", Types.MACADDR8),
           Map.entry("uuid_", Types.UUID),
           Map.entry("vector_", Types.VECTOR),
           Map.entry("cube_", Types.CUBE),

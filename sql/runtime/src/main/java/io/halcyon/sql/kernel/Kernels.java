@@ -55,6 +55,10 @@ public final class Kernels {
     HashFunctions.define(TABLE);
     UuidFunctions.define(TABLE);
     NetworkFunctions.define(TABLE);
+    MacAddressFunctions.define(TABLE);
+    MoneyFunctions.define(TABLE);
+    PointFunctions.define(TABLE);
+    XmlFunctions.define(TABLE);
     BitFunctions.define(TABLE);
     VectorFunctions.define(TABLE);
     FormatFunctions.define(TABLE);

@@ -31,10 +31,13 @@ public final class PartFunctions {
         types -> (a, session) -> new PathAssignment(a, session).applyTo(types.result()));
   }
 
-  /// Returns an array or a `jsonb` document with one part replaced.
+  /// Returns an array, a point or a `jsonb` document with one part replaced.
   ///
   /// @param a the container, the new value, and the subscripts
-  static Object withPart(SqlType type, @Nullable Object[] a) {
+  static @Nullable Object withPart(SqlType type, @Nullable Object[] a) {
+    if (type.equals(Types.POINT)) {
+      return PointFunctions.assigned(a);
+    }
     if (type.equals(Types.HSTORE)) {
       return HstoreFunctions.assigned(a);
     }

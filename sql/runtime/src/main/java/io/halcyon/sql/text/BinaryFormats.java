@@ -9,7 +9,9 @@ import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.jsonpath.JsonPath;
 import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.text.scalar.JsonText;
+import io.halcyon.sql.text.scalar.MacAddressText;
 import io.halcyon.sql.text.scalar.StringText;
+import io.halcyon.sql.text.scalar.XmlText;
 import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
@@ -24,6 +26,7 @@ import io.halcyon.sql.value.Lsn;
 import io.halcyon.sql.value.Network;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.ParsedQuery;
+import io.halcyon.sql.value.Point;
 import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
@@ -75,6 +78,7 @@ public final class BinaryFormats {
       case String path when type.equals(Types.LTREE) -> versioned(encoding.encode(path));
       case ParsedQuery query -> versioned(encoding.encode(query.toString()));
       case Cube cube -> cube.toBytes();
+      case String text when type.equals(Types.XML) -> encoding.encode(XmlText.write(text));
       case String text -> encoding.encode(text);
       case Bytes bytes when Types.isNetwork(type) -> network(type, Network.of(bytes));
       case Bytes(byte[] bytes) -> bytes;
@@ -96,6 +100,7 @@ public final class BinaryFormats {
       case Row row -> row(type, row, encoding);
       case Ranges ranges -> BinaryRanges.write(RangeType.of(type), ranges, encoding);
       case BitString bits -> bits(bits);
+      case Point point -> point.toBytes();
       case TsVector vector -> SearchBytes.write(vector);
       case TsQuery query -> SearchBytes.write(query);
       case JsonPath path -> versioned(encoding.encode(path.toString()));
@@ -107,7 +112,7 @@ public final class BinaryFormats {
     boolean wide =
         switch (type.oid()) {
           case Types.INT8_OID, Types.TIME_OID, Types.TIMESTAMP_OID, Types.TIMESTAMPTZ_OID -> true;
-          case Types.XID8_OID -> true;
+          case Types.XID8_OID, Types.MONEY_OID -> true;
           default -> false;
         };
     return wide
@@ -242,7 +247,7 @@ public final class BinaryFormats {
       case "bool" -> in.get() != 0;
       case "int2" -> (int) in.getShort();
       case "int4" -> in.getInt();
-      case "int8", "xid8" -> in.getLong();
+      case "int8", "xid8", "money" -> in.getLong();
       case "pg_lsn" -> new Lsn(in.getLong());
       case "date" -> BinaryTimes.date(in);
       case "time" -> BinaryTimes.time(in);
@@ -274,6 +279,9 @@ public final class BinaryFormats {
       case "interval" -> BinaryTimes.interval(in);
       case "timetz" -> BinaryTimes.timeWithZone(in);
       case "bit", "varbit" -> readBits(in);
+      case "point" -> Point.read(in);
+      case "macaddr", "macaddr8" -> readMacAddress(type, in);
+      case "xml" -> XmlText.validated(encoding.decode(rest(in)), false);
       case "hstore" -> HstoreFormats.readBinary(in, encoding);
       case "ltree", "lquery", "ltxtquery", "query_int" ->
           TextFormats.read(type, -1, readVersioned(in, encoding), SessionContext.FOR_TEXTS);
@@ -360,6 +368,16 @@ public final class BinaryFormats {
       case Network.V6 -> 3;
       default -> throw malformed();
     };
+  }
+
+  /// A `macaddr8` may also be sent as six bytes.
+  private static Bytes readMacAddress(SqlType type, ByteBuffer in) {
+    Bytes address = new Bytes(rest(in));
+    int length = address.array().length;
+    if (length != type.length() && length != MacAddressText.SHORT_BYTES) {
+      throw malformed();
+    }
+    return type.equals(Types.MACADDR8) ? MacAddressText.widened(address) : address;
   }
 
   private static Bytes readNetwork(SqlType type, ByteBuffer in) {

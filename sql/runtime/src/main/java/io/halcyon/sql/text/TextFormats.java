@@ -14,11 +14,15 @@ import io.halcyon.sql.text.scalar.FloatText;
 import io.halcyon.sql.text.scalar.IntegerText;
 import io.halcyon.sql.text.scalar.JsonText;
 import io.halcyon.sql.text.scalar.LabelPathText;
+import io.halcyon.sql.text.scalar.MacAddressText;
+import io.halcyon.sql.text.scalar.MoneyText;
 import io.halcyon.sql.text.scalar.NetworkText;
 import io.halcyon.sql.text.scalar.NumericText;
+import io.halcyon.sql.text.scalar.PointText;
 import io.halcyon.sql.text.scalar.QueryText;
 import io.halcyon.sql.text.scalar.StringText;
 import io.halcyon.sql.text.scalar.UuidText;
+import io.halcyon.sql.text.scalar.XmlText;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
@@ -30,6 +34,7 @@ import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Lsn;
 import io.halcyon.sql.value.Network;
 import io.halcyon.sql.value.Numeric;
+import io.halcyon.sql.value.Point;
 import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SearchText;
@@ -97,6 +102,13 @@ public final class TextFormats {
       case "uuid" -> UuidText.read(text);
       case "inet", "cidr" -> NetworkText.read(type, text);
       case "bit", "varbit" -> BitText.read(text);
+      case "point" -> PointText.read(text);
+      case "money" -> MoneyText.read(text, session.services().setting(MoneyText.SETTING));
+      case "macaddr" -> MacAddressText.readShort(text);
+      case "macaddr8" -> MacAddressText.readLong(text);
+      case "xml" ->
+          XmlText.validated(
+              text, XmlText.wantsDocument(session.services().setting(XmlText.SETTING)));
       case "json" -> JsonText.validated(text);
       case "hstore" -> HstoreFormats.read(text);
       case "ltree" -> LabelPathText.readPath(text);
@@ -166,14 +178,17 @@ public final class TextFormats {
           type.oid() == Types.FLOAT4_OID
               ? FloatText.writeReal(number.floatValue(), session.extraFloatDigits())
               : FloatText.writeDouble(number, session.extraFloatDigits());
+      case String text when type.equals(Types.XML) -> XmlText.write(text);
       case String text -> type.equals(Types.CHAR) ? StringText.writeSingleByte(text) : text;
       case Numeric numeric -> numeric.toString();
       case Bytes bytes when Types.isNetwork(type) ->
           NetworkText.write(Network.of(bytes), type.equals(Types.CIDR));
+      case Bytes bytes when Types.isMacAddress(type) -> MacAddressText.write(bytes);
       case Bytes bytes -> BytesText.write(bytes, session.services().setting(BytesText.SETTING));
       case UUID uuid -> uuid.toString();
       case DenseVector vector -> DenseVectorText.write(vector);
       case BitString bits -> bits.digits();
+      case Point point -> PointText.write(point, session.extraFloatDigits());
       case Json.Members pairs when type.equals(Types.HSTORE) -> HstoreFormats.write(pairs);
       case Cube cube -> CubeText.write(cube, session.extraFloatDigits());
       case Json json -> JsonText.write(json);
@@ -203,6 +218,7 @@ public final class TextFormats {
 
   private static String writeLong(SqlType type, long value, SessionContext session) {
     return switch (type.oid()) {
+      case Types.MONEY_OID -> MoneyText.write(value, session.services().setting(MoneyText.SETTING));
       case Types.TIME_OID -> DateTimeOutput.time(value);
       case Types.TIMESTAMP_OID -> DateTimeOutput.timestamp(value);
       case Types.TIMESTAMPTZ_OID -> DateTimeOutput.timestampWithZone(value, session.zone());

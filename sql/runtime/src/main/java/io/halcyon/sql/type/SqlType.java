@@ -95,7 +95,7 @@ public record SqlType(
       case Types.INT2_OID, Types.INT4_OID, Types.DATE_OID -> PhysicalType.INT;
       case Types.INT8_OID, Types.TIME_OID, Types.TIMESTAMP_OID, Types.TIMESTAMPTZ_OID ->
           PhysicalType.LONG;
-      case Types.XID8_OID -> PhysicalType.LONG;
+      case Types.XID8_OID, Types.MONEY_OID -> PhysicalType.LONG;
       case Types.FLOAT4_OID, Types.FLOAT8_OID -> PhysicalType.DOUBLE;
       default ->
           Types.isOidLike(oid)

@@ -16,6 +16,7 @@ public final class Types {
   public static final int XID8_OID = 5069;
   public static final int FLOAT4_OID = 700;
   public static final int FLOAT8_OID = 701;
+  public static final int MONEY_OID = 790;
   public static final int BPCHAR_OID = 1042;
   public static final int VARCHAR_OID = 1043;
   public static final int DATE_OID = 1082;
@@ -75,6 +76,20 @@ public final class Types {
   public static final SqlType UUID = named("uuid");
   public static final SqlType INET = named("inet");
   public static final SqlType CIDR = named("cidr");
+  public static final SqlType POINT = named("point");
+
+  /// Its values are numbers of cents.
+  public static final SqlType MONEY = named("money");
+
+  /// Its values are the six bytes of the address.
+  public static final SqlType MACADDR = named("macaddr");
+
+  /// Its values are the eight bytes of the address.
+  public static final SqlType MACADDR8 = named("macaddr8");
+
+  /// Its values are well-formed texts, as they were written.
+  public static final SqlType XML = named("xml");
+
   public static final SqlType TSVECTOR = named("tsvector");
   public static final SqlType TSQUERY = named("tsquery");
   public static final SqlType CITEXT = named("citext");
@@ -143,6 +158,11 @@ public final class Types {
   /// Returns whether a type is `inet` or `cidr`.
   public static boolean isNetwork(SqlType type) {
     return type.equals(INET) || type.equals(CIDR);
+  }
+
+  /// Returns whether a type is `macaddr` or `macaddr8`.
+  public static boolean isMacAddress(SqlType type) {
+    return type.equals(MACADDR) || type.equals(MACADDR8);
   }
 
   /// Returns a built-in type by its name in `pg_type`, or null.

@@ -68,6 +68,7 @@ public final class Order {
       case "vector" -> (left, right) -> ((DenseVector) left).compareTo((DenseVector) right);
       case "timetz" -> (left, right) -> ((TimeWithZone) left).compareTo((TimeWithZone) right);
       case "bytea", "inet", "cidr" -> (left, right) -> ((Bytes) left).compareTo((Bytes) right);
+      case "macaddr", "macaddr8" -> (left, right) -> ((Bytes) left).compareTo((Bytes) right);
       case "bit", "varbit" -> (left, right) -> ((BitString) left).compareTo((BitString) right);
       case "pg_lsn" -> (left, right) -> ((Lsn) left).compareTo((Lsn) right);
       case "uuid" -> (left, right) -> uuids((UUID) left, (UUID) right);

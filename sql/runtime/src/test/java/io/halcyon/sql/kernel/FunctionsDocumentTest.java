@@ -58,6 +58,7 @@ class FunctionsDocumentTest {
           "bool|(bp|var)?char|name|text|oid|int[248]|float[48]|numeric|(var)?bit|cidr|date|interval"
               + "|time(stamp)?(tz)?|regclass|vector|array_to_vector|vector_(cmp|to_.*|l2_.*)"
               + "|int[48](inc|dec)|.*(larger|smaller|_statefunc)|numeric_.*|d(exp|log10?|round|trunc)"
+              + "|money|macaddr8?|xml|(cash|macaddr8?)_cmp"
               + "|textlen|in_range|(not)?like|like_escape|similar(_to)?_escape|_pg_.*");
 
   /// Functions behind operators that users also call by name.
@@ -117,7 +118,10 @@ class FunctionsDocumentTest {
         section("Arrays and series", ArrayFunctions::define, SeriesFunctions::define),
         section("Ranges", RangeFunctions::define),
         section("Enums and UUIDs", EnumFunctions::define, UuidFunctions::define),
-        section("Network addresses", NetworkFunctions::define),
+        section("Network addresses", NetworkFunctions::define, MacAddressFunctions::define),
+        section("Money", MoneyFunctions::define),
+        section("Points", PointFunctions::define),
+        section("XML", XmlFunctions::define),
         section("Full-text search", SearchFunctions::define, DictionaryFunctions::define),
         new Section("Aggregates", Function::isAggregate),
         new Section("Window functions", function -> function.kind() == Function.Kind.WINDOW),

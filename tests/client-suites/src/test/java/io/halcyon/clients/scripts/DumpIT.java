@@ -208,6 +208,30 @@ class DumpIT {
     }
   }
 
+  @Test
+  void publicationsAndScalarTypesComeFromPostgresqlAndGoBack(
+      @TempDir Path directory, @TempDir Path data) throws IOException {
+    try (EmbeddedCluster cluster = start();
+        LocalPostgres postgres = LocalPostgres.start(data)) {
+      String ours = cluster.routerPostgresAddress();
+      String theirs = postgres.address();
+      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
+      script(theirs, SCHEMA.resolveSibling("published.sql"));
+      String original = run(theirs, "pg_dump");
+
+      script(ours, Files.writeString(directory.resolve("there"), original));
+
+      for (String command : List.of("\\dRp+", "\\d parcel", "\\d depot.shelf")) {
+        assertThat(psql(cluster, command))
+            .isEqualTo(run(theirs, "psql", "-X", "--command=" + command));
+      }
+      run(theirs, "dropdb", "--maintenance-db=postgres", "halcyon");
+      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
+      script(theirs, Files.writeString(directory.resolve("back"), run(ours, "pg_dump")));
+      assertThat(unguarded(run(theirs, "pg_dump"))).isEqualTo(unguarded(original));
+    }
+  }
+
   private static String script(String address, Path file) {
     return run(address, "psql", "-X", "--no-align", "--set=ON_ERROR_STOP=1", "--file=" + file);
   }

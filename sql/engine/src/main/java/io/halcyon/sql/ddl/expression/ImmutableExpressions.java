@@ -42,13 +42,15 @@ public final class ImmutableExpressions {
   }
 
   /// Returns whether text input of the type is immutable. It depends on the session for dates,
-  /// times and intervals, and on the catalog for enums and object names. Arrays, rows and ranges
-  /// are assumed to contain such values.
+  /// times, intervals, `money` and `xml`, and on the catalog for enums and object names. Arrays,
+  /// rows and ranges are assumed to contain such values.
   private static boolean hasImmutableInput(SqlType type) {
     return "DTE".indexOf(type.category()) < 0
         && !type.isArray()
         && !type.isRow()
         && !type.isRanges()
+        && !type.equals(Types.MONEY)
+        && !type.equals(Types.XML)
         && !Types.namesObjects(type);
   }
 }

@@ -294,6 +294,9 @@ public final class CreateIndexExecutor {
             SqlState.UNDEFINED_FUNCTION,
             "operator does not exist: %s %s %s".formatted(type, part.operator().symbol(), type));
       }
+      if (type.equals(Types.POINT) && terms == null && !index.unique() && !index.excludes()) {
+        continue; // a `gist` index; `OperatorClassRules` has refused the other methods
+      }
       if (terms == null || !(type.equals(Types.JSONB) || type.equals(Types.TSVECTOR))) {
         KeyTypes.require(type);
       }

@@ -1,6 +1,5 @@
 package io.halcyon.sql.ddl.index;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.RowExpressions;
@@ -58,7 +57,9 @@ enum IndexMethod {
           case HNSW -> HNSW;
           case IVFFLAT -> IVFFLAT;
           case GIST, SPGIST -> {
-            if (Lists.any(create.elements(), each -> typeOf(each, create, editor).isRanges())) {
+            if (create.elements().stream()
+                .map(each -> typeOf(each, create, editor))
+                .anyMatch(type -> type.isRanges() || type.equals(Types.POINT))) {
               yield BTREE;
             }
             if (requested != AccessMethod.GIST

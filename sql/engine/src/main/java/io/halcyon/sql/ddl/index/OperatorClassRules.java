@@ -25,9 +25,11 @@ record OperatorClassRules(AccessMethod method) {
   /// The OID of the input type of each B-tree class.
   private static final Map<String, Integer> INPUT_TYPES = inputTypes();
 
-  private static final Set<String> WITHOUT_HASH = Set.of("bit", "varbit", "tsvector", "tsquery");
+  private static final Set<String> WITHOUT_HASH =
+      Set.of("money", "bit", "varbit", "tsvector", "tsquery");
   private static final Set<String> WITHOUT_BRIN =
-      Set.of("bool", "jsonb", "array", "enum", "record", "multirange", "tsvector", "tsquery");
+      Set.of(
+          "money", "bool", "jsonb", "array", "enum", "record", "multirange", "tsvector", "tsquery");
 
   private static Map<String, Integer> inputTypes() {
     Map<String, Integer> types = new HashMap<>();
@@ -49,8 +51,11 @@ record OperatorClassRules(AccessMethod method) {
   ///
   /// @param unique whether the index enforces a constraint
   void requireOrdered(IndexElement element, SqlType type, boolean unique) {
+    if (type.equals(Types.POINT) && isOfPoints(element)) {
+      return;
+    }
     if (element.operatorClass() == null) {
-      if (lacks(family(type))) {
+      if (type.equals(Types.POINT) || lacks(family(type))) {
         throw new SqlError(
                 SqlState.UNDEFINED_OBJECT,
                 "data type %s has no default operator class for access method \"%s\""
@@ -83,6 +88,13 @@ record OperatorClassRules(AccessMethod method) {
           "operator class \"%s\" in a unique index on type %s".formatted(name, type.displayName()),
           element.at());
     }
+  }
+
+  /// Returns whether the method has a class for points, and the element names it or none.
+  private boolean isOfPoints(IndexElement element) {
+    String name = element.operatorClass() == null ? "" : element.operatorClass().last();
+    return (method == AccessMethod.GIST && name.matches("(point_ops)?"))
+        || (method == AccessMethod.SPGIST && name.matches("((quad|kd)_point_ops)?"));
   }
 
   /// Validates the options of a class, which tune signatures and summaries and have no effect here.

@@ -406,7 +406,7 @@ public final class DdlDeparser {
   }
 
   /// Returns the name of the PostgreSQL access method that corresponds to an index.
-  public static String method(IndexDescriptor index) {
+  public static String method(TableDescriptor table, IndexDescriptor index) {
     VectorIndexOptions vector = index.vector();
     if (vector != null) {
       return vector.method().sqlName();
@@ -416,7 +416,8 @@ public final class DdlDeparser {
       return declared.method();
     }
     boolean gist =
-        index.excludes() && index.parts().getLast().operator() != Exclusion.Operator.EQUAL;
+        (index.excludes() && index.parts().getLast().operator() != Exclusion.Operator.EQUAL)
+            || Lists.any(index.parts(), part -> part.typeIn(table).equals(Types.POINT));
     return index.inverted() ? "gin" : gist ? "gist" : "btree";
   }
 
@@ -437,7 +438,7 @@ public final class DdlDeparser {
       }
       parts.add(
           asConstraint
-              ? exclusionElement(text, one, one.typeIn(table), method(index), path, catalog)
+              ? exclusionElement(text, one, one.typeIn(table), method(table, index), path, catalog)
               : text + operatorClass(one, table, path, catalog) + order + nulls);
     }
     String where =
@@ -448,7 +449,7 @@ public final class DdlDeparser {
                     index.predicate(), ExpressionDeparser.NameScope.table(table), path, catalog)
                 + ")";
     return "USING "
-        + method(index)
+        + method(table, index)
         + " ("
         + String.join(", ", parts)
         + ")"

@@ -94,6 +94,8 @@ public final class DefaultValueDeparser {
     SqlType single = type.isArray() ? Types.elementOf(type) : type;
     boolean rewritten =
         ("BNDSIR".indexOf(single.category()) >= 0 && !Types.namesObjects(single))
+            || Types.isMacAddress(single)
+            || single.equals(Types.POINT)
             || List.of(Types.JSONB, Types.JSON, Types.UUID, Types.BYTEA).contains(single);
     SessionContext session = SessionContext.FOR_TEXTS;
     // Enum arrays are normalized as text arrays, which needs no particular version of the enum.

@@ -68,8 +68,9 @@ public record CatalogFunctionEvaluator(CatalogView reader, SessionContext sessio
       case ARGUMENT_DEFAULT -> argumentDefault(oid, (Integer) arguments.get(1));
       case RULE_DEFINITION -> rule(oid);
       case INDEX_PROPERTY ->
-          index(oid)
-              .map(index -> has(INDEX_PROPERTIES, DdlDeparser.method(index), arguments))
+          Optional.ofNullable(DdlDeparser.tableOfIndex(oid, catalog()))
+              .flatMap(table -> index(oid).map(index -> DdlDeparser.method(table, index)))
+              .map(method -> has(INDEX_PROPERTIES, method, arguments))
               .orElse(null);
       case INDEX_POSITION ->
           index(oid).map(index -> position(index, (Integer) arguments.get(1))).orElse(null);

@@ -116,7 +116,7 @@ final class PgOperatorClasses {
 
   /// Returns the OID of an index part's operator class, or 0 if PostgreSQL has none for its type.
   static long of(TableDescriptor table, IndexDescriptor index, IndexDescriptor.Part part) {
-    long method = PgRelations.methodOf(index);
+    long method = PgRelations.methodOf(table, index);
     OperatorClass named = part.terms();
     int type = inputType(part.typeIn(table)).oid();
     DeclaredClass declared = part.declared();

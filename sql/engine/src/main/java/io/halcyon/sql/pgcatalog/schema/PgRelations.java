@@ -62,8 +62,8 @@ final class PgRelations {
   }
 
   /// Returns the OID of an index's access method.
-  static long methodOf(IndexDescriptor index) {
-    return methodNamed(DdlDeparser.method(index));
+  static long methodOf(TableDescriptor table, IndexDescriptor index) {
+    return methodNamed(DdlDeparser.method(table, index));
   }
 
   static long methodNamed(String name) {
@@ -149,7 +149,7 @@ final class PgRelations {
       int parts = index.parts().size() + index.include().size();
       relation(rows, index.id(), index.name(), table.schema(), "i", parts);
       var _ =
-          rows.set("relam", methodOf(index))
+          rows.set("relam", methodOf(table, index))
               .set("reltablespace", PgTablespaces.oid(table, catalog))
               .set(
                   "reltuples",
