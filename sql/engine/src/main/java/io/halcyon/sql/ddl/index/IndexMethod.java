@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.index;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.RowExpressions;
