@@ -186,7 +186,10 @@ public record TermCondition(
       case IS_ANCESTOR, IS_DESCENDANT -> operators == OperatorClass.LTREE_OPS;
       case HAS_KEY, HAS_ANY_KEY, HAS_ALL_KEYS -> operators == OperatorClass.JSONB_OPS;
       case MATCHES, IS_SIMILAR -> operators == OperatorClass.GIN_TRGM_OPS;
-      case EQUALS -> operators == OperatorClass.GIN_TRGM_OPS || operators == OperatorClass.SCALAR;
+      case EQUALS ->
+          operators == OperatorClass.GIN_TRGM_OPS
+              || operators == OperatorClass.SCALAR
+              || operators == OperatorClass.LTREE_OPS;
     };
   }
 
@@ -207,8 +210,9 @@ public record TermCondition(
     if (given == null) {
       return TermSearch.anyOf(terms);
     }
-    if (given instanceof Cube region) {
-      return terms.addRegion(part, region, kind == Kind.CONTAINS) ? TermSearch.anyOf(terms) : null;
+    if (operators == OperatorClass.CUBE_OPS) {
+      boolean narrows = terms.addRegion(part, (Cube) given, kind == Kind.CONTAINS);
+      return narrows ? TermSearch.anyOf(terms) : null;
     }
     if (operators == OperatorClass.LTREE_OPS && kind == Kind.IS_CONTAINED) {
       // Empty arrays of paths have no term.

@@ -60,8 +60,8 @@ public record IndexHints(CatalogEditor editor) {
       new StorageHints(editor).reset(action.options());
       return;
     }
-    // The declared access method is not stored, so the parameters of any method that yields such an
-    // index are accepted.
+    // The declared access method is not always stored, so the parameters of any method that yields
+    // such an index are accepted.
     Stream<AccessMethod> methods =
         index.inverted()
             ? Stream.of(AccessMethod.GIN, AccessMethod.GIST)

@@ -22,6 +22,8 @@ class SearchExtensionsTest {
         "gist (paths); paths <@ 'n7'::ltree",
         "gist (path, tags); path <@ 'n7'",
         "gin (tags gin__int_ops); tags @@ '7 & 107 | 9'",
+        "gist (path, tags); path = 'n7.n107'",
+        "gin ((array[cube(n)])); cube(7) = any (array[cube(n)])",
         "gist (tags); tags @> '{7}'",
         "gin (n, tags); n in (7, 9)",
         "gist (span, n); n = 7 and span && '[1,500)'",
