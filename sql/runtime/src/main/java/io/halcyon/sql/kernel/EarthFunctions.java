@@ -3,11 +3,13 @@ package io.halcyon.sql.kernel;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.Cube;
+import io.halcyon.sql.value.Point;
 
 /// The functions of `earthdistance` (PostgreSQL's manual, F.16), for a spherical Earth. Indexes
 /// store their results, so they use {@link StrictMath}, which is the same on every machine.
 final class EarthFunctions {
   private static final double RADIUS_METRES = 6_378_168;
+  private static final double RADIUS_MILES = 3958.747716;
   private static final double RADIANS_PER_DEGREE = Math.PI / 180;
 
   private EarthFunctions() {}
@@ -25,6 +27,7 @@ final class EarthFunctions {
     table.one(
         "longitude",
         (Cube place) -> StrictMath.atan2(checked(place).low(1), place.low(0)) / RADIANS_PER_DEGREE);
+    table.two("geo_distance", EarthFunctions::miles);
     table.two("earth_distance", (Cube a, Cube b) -> arc(checked(a).distance(checked(b))));
     table.two(
         "earth_box",
@@ -44,6 +47,23 @@ final class EarthFunctions {
     return arc < 0
         ? 0
         : arc / RADIUS_METRES <= Math.PI ? diameter * StrictMath.sin(arc / diameter) : diameter;
+  }
+
+  /// Applies the haversine formula to two points, each a longitude and a latitude.
+  private static double miles(Point a, Point b) {
+    double northA = radians(a.y());
+    double northB = radians(b.y());
+    double apart = Math.abs(radians(a.x()) - radians(b.x()));
+    double north = StrictMath.sin(Math.abs(northA - northB) / 2);
+    double east = StrictMath.sin((apart > Math.PI ? 2 * Math.PI - apart : apart) / 2);
+    double sine =
+        Math.sqrt(north * north + StrictMath.cos(northA) * StrictMath.cos(northB) * east * east);
+    return 2 * RADIUS_MILES * StrictMath.asin(Math.min(1, sine));
+  }
+
+  /// Rounds as PostgreSQL's `<@>` does, which differs from its function `radians`.
+  private static double radians(double degrees) {
+    return degrees / 360 * (2 * Math.PI);
   }
 
   private static Cube location(Double latitude, Double longitude) {
