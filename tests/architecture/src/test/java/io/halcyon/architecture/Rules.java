@@ -132,6 +132,17 @@ final class Rules {
           .resideInAPackage("software.amazon..")
           .because("servers have the library on their class path, and must not load it");
 
+  static final ArchRule JDBC_DRIVER =
+      noClasses()
+          .that()
+          .resideInAnyPackage("io.halcyon.router..", "io.halcyon.sql..", "io.halcyon.node..")
+          .and()
+          .resideOutsideOfPackage("io.halcyon.router.subscription")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("org.postgresql..")
+          .because("one package decides which of the driver's properties a user can set");
+
   static final ArchRule GRPC =
       noClasses()
           .that(

@@ -29,6 +29,7 @@ class RulesTest {
         Rules.RATIS,
         Rules.REFLECTION,
         Rules.OBJECT_STORES,
+        Rules.JDBC_DRIVER,
         Rules.GRPC,
         Rules.MICROMETER,
         Rules.OPENTELEMETRY,
