@@ -53,6 +53,7 @@ final class ApplySession implements AutoCloseable {
   private final SubscriptionDescriptor subscription;
   private final String owner;
   private @Nullable EngineTransaction transaction;
+  private boolean usesPinnedTable;
 
   /// @param catalog the subscription's database
   ApplySession(
@@ -102,6 +103,7 @@ final class ApplySession implements AutoCloseable {
   }
 
   private EngineTransaction open() {
+    usesPinnedTable = false;
     run("BEGIN ISOLATION LEVEL SERIALIZABLE");
     session.context().services().inputs().preventReplay("it belongs to a subscription");
     transaction = engine.transactionForJob(session.context());
@@ -130,7 +132,7 @@ final class ApplySession implements AutoCloseable {
           last.accept(transaction().storage());
           return true;
         });
-    run("COMMIT");
+    checkingDeferred(() -> run("COMMIT"));
     transaction = null;
   }
 
@@ -145,7 +147,16 @@ final class ApplySession implements AutoCloseable {
 
   /// Sets whether deferrable constraints wait for the commit. Those that no longer do are checked.
   void deferConstraints(boolean deferred) {
-    engine.setConstraints(List.of(), deferred, session.context());
+    checkingDeferred(() -> engine.setConstraints(List.of(), deferred, session.context()));
+  }
+
+  /// The error of a deferred constraint may quote a row of any table of the transaction.
+  private void checkingDeferred(Runnable work) {
+    try {
+      work.run();
+    } catch (SqlError e) {
+      throw ApplyFailure.of(e).pinnedIf(usesPinnedTable);
+    }
   }
 
   /// Runs work, and undoes its writes if it fails for a reason other than a temporary one.
@@ -170,6 +181,7 @@ final class ApplySession implements AutoCloseable {
       while (true) {
         TableDescriptor table = find(schema, name);
         if (transaction().lockTablesShared(List.of(table.id()), List.of(table.id()), false)) {
+          usesPinnedTable |= isPinned(table);
           return table;
         }
       }

@@ -73,7 +73,7 @@ final class TableCopy {
       report(id);
       load(source, table);
       session.commit(storage -> markCopied(storage, id));
-    } catch (SqlError e) {
+    } catch (SqlError | ApplyFailure e) {
       throw ApplyFailure.of(e)
           .in(published.schema() + "." + published.name(), null)
           .pinnedIf(pinned);
