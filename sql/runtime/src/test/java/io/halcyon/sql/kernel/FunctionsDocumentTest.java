@@ -136,7 +136,11 @@ class FunctionsDocumentTest {
             PartitionFunctions::define,
             CollationFunctions::define,
             PrivilegeFunctions::define),
-        section("Administration", SignalFunctions::define, StatisticsFunctions::define));
+        section(
+            "Administration",
+            SignalFunctions::define,
+            ReplicationFunctions::define,
+            StatisticsFunctions::define));
   }
 
   @SafeVarargs

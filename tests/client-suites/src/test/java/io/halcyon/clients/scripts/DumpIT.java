@@ -232,6 +232,28 @@ class DumpIT {
     }
   }
 
+  @Test
+  void operatorsCastsAndSearchConfigurationsComeFromPostgresqlAndGoBack(
+      @TempDir Path directory, @TempDir Path data) throws IOException {
+    try (EmbeddedCluster cluster = start();
+        LocalPostgres postgres = LocalPostgres.start(data)) {
+      String ours = cluster.routerPostgresAddress();
+      String theirs = postgres.address();
+      Path contents = SCHEMA.resolveSibling("custom-objects-contents.sql");
+      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
+      script(theirs, SCHEMA.resolveSibling("custom-objects.sql"));
+      String expected = script(theirs, contents);
+
+      script(ours, Files.writeString(directory.resolve("there"), run(theirs, "pg_dump")));
+      assertThat(script(ours, contents)).isEqualTo(expected);
+
+      run(theirs, "dropdb", "--maintenance-db=postgres", "halcyon");
+      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
+      script(theirs, Files.writeString(directory.resolve("back"), run(ours, "pg_dump")));
+      assertThat(script(theirs, contents)).isEqualTo(expected);
+    }
+  }
+
   private static String script(String address, Path file) {
     return run(address, "psql", "-X", "--no-align", "--set=ON_ERROR_STOP=1", "--file=" + file);
   }

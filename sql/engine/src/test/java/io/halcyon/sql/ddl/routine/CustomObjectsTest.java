@@ -1,12 +1,16 @@
 package io.halcyon.sql.ddl.routine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
+import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.engine.SessionRunner;
+import io.halcyon.sql.restore.TableRestore;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +97,29 @@ class CustomObjectsTest {
         .contains("doc OPERATOR(public.=) '1'");
     assertThat(sql.run("select count(*) from pg_depend where refclassid = 'pg_operator'::regclass"))
         .containsExactly("1");
+  }
+
+  @Test
+  void aRestoredTableNeedsItsOperator() {
+    String operator = "create operator === (function = int4eq, leftarg = int, rightarg = int)";
+    sql.run(operator + "; create table t (id int check (id === 1))");
+    SavedCatalog saved =
+        SavedCatalog.read(
+            sql.storage.committed().entrySet().stream()
+                .filter(row -> SavedCatalog.contains(row.getKey()))
+                .map(row -> new SavedCatalog.Row(row.getKey(), row.getValue()))
+                .toList());
+    TableRestore restore = new TableRestore(saved, List.of("t"));
+    sql.run("drop table t; drop operator === (int, int)");
+    assertThatThrownBy(() -> restore.begin(sql.storage)).hasMessageContaining("operator ===");
+    sql.run(operator);
+
+    Map<Integer, Integer> numbers = restore.begin(sql.storage);
+    sql.storage.update(transaction ->
+        assertThat(restore.finish(transaction, sql.storage.level, numbers)).hasSize(1));
+
+    assertThat(new SessionRunner(sql.storage).ask("insert into t values (2)").lines().getFirst())
+        .startsWith("! 23514");
   }
 
   @Test
