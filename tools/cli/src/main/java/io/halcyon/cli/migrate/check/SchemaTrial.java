@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class SchemaTrial {
   private static final Map<String, String> REMEDIES =
       Map.of(
-          "TABLE", "Change the table; use declarative partitioning instead of inheritance",
           "RULE", "Replace the rule with a trigger",
           "FUNCTION", "Rewrite the function in SQL or PL/pgSQL",
           "EXTENSION", "Stop using the extension",
@@ -115,7 +114,10 @@ final class SchemaTrial {
     } else if (object.isOptional()) {
       findings.add(Finding.warning(object.label(), problem, "It is left out of the copy."));
     } else {
-      String remedy = REMEDIES.getOrDefault(object.kind(), "Change or drop it in the source");
+      String remedy =
+          failure.reason().contains("INHERITS")
+              ? "Use one table or declarative partitioning"
+              : REMEDIES.getOrDefault(object.kind(), "Change or drop it in the source");
       findings.add(Finding.error(object.label(), problem, remedy + ", or " + exclude));
     }
     if (object.kind().equals("TABLE")) {
