@@ -334,6 +334,7 @@ public final class Router implements AutoCloseable {
     metrics.gauge("halcyon.router.feeds", "Open change feeds", feeds::count);
     metrics.gauge("halcyon.router.sql.sessions", "Open sessions of SQL over gRPC", sql::count);
     RouterGauges.register(metrics, engine.memory());
+    RouterGauges.register(metrics, services, engine, view);
     KvTransactions blocking = new KvTransactions(transactions, shards, admission);
     serve(
         loops,

@@ -1,23 +1,26 @@
 package io.halcyon.router;
 
-import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.router.activity.CarrierScheduler;
 import io.halcyon.router.admin.ClusterSummary;
+import io.halcyon.router.console.SqlReports;
 import io.halcyon.router.health.RecentReplicationStatus;
 import io.halcyon.router.health.ReplicationStatus;
 import io.halcyon.router.health.ReplicationStatus.Slot;
 import io.halcyon.router.health.ReplicationStatus.Subscription;
-import io.halcyon.router.health.SqlCheck;
 import io.halcyon.router.history.HistoryGauges;
 import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.metrics.RouterMetrics;
+import io.halcyon.router.replication.SlotProtections;
 import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.kv.TransactionSessions;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.state.Placements;
+import io.halcyon.sql.catalog.SubscriptionDescriptor;
+import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.memory.ProcessMemory;
 
 /// Registers the gauges of a router's components. Stateless.
@@ -82,14 +85,13 @@ final class RouterGauges {
   }
 
   static void register(
-      RouterMetrics metrics, SqlCheck.Queries queries, ClusterView view, PhysicalClock clock) {
+      RouterMetrics metrics, SqlServices sql, DistributedSqlEngine engine, ClusterView view) {
+    SqlReports reports = new SqlReports(sql, engine::catalog);
     var recent =
         new RecentReplicationStatus(
-            () ->
-                ReplicationStatus.appliesTo(view.current().state())
-                    ? ReplicationStatus.read(queries)
-                    : ReplicationStatus.NONE,
-            clock);
+            () -> usesReplication(engine, view),
+            () -> ReplicationStatus.read(reports::check),
+            sql.clock());
     metrics.gauge(
         "halcyon.router.subscriptions.stopped",
         "Subscriptions that an error has stopped or disabled",
@@ -126,6 +128,13 @@ final class RouterGauges {
                     .mapToDouble(Slot::lagSeconds)
                     .max()
                     .orElse(0)));
+  }
+
+  /// Decides from memory, so that a cluster without subscriptions and slots runs no query.
+  private static boolean usesReplication(DistributedSqlEngine engine, ClusterView view) {
+    return view.current().state().getHistory().getProtectionsList().stream()
+            .anyMatch(SlotProtections::isOfSlot)
+        || !engine.cachedCatalog().whole().ofKind(SubscriptionDescriptor.class).isEmpty();
   }
 
   static void register(RouterMetrics metrics, ProcessMemory memory) {

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +18,17 @@ public final class RecentReplicationStatus {
   private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long WAIT_MILLIS = 500;
 
+  private final BooleanSupplier inUse;
   private final Supplier<ReplicationStatus> read;
   private final PhysicalClock clock;
   private volatile @Nullable ReplicationStatus latest;
   private @Nullable CompletableFuture<Boolean> run; // guarded by this
   private long startedNanos; // guarded by this
 
-  public RecentReplicationStatus(Supplier<ReplicationStatus> read, PhysicalClock clock) {
+  /// @param inUse whether there is anything to read; must not block
+  public RecentReplicationStatus(
+      BooleanSupplier inUse, Supplier<ReplicationStatus> read, PhysicalClock clock) {
+    this.inUse = inUse;
     this.read = read;
     this.clock = clock;
   }
@@ -31,7 +36,10 @@ public final class RecentReplicationStatus {
   /// Returns a figure of the status; NaN before the first reading and after a failed one. Blocks
   /// for half a second at most.
   public synchronized double measure(ToDoubleFunction<ReplicationStatus> figure) {
-    if (run == null || (run.isDone() && clock.monotonicNanos() - startedNanos > LIFETIME_NANOS)) {
+    if (!inUse.getAsBoolean()) {
+      latest = ReplicationStatus.NONE;
+    } else if (run == null
+        || (run.isDone() && clock.monotonicNanos() - startedNanos > LIFETIME_NANOS)) {
       startedNanos = clock.monotonicNanos();
       run = CompletableFuture.supplyAsync(this::refresh, Thread::startVirtualThread);
       var _ = run.copy().completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
