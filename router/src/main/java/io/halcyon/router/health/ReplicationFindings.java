@@ -73,7 +73,7 @@ final class ReplicationFindings {
             where,
             "it holds %s of history on all nodes, and has %s reader"
                 .formatted(text(slot.lagSeconds()), slot.active() ? "a" : "no"),
-            "check that its client runs and confirms positions; if the client has ended for good, drop the slot with pg_drop_replication_slot")
+            "check that its client runs and confirms positions; if the client is retired, drop the slot with pg_drop_replication_slot")
         : Optional.empty();
   }
 
