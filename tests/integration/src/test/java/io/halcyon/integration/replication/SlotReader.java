@@ -2,19 +2,13 @@ package io.halcyon.integration.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
+import io.halcyon.sql.pgoutput.MessageText;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.postgresql.PGConnection;
 import org.postgresql.replication.LogSequenceNumber;
 import org.postgresql.replication.PGReplicationStream;
@@ -26,8 +20,7 @@ final class SlotReader implements AutoCloseable {
 
   private final PublisherSession session;
   private final PGReplicationStream stream;
-  private final Map<Integer, String> relations = new HashMap<>();
-  private final List<String> descriptions = new ArrayList<>();
+  private final MessageText text = new MessageText();
 
   SlotReader(String url, String slot, String publications, LogSequenceNumber from, boolean binary)
       throws SQLException {
@@ -83,11 +76,6 @@ final class SlotReader implements AutoCloseable {
     stream.forceUpdateStatus();
   }
 
-  /// Returns the `Type` and `Relation` messages so far.
-  List<String> descriptions() {
-    return descriptions;
-  }
-
   /// Ends the stream, and returns its connection for further commands.
   PublisherSession finish() throws SQLException {
     stream.close();
@@ -101,73 +89,18 @@ final class SlotReader implements AutoCloseable {
     List<Long> positions = new ArrayList<>(List.of(stream.getLastReceiveLSN().asLong()));
     while (true) {
       ByteBuffer in = Objects.requireNonNull(stream.read());
-      char type = (char) in.get();
-      switch (type) {
-        case 'C' -> {
-          assertThat(in.getLong(in.position() + 1)).isEqualTo(commit);
-          assertThat(positions).isSorted().doesNotHaveDuplicates();
-          assertThat(positions.getLast()).isLessThan(commit);
-          return new Transaction(changes, positions, stream.getLastReceiveLSN());
-        }
-        case 'Y' -> {
-          var _ = in.getInt();
-          descriptions.add("type " + name(in) + "." + name(in));
-        }
-        case 'R' -> relation(in);
-        default -> {
-          changes.add(type == 'T' ? truncate(in) : change(type, in));
-          positions.add(stream.getLastReceiveLSN().asLong());
-        }
+      if (in.get(in.position()) == 'C') {
+        assertThat(in.getLong(in.position() + 2)).isEqualTo(commit);
+        assertThat(positions).isSorted().doesNotHaveDuplicates();
+        assertThat(positions.getLast()).isLessThan(commit);
+        return new Transaction(changes, positions, stream.getLastReceiveLSN());
+      }
+      String change = text.of(in);
+      if (change != null) {
+        changes.add(change);
+        positions.add(stream.getLastReceiveLSN().asLong());
       }
     }
-  }
-
-  private void relation(ByteBuffer in) {
-    int id = in.getInt();
-    var _ = name(in);
-    relations.put(id, name(in));
-    StringBuilder text = new StringBuilder(relations.get(id) + " " + (char) in.get());
-    for (int columns = in.getShort(); columns > 0; columns--) {
-      text.append(in.get() == 1 ? " *" : " ").append(name(in));
-      var _ = in.getLong(); // type and modifier
-    }
-    descriptions.add(text.toString());
-  }
-
-  private String truncate(ByteBuffer in) {
-    int count = in.getInt();
-    var _ = in.get();
-    return IntStream.range(0, count)
-        .mapToObj(_ -> relations.get(in.getInt()))
-        .sorted()
-        .collect(Collectors.joining(" ", "T ", ""));
-  }
-
-  private String change(char type, ByteBuffer in) {
-    StringBuilder text = new StringBuilder(type + " " + relations.get(in.getInt()));
-    while (in.hasRemaining()) {
-      text.append(' ').append((char) in.get());
-      List<String> values = new ArrayList<>();
-      for (int columns = in.getShort(); columns > 0; columns--) {
-        char kind = (char) in.get();
-        byte[] bytes = new byte[kind == 'n' ? 0 : in.getInt()];
-        in.get(bytes);
-        values.add(
-            kind == 'b'
-                ? HexFormat.of().formatHex(bytes)
-                : new String(bytes, StandardCharsets.UTF_8));
-      }
-      text.append('(').append(String.join(",", values)).append(')');
-    }
-    return text.toString();
-  }
-
-  private static String name(ByteBuffer in) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    for (byte next = in.get(); next != 0; next = in.get()) {
-      bytes.write(next);
-    }
-    return bytes.toString(StandardCharsets.UTF_8);
   }
 
   @Override

@@ -1,0 +1,300 @@
+package io.halcyon.sql.pgoutput;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.engine.InMemoryStorage;
+import io.halcyon.sql.engine.SessionRunner;
+import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.memory.SpillSpace;
+import io.halcyon.sql.text.scalar.Encoding;
+import io.halcyon.sql.value.Lsn;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class LogicalDecoderTest {
+  private final SessionRunner sql = new SessionRunner();
+  private final InMemoryStorage storage = sql.storage;
+  private final CatalogCache catalogs = new CatalogCache(storage);
+  private final SpillSpace space = new SpillSpace(SpillSpace.systemDirectory(), 1L << 30);
+  private final MessageText text = new MessageText();
+  private final List<String> transactions = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  private @Nullable LogicalDecoder decoder;
+
+  private final class Output implements DecoderOutput {
+    private final List<String> changes = new ArrayList<>();
+
+    @Override
+    public void message(Lsn position, byte[] message) {
+      Stream.ofNullable(text.of(ByteBuffer.wrap(message))).forEach(changes::add);
+    }
+
+    @Override
+    public void commit(Lsn end, byte[] message) {
+      transactions.add(String.join("; ", changes));
+      changes.clear();
+    }
+
+    @Override
+    public void warn(SqlError warning) {
+      warnings.add(warning.message());
+    }
+
+    @Override
+    public void onProgress() {}
+  }
+
+  private void publish(String tables) {
+    commit("create publication p for " + tables);
+    decoder =
+        new LogicalDecoder(
+            new LogicalDecoder.Source(
+                storage,
+                at -> catalogs.schemaAt(at).layouts().inDatabase(DatabaseDescriptor.FIRST_ID),
+                List.of("p")),
+            storage.now,
+            new ValueFormat(SessionContext.FOR_TEXTS, Encoding.UTF8, false),
+            space,
+            new Output());
+  }
+
+  /// Runs each text at a timestamp of its own, and passes the watched changes to the decoder.
+  private void commit(String... texts) {
+    for (String each : texts) {
+      NavigableMap<byte[], byte[]> before = storage.committed();
+      storage.passTime(1);
+      var _ = sql.run(each);
+      if (decoder != null) {
+        decode(before, storage.committed(), decoder);
+      }
+    }
+  }
+
+  private void decode(
+      NavigableMap<byte[], byte[]> before, NavigableMap<byte[], byte[]> after, LogicalDecoder to) {
+    Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+    keys.addAll(before.keySet());
+    keys.addAll(after.keySet());
+    List<byte[]> prefixes = to.prefixes();
+    for (byte[] key : keys) {
+      if (!Arrays.equals(before.get(key), after.get(key))
+          && Lists.any(prefixes, prefix -> isPrefix(prefix, key))
+          && to.change(storage.now, key, after.get(key), before.get(key))) {
+        prefixes = to.prefixes();
+      }
+    }
+    to.resolve(storage.now);
+  }
+
+  private static boolean isPrefix(byte[] prefix, byte[] key) {
+    return Arrays.equals(prefix, Arrays.copyOf(key, prefix.length));
+  }
+
+  @Test
+  void oldRowsFollowTheReplicaIdentity() {
+    commit(
+        """
+        create table k (id int primary key, v text);
+        create table f (a int, b text); alter table f replica identity full;
+        create table i (code text not null unique, v int);
+        alter table i replica identity using index i_code_key
+        """);
+    publish("all tables");
+    commit(
+        "insert into k values (1, 'a'); insert into f values (1, null); insert into i values ('x', 1)",
+        "update k set v = 'b'; update f set b = 'c'; update i set code = 'y'",
+        "update k set id = 2",
+        "begin; insert into k values (9, 'never'); rollback",
+        "delete from k; delete from f; delete from i");
+
+    assertThat(transactions)
+        .containsExactly(
+            "I k N(1,a); I f N(1,); I i N(x,1)",
+            "U k N(1,b); U f O(1,) N(1,c); U i K(x,) N(y,1)",
+            "D k K(1,); I k N(2,b)",
+            "D k K(2,); D f O(1,c); D i K(y,)");
+  }
+
+  @Test
+  void uniqueValuesAreReleasedBeforeTheyAreTaken() {
+    commit(
+        """
+        create table u (id int primary key, n int unique);
+        insert into u values (1, 1), (2, 2), (3, 3);
+        create table p (id int primary key, who text, active bool);
+        create unique index on p (lower(who)) where active;
+        insert into p values (1, 'A', false), (2, 'a', true)
+        """);
+    publish("all tables");
+    commit(
+        "update u set n = 4 where id = 3; update u set n = 3 where id = 2; update u set n = 2 where id = 1",
+        "update u set n = 0 where id = 1; update u set n = 2 where id = 2; update u set n = 3 where id = 1",
+        "delete from u where id = 3; insert into u values (0, 4)",
+        "update p set active = false where id = 2; update p set active = true where id = 1");
+
+    assertThat(transactions)
+        .containsExactly(
+            "U u N(3,4); U u N(2,3); U u N(1,2)",
+            "D u K(1,); U u N(2,2); I u N(1,3)",
+            "D u K(3,); I u N(0,4)",
+            "U p N(2,a,f); U p N(1,A,t)");
+  }
+
+  @Test
+  void rowFiltersAndColumnListsApplyToBothVersionsOfARow() {
+    commit(
+        """
+        create table t (id int primary key, zone text not null, v int, secret text);
+        create unique index zoned on t (id, zone); alter table t replica identity using index zoned
+        """);
+    publish("table t (id, zone, v) where (zone = 'eu')");
+    commit(
+        "insert into t values (1, 'eu', 0, 's'), (2, 'us', 0, 's')",
+        "update t set v = 1",
+        "update t set zone = case zone when 'eu' then 'us' else 'eu' end",
+        "delete from t where id = 1");
+
+    assertThat(transactions)
+        .containsExactly("I t N(1,eu,0)", "U t N(1,eu,1)", "D t K(1,eu,); I t N(2,eu,1)");
+  }
+
+  @Test
+  void onlyATruncateStatementSendsATruncate() {
+    commit(
+        """
+        create table parent (id int primary key, v int); insert into parent values (1, 1), (2, 2);
+        create table child (id int primary key, parent int references parent)
+        """);
+    publish("all tables");
+    commit(
+        "alter table parent alter v type bigint",
+        "update parent set v = 7 where id = 2; alter table parent alter v type numeric",
+        "truncate parent cascade",
+        "insert into parent values (3, 3)",
+        "truncate parent, child; insert into parent values (4, 4)",
+        "alter publication p set (publish = 'insert')",
+        "truncate parent, child; insert into parent values (5, 5)");
+
+    assertThat(transactions)
+        .containsExactly(
+            "D parent K(2,); I parent N(2,7)",
+            "T child parent",
+            "I parent N(3,3)",
+            "T child parent; I parent N(4,4)",
+            "I parent N(5,5)");
+  }
+
+  @Test
+  void partitionsArePublishedAsTheirRootOnRequest() {
+    commit(
+        """
+        create table r (id int primary key, v text) partition by range (id);
+        create table r1 partition of r for values from (0) to (10)
+        """);
+    publish("table r with (publish_via_partition_root)");
+    commit(
+        "insert into r values (1, 'a')",
+        "create table r2 (v text, id int primary key)",
+        "alter table r attach partition r2 for values from (10) to (20)",
+        "update r set id = 11",
+        "truncate r1",
+        "drop table r1",
+        "truncate r");
+
+    assertThat(transactions).containsExactly("I r N(1,a)", "D r K(1,); I r N(11,a)", "T r");
+  }
+
+  @Test
+  void transactionsThatShareATimestampAreSentAsOne() {
+    commit("create table t (id int primary key)");
+    publish("all tables");
+    commit("begin; insert into t values (2); commit; begin; insert into t values (1); commit");
+
+    assertThat(transactions).containsExactly("I t N(1); I t N(2)");
+  }
+
+  @Test
+  void userTypesAreDescribedAndGeneratedColumnsLeftOut() {
+    commit(
+        """
+        create type mood as enum ('ok'); create domain positive as int check (value > 0);
+        create table t (id positive primary key, m mood, twice int generated always as (id * 2) stored)
+        """);
+    publish("all tables");
+    commit("insert into t values (1, 'ok')", "alter type mood add value 'no'");
+    commit("insert into t values (2, 'no')");
+
+    assertThat(transactions).containsExactly("I t N(1,ok)", "I t N(2,no)");
+    assertThat(text.descriptions()).startsWith("type .int4", "type public.mood", "t d *id m");
+  }
+
+  @Test
+  void aNewPrimaryKeyIsSentOnlyIfItAddsValues() {
+    commit("create table a (v int); create table b (v int)");
+    commit("insert into a values (5); insert into b values (5)");
+    publish("all tables");
+    commit(
+        "alter table a add primary key (v)",
+        "alter table a alter v type bigint",
+        "alter table b add id serial primary key",
+        "alter publication p set (publish = 'insert')",
+        "alter table a alter v type int using v + 1");
+
+    assertThat(transactions).containsExactly("T b; I b N(5,1)");
+    assertThat(warnings).singleElement().asString().contains("\"a\"", "not published");
+  }
+
+  @Test
+  void updatesOfAnExclusionConstraintAreReplacedIfThereAreSeveral() {
+    commit("create table t (id int primary key, r int4range, exclude using gist (r with &&))");
+    commit("insert into t values (1, '[1,2)'), (2, '[2,3)')");
+    publish("all tables");
+    commit(
+        "update t set r = '[2,4)' where id = 2",
+        "update t set r = '[5,6)' where id = 2; update t set r = '[3,4)' where id = 1");
+
+    assertThat(transactions)
+        .containsExactly("U t N(2,[2,4))", "D t K(1,); D t K(2,); I t N(1,[3,4)); I t N(2,[5,6))");
+  }
+
+  @Test
+  void aLargeTransactionIsSpilledAndItsSpaceReleased() {
+    commit("create table t (id int primary key, v text)");
+    publish("all tables");
+    commit("insert into t select i, repeat('x', 10000) from generate_series(1, 100) i");
+
+    assertThat(transactions.getFirst().split("; ", -1)).hasSize(100);
+    assertThat(space.written()).isGreaterThan(1_000_000);
+    assertThat(space.bytes()).isZero();
+  }
+
+  @Test
+  @Tag("large")
+  void moreTablesThanAShardWatchesAreFollowed() {
+    commit(
+        IntStream.range(0, 1_001)
+            .mapToObj("create table t%d (id int primary key, v int unique)"::formatted)
+            .collect(Collectors.joining(";")));
+    publish("all tables");
+    commit("insert into t0 values (1, 1); insert into t1000 values (2, 2)");
+
+    assertThat(requireNonNull(decoder).prefixes()).hasSizeLessThanOrEqualTo(1_000);
+    assertThat(transactions).containsExactly("I t0 N(1,1); I t1000 N(2,2)");
+  }
+}
