@@ -16,6 +16,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.Lsn;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -496,6 +497,11 @@ public interface SessionServices {
   /// @param part a column number; 0 for the object itself
   default @Nullable String comment(long oid, String catalog, int part) {
     return null;
+  }
+
+  /// Returns a position above all acknowledged commits, whatever the transaction's snapshot.
+  default Lsn currentLsn() {
+    return sessions().replicationSlots().current();
   }
 
   /// Returns the sessions of the cluster, without checking privileges.

@@ -30,7 +30,7 @@ final class ReplicationFunctions {
     table.two("pg_lsn_mii", (Lsn lsn, Numeric count) -> lsn.plus(count.negate()));
     for (String name :
         List.of("pg_current_wal_lsn", "pg_current_wal_insert_lsn", "pg_current_wal_flush_lsn")) {
-      table.any(name, (_, session) -> session.services().sessions().replicationSlots().current());
+      table.any(name, (_, session) -> session.services().currentLsn());
     }
 
     table.any("pg_create_logical_replication_slot", ReplicationFunctions::create);

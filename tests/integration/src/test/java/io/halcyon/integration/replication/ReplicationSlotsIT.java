@@ -92,6 +92,7 @@ class ReplicationSlotsIT {
                   "set transaction snapshot '%s'".formatted(slot[2]),
                   "select id from e"))
           .containsExactly("1");
+      assertThat(other.run("select pg_current_wal_lsn(), pg_current_xact_id()")).hasSize(1);
       other.run("commit");
       assertThat(other.one("IDENTIFY_SYSTEM").split(",", -1)[0])
           .isEqualTo(creator.one("IDENTIFY_SYSTEM").split(",", -1)[0]);

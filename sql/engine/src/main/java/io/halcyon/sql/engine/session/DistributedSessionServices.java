@@ -63,6 +63,7 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.Lsn;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -291,6 +292,12 @@ public final class DistributedSessionServices extends CatalogServices
   public List<JobReport> jobs(String user) {
     requirePresent("access to jobs");
     return jobs.reports(Objects.requireNonNull(privilegeChecker), user);
+  }
+
+  /// It needs no privilege, so a transaction that reads the past may ask too.
+  @Override
+  public Lsn currentLsn() {
+    return sessionServices.currentLsn();
   }
 
   @Override
