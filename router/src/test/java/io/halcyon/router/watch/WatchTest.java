@@ -150,7 +150,11 @@ class WatchTest {
     List<Sink> sinks = Stream.generate(Sink::new).limit(10).toList();
     try (MessageReservation others = harness.pool.newReservation()) {
       others.forceReserve(harness.pool.bytesMax());
-      sinks.forEach(sink -> open(watches, everything(start), sink));
+      for (Sink sink : sinks) {
+        open(watches, everything(start), sink);
+        // Only a watch that has sent its first message sends heartbeats while it waits for memory.
+        assertThat(sink.take().getEventsList()).isEmpty();
+      }
       harness.put("first", "x".repeat(50_000)).body();
       while (harness.pool.waiting() < sinks.size()) {
         assertThat(sinks.getFirst().take().getEventsList()).isEmpty();
