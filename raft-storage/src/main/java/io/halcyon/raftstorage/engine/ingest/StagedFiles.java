@@ -22,7 +22,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /// The SST files that a replica's log entries reference, in a directory next to its store
 /// (docs/internals/ingestion.md). A file gets its final name only when it is complete and synced.
@@ -33,8 +32,6 @@ public final class StagedFiles implements AutoCloseable {
   public static final String SUFFIX = ".staged";
 
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{32})\\.sst");
-
-  private static final int CHECKSUM_BUFFER_BYTES = 64 << 10;
 
   private final ShardId shard;
   private final Path directory;
@@ -227,16 +224,9 @@ public final class StagedFiles implements AutoCloseable {
   }
 
   private static SstFile describe(long id, Path path) throws IOException {
-    CRC32C crc = new CRC32C();
-    byte[] buffer = new byte[CHECKSUM_BUFFER_BYTES];
-    long bytes = 0;
     try (var in = new FileInputStream(path.toFile())) {
-      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-        crc.update(buffer, 0, read);
-        bytes += read;
-      }
+      return SstFile.of(id, in);
     }
-    return new SstFile(id, Math.clamp(bytes, 0, Integer.MAX_VALUE), (int) crc.getValue());
   }
 
   /// Deletes the files that {@link FileRetention#sweep} releases.
