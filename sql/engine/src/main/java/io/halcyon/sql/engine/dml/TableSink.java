@@ -76,6 +76,10 @@ public final class TableSink implements RowSink {
 
     this.load = rowByRow ? null : RowLoad.ifEmpty(transaction, table, context);
     this.layout = transaction.layout(table.id());
+    if (load != null) {
+      // A load that fails or is abandoned still holds memory and files.
+      transaction.onEnd(load::close);
+    }
   }
 
   public static TableSink open(
@@ -111,6 +115,17 @@ public final class TableSink implements RowSink {
           SqlState.READ_ONLY_SQL_TRANSACTION,
           "cannot execute COPY FROM in a read-only transaction");
     }
+    return openUnchecked(transaction, table, columns, session);
+  }
+
+  /// Opens a table without checking privileges.
+  ///
+  /// @param columns empty for all but the generated ones
+  public static TableSink openUnchecked(
+      EngineTransaction transaction,
+      TableDescriptor table,
+      List<String> columns,
+      SessionContext session) {
     List<Integer> given = new ArrayList<>();
     for (int i = 0; i < table.columns().size(); i++) {
       if (columns.isEmpty() && table.columns().get(i).copied()) {

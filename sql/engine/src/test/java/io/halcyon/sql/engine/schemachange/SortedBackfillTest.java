@@ -15,6 +15,7 @@ import io.halcyon.sql.engine.dml.RowLoad;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -90,6 +91,23 @@ class SortedBackfillTest {
         .isBetween((long) ROWS, ROWS + RowLoad.ROWS_MIN + 500L);
     assertThat(loaded).as(statement).hasSizeGreaterThanOrEqualTo(ROWS / 2);
     assertThat(runs()).as(statement).isOne();
+    assertThat(memory.space().written()).isPositive();
+    assertThat(memory.space().bytes()).isZero();
+    assertThat(memory.bytes()).isZero();
+  }
+
+  @Test
+  void aFailedCopyReleasesItsMemoryAndItsFiles() {
+    ProcessMemory memory = littleMemory(1 << 30);
+    SessionRunner loader = session(memory);
+    for (int id = 3 * ROWS; id > 0; id--) {
+      loader.toCopy.add((id + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+    loader.toCopy.add("no number\n".getBytes(StandardCharsets.UTF_8));
+
+    assertThatThrownBy(() -> loader.run("create table t (id int primary key); copy t from stdin"))
+        .hasMessageContaining("no number");
+
     assertThat(memory.space().written()).isPositive();
     assertThat(memory.space().bytes()).isZero();
     assertThat(memory.bytes()).isZero();
