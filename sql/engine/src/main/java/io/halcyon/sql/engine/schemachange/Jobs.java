@@ -19,6 +19,7 @@ import io.halcyon.sql.table.backfill.BackfillPlan;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -44,6 +45,9 @@ public final class Jobs implements AutoCloseable {
   /// How many times per lease duration each process looks for orphaned jobs.
   private static final int SEARCHES = 3;
 
+  /// How long a closing process waits for its subscriptions to release their jobs.
+  private static final Duration RELEASE_WAIT = Duration.ofSeconds(2);
+
   private final Storage storage;
   private final CatalogCache catalogs;
   private final JobControl control;
@@ -53,6 +57,7 @@ public final class Jobs implements AutoCloseable {
   private final PhysicalClock clock;
   private final Runnable onSearch;
   private final CountDownLatch closed = new CountDownLatch(1);
+  private final Set<Thread> subscriptionThreads = ConcurrentHashMap.newKeySet();
 
   /// @param subscriptions runs the job of a subscription, given whether the process is closing
   /// @param onSearch runs after each search for orphaned jobs, on the same thread
@@ -244,7 +249,7 @@ public final class Jobs implements AutoCloseable {
         .log(job.resumed() == 0 ? "job begun" : "job taken over");
     try (lease) {
       if (job.subscription() != 0) {
-        subscriptions.accept(lease, this::isClosed);
+        runSubscription(lease);
         return null;
       }
       SqlError problem = attempt(lease, cancelled);
@@ -272,6 +277,15 @@ public final class Jobs implements AutoCloseable {
           .addKeyValue("problem", e.getMessage())
           .log("job left to others");
       return null;
+    }
+  }
+
+  private void runSubscription(JobLease lease) {
+    subscriptionThreads.add(Thread.currentThread());
+    try {
+      subscriptions.accept(lease, this::isClosed);
+    } finally {
+      subscriptionThreads.remove(Thread.currentThread());
     }
   }
 
@@ -313,9 +327,18 @@ public final class Jobs implements AutoCloseable {
     return closed.getCount() == 0;
   }
 
-  /// Stops running jobs, so that other processes take them over. Never blocks.
+  /// Stops running jobs, so that other processes take them over. Waits briefly for the jobs of
+  /// subscriptions, whose next owners then need not wait for the leases to expire.
   @Override
   public void close() {
     closed.countDown();
+    long end = SystemClock.INSTANCE.monotonicNanos() + RELEASE_WAIT.toNanos();
+    try {
+      for (Thread thread : subscriptionThreads) {
+        var _ = thread.join(Duration.ofNanos(end - SystemClock.INSTANCE.monotonicNanos()));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }
