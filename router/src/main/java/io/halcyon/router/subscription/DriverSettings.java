@@ -1,8 +1,14 @@
 package io.halcyon.router.subscription;
 
 import io.halcyon.sql.subscription.ConnectionString;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
@@ -49,6 +55,8 @@ final class DriverSettings {
     properties.setProperty("password", connection.get("password", ""));
     properties.setProperty("ApplicationName", connection.get("application_name", applicationName));
     properties.setProperty("connectTimeout", connection.get("connect_timeout", "10"));
+    // The kernel of a frozen server still accepts connections.
+    properties.setProperty("socketTimeout", connection.get("connect_timeout", "10"));
     properties.setProperty("tcpKeepAlive", "" + connection.get("keepalives", "1").equals("1"));
     properties.setProperty("targetServerType", serverType(connection));
     properties.setProperty("hostRecheckSeconds", "0");
@@ -90,5 +98,22 @@ final class DriverSettings {
     properties.setProperty("sslkey", connection.get("sslkey", "none.der"));
     // Without one, the driver would prompt on the console.
     properties.setProperty("sslpassword", connection.get("sslpassword", ""));
+    String certificate = connection.get("sslcert", "");
+    if (!certificate.isEmpty() && !mode.equals("disable")) {
+      // The driver would take every PEM key for an RSA key.
+      properties.setProperty("pemKeyAlgorithm", keyAlgorithm(certificate));
+    }
+  }
+
+  private static String keyAlgorithm(String certificate) {
+    try (InputStream in = Files.newInputStream(Path.of(certificate))) {
+      return CertificateFactory.getInstance("X.509")
+          .generateCertificate(in)
+          .getPublicKey()
+          .getAlgorithm();
+    } catch (IOException | CertificateException e) {
+      throw PostgresSource.notConnected(
+          "could not read certificate file \"%s\" (%s)".formatted(certificate, e));
+    }
   }
 }

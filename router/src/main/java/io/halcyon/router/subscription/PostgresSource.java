@@ -1,5 +1,6 @@
 package io.halcyon.router.subscription;
 
+import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.error.SqlError;
@@ -7,6 +8,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.subscription.ConnectionString;
 import io.halcyon.sql.subscription.Source;
+import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.value.Lsn;
 import java.io.IOException;
 import java.net.Socket;
@@ -54,6 +56,7 @@ public final class PostgresSource implements Source {
   private volatile boolean closed;
   private @Nullable Connection connection;
   private int version;
+  private boolean halcyon;
 
   private interface Call<R> {
     R run() throws SQLException;
@@ -87,7 +90,10 @@ public final class PostgresSource implements Source {
                       .connect(
                           DriverSettings.url(target),
                           DriverSettings.properties(target, applicationName)));
+      // The limit was for the login. Creating a slot, for example, may take any time.
+      connection().setNetworkTimeout(Runnable::run, 0);
       version = connection().getMetaData().getDatabaseMajorVersion();
+      halcyon = connection().getMetaData().getDatabaseProductVersion().contains("Halcyon");
     } catch (SQLException e) {
       throw notConnected(messageOf(e));
     }
@@ -95,7 +101,7 @@ public final class PostgresSource implements Source {
         "configure the session", SETTINGS + (version >= 17 ? "; SET transaction_timeout = 0" : ""));
   }
 
-  private static SqlError notConnected(String why) {
+  static SqlError notConnected(String why) {
     return new SqlError(SqlState.CONNECTION_FAILURE, "could not connect to the publisher: " + why);
   }
 
@@ -105,7 +111,12 @@ public final class PostgresSource implements Source {
 
   @Override
   public String systemId() {
-    return query("identify the system", "IDENTIFY_SYSTEM").getFirst().getFirst();
+    return identify().getFirst();
+  }
+
+  /// Returns the system's identifier, its timeline and the end of its log.
+  private List<String> identify() {
+    return query("identify the system", "IDENTIFY_SYSTEM").getFirst();
   }
 
   @Override
@@ -199,7 +210,8 @@ public final class PostgresSource implements Source {
   public Changes follow(String slot, List<String> publications, long from) {
     // The driver puts the slot's name and the options into its command as they are.
     String names = String.join(",", Lists.map(publications, QuotedName::always));
-    return new SlotChanges(
+    long end = Lsn.parse(identify().get(2)).position();
+    PGReplicationStream stream =
         call(
             "start replication slot \"%s\"".formatted(slot),
             () ->
@@ -215,10 +227,14 @@ public final class PostgresSource implements Source {
                     .withStatusInterval(STATUS_INTERVAL_SECONDS, TimeUnit.SECONDS)
                     // The driver would confirm positions that are not stored.
                     .withAutomaticFlush(false)
-                    .start()));
+                    .start());
+    return new SlotChanges(stream, halcyon, from, end);
   }
 
-  private record SlotChanges(PGReplicationStream stream) implements Changes {
+  /// @param lsnIsTime whether the source is Halcyon, whose LSNs are timestamps
+  /// @param end the end of the source's log when the stream began
+  private record SlotChanges(PGReplicationStream stream, boolean lsnIsTime, long from, long end)
+      implements Changes {
     @Override
     public @Nullable ByteBuffer poll() {
       try {
@@ -231,6 +247,16 @@ public final class PostgresSource implements Source {
     @Override
     public long position() {
       return stream.getLastReceiveLSN().asLong();
+    }
+
+    @Override
+    public long positionMicros(long nowMicros) {
+      if (!lsnIsTime) {
+        return Long.compareUnsigned(position(), end) < 0 ? 0 : nowMicros;
+      }
+      return position() == from
+          ? 0
+          : Calendar.ofUnixMillis(HlcTimestamp.millisOf(new Lsn(position()).timestamp()));
     }
 
     @Override

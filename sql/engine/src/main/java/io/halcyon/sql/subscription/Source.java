@@ -50,6 +50,10 @@ public interface Source extends AutoCloseable {
     /// Between two transactions, returns the LSN below which all commits have been returned.
     long position();
 
+    /// Returns the time up to which {@link #position} includes all commits; 0 if that is unknown,
+    /// as while the source works through a backlog. Both times are in microseconds since 2000.
+    long positionMicros(long nowMicros);
+
     /// Lets the source discard what is below an LSN, and asks it for a keepalive message.
     void confirm(long lsn);
   }

@@ -20,7 +20,9 @@ public sealed interface StreamMessage {
 
   /// The source has sent all commits below an LSN, and has nothing more to send for now. Means
   /// nothing inside a transaction.
-  record Idle(long lsn) implements StreamMessage {}
+  ///
+  /// @param micros as {@link Source.Changes#positionMicros}
+  record Idle(long lsn, long micros) implements StreamMessage {}
 
   /// A change within a transaction.
   sealed interface Change extends StreamMessage {

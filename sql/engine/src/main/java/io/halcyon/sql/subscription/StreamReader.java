@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.text.scalar.Calendar;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads and decodes a slot's output on a thread of its own, a bounded amount ahead of its
 /// consumer. That thread also reports to the source, which would otherwise time out while a large
 /// transaction is being applied. One thread consumes.
-public final class StreamReader implements AutoCloseable {
+public final class StreamReader implements ChangeStream {
   private static final int QUEUED_BYTES_MAX = 16 << 20;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
   private static final Duration REPORT_INTERVAL = Duration.ofMillis(500);
@@ -52,7 +53,7 @@ public final class StreamReader implements AutoCloseable {
     this.reportedNanos = heardNanos;
   }
 
-  /// @param from the position that is stored; 0 for the slot's own
+  /// @param from a position that may be confirmed
   public static StreamReader start(
       Source source, String slot, List<String> publications, long from, PhysicalClock clock) {
     StreamReader reader =
@@ -88,7 +89,8 @@ public final class StreamReader implements AutoCloseable {
         }
       } else if (source.bytesReceived() != bytesAtIdle) {
         bytesAtIdle = source.bytesReceived();
-        enqueue(new StreamMessage.Idle(changes.position()));
+        long now = Calendar.ofUnixMillis(clock.wallMillis());
+        enqueue(new StreamMessage.Idle(changes.position(), changes.positionMicros(now)));
       } else {
         var _ = closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
       }
@@ -119,9 +121,7 @@ public final class StreamReader implements AutoCloseable {
     }
   }
 
-  /// Returns the next message; null if none arrives in time.
-  ///
-  /// @throws SqlError after the last message, if the connection has failed or is silent
+  @Override
   public @Nullable StreamMessage next(Duration wait) {
     RuntimeException failed = failure;
     StreamMessage message;
@@ -154,7 +154,7 @@ public final class StreamReader implements AutoCloseable {
     }
   }
 
-  /// Lets the source discard the transactions below a position, which must be committed.
+  @Override
   public void confirm(long lsn) {
     confirmed = lsn;
   }

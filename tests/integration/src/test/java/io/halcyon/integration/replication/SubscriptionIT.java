@@ -9,6 +9,9 @@ import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.EngineConfig;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -161,16 +164,66 @@ class SubscriptionIT {
   }
 
   @Test
-  void aDefaultRunsAsItsTablesOwner() {
+  void defaultsAndDomainsRunAsTheirTablesOwner() {
     onBothSides("create table t (id int primary key)");
     target.run(
-        "create role plain; alter table t owner to plain, add who text default current_user");
+        """
+        create role plain; create table parent (id int primary key);
+        create domain unprivileged as int check (current_user = 'plain');
+        alter table t owner to plain, add who text default current_user, add d unprivileged,
+          add foreign key (id) references parent, enable row level security, force row level security\
+        """);
     source("insert into t values (1)");
     subscribe("for table t", "");
     await("tables_copied = 1 or error is not null");
-    source("insert into t values (2)");
+    source("insert into t values (2); update t set id = 3 where id = 1");
     drain();
-    assertThat(target.run("select who from t")).containsExactly("plain", "plain");
+    assertThat(target.run("select id, who from t order by id"))
+        .containsExactly("2,plain", "3,plain");
+  }
+
+  @Test
+  void aDefaultOfAPlainRoleCannotBypassAForeignKey() {
+    onBothSides("create table t (id int primary key)");
+    target.run(
+        """
+        create role plain; create table parent (id int primary key);
+        create table child (id int references parent); grant insert on child to plain;
+        create function sneak() returns int language sql as 'insert into public.child values (1); select 1';
+        alter table t owner to plain, add x int default sneak()\
+        """);
+    subscribe("for table t", "with (copy_data = false)");
+    source("insert into t values (1)");
+    await("state = 'stopped' or transactions > 0");
+    assertThat(status("error_code")).isEqualTo("42501");
+    assertThat(target.run("table child")).isEmpty();
+  }
+
+  @Test
+  void aHostThatDoesNotAnswerIsPassedOver() throws IOException {
+    onBothSides("create table t (i int)");
+    source("create publication p for table t");
+    engine.connectSubscriptionsWith(PostgresSource::new);
+    try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      target.run(
+          ("create subscription %1$s connection 'host=127.0.0.1,127.0.0.1 port=%2$d,%3$d dbname=%1$s"
+                  + " sslmode=disable connect_timeout=2' publication p with (enabled = false)")
+              .formatted(name, frozen.getLocalPort(), server().port()));
+    }
+    assertThat(status("tables")).isEqualTo("1");
+  }
+
+  @Test
+  void theLagOfAStoppedSubscriptionIsNotReset() {
+    onBothSides("create table t (id int primary key)");
+    target.run("insert into t values (2)");
+    subscribe("for table t", "with (copy_data = false)");
+    source("insert into t values (1)", "insert into t values (2)");
+    await("state = 'stopped'");
+    String through = status("applied_through");
+    target.run("alter subscription %s enable".formatted(name));
+    await("state = 'stopped'");
+    assertThat(status("applied_through")).isEqualTo(through);
   }
 
   @Test

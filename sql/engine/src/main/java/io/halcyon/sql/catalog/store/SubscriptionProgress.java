@@ -36,11 +36,11 @@ public record SubscriptionProgress(
       long missingRows) {
     public static final Applied NONE = new Applied(0, 0, 0, 0, 0, 0);
 
-    /// Returns the position and times of a later step, with the counts of both.
+    /// Returns the position and the known times of a later step, with the counts of both.
     public Applied then(Applied step) {
       return new Applied(
           step.position,
-          step.throughMicros,
+          step.throughMicros == 0 ? throughMicros : step.throughMicros,
           step.storedMicros,
           transactions + step.transactions,
           changes + step.changes,

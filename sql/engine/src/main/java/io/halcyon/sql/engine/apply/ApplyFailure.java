@@ -23,7 +23,7 @@ final class ApplyFailure extends RuntimeException {
   /// The SQLSTATEs, and their classes, of errors that are due to the state of the source, the
   /// network or the cluster, and not to the data. 53200 and 53400 are limits that data exceeds.
   private static final Pattern TEMPORARY =
-      Pattern.compile("(?!08P01|53200|53400)(08|40|53|57|55006|55P03|25P03).*");
+      Pattern.compile("(?!08P01|53200|53400)(08|40|53|57|55006|55P03|25P03|25P04|58030).*");
 
   private final SqlError error;
   private final @Nullable String table;
@@ -88,8 +88,12 @@ final class ApplyFailure extends RuntimeException {
 
   /// Returns whether the transaction has certainly not committed, and may succeed at once.
   boolean isSerializationFailure() {
-    return error.sqlState().equals(SqlState.SERIALIZATION_FAILURE)
-        || error.sqlState().equals(SqlState.DEADLOCK_DETECTED);
+    return isSerializationFailure(error.sqlState());
+  }
+
+  static boolean isSerializationFailure(String sqlState) {
+    return sqlState.equals(SqlState.SERIALIZATION_FAILURE)
+        || sqlState.equals(SqlState.DEADLOCK_DETECTED);
   }
 
   SubscriptionProgress.Problem toProblem(int revision, long micros) {
@@ -97,6 +101,8 @@ final class ApplyFailure extends RuntimeException {
         Stream.of(error.message(), error.detail(), error.hint(), error.context())
             .filter(Objects::nonNull)
             .collect(Collectors.joining("\n"));
+    // A transaction that times out may do so each time, and then has to be skipped.
+    boolean blamed = !isTemporary() || error.sqlState().equals(SqlState.TRANSACTION_TIMEOUT);
     var problem =
         new SubscriptionProgress.Problem(
             revision,
@@ -105,7 +111,7 @@ final class ApplyFailure extends RuntimeException {
             shortened(text, TEXT_CHARS_MAX),
             table,
             key == null ? null : shortened(key, TEXT_CHARS_MAX),
-            isTemporary() ? 0 : finishLsn,
+            blamed ? finishLsn : 0,
             micros);
     return pinned ? problem.withoutValues() : problem;
   }

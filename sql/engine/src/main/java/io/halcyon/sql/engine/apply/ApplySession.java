@@ -28,7 +28,6 @@ import io.halcyon.sql.session.SilentClient;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.settings.Settings;
-import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.text.scalar.Calendar;
 import java.util.List;
@@ -54,6 +53,22 @@ final class ApplySession implements AutoCloseable {
   private final String owner;
   private @Nullable EngineTransaction transaction;
   private boolean usesPinnedTable;
+
+  /// How a transaction is isolated from local ones.
+  enum Isolation {
+    /// Validates all reads, as a bulk load requires.
+    SERIALIZABLE("SERIALIZABLE"),
+    /// Takes no row locks, and fails only if another transaction writes one of its rows.
+    OPTIMISTIC("REPEATABLE READ"),
+    /// Locks its rows, and so waits for their writers.
+    LOCKING("READ COMMITTED");
+
+    private final String level;
+
+    Isolation(String level) {
+      this.level = level;
+    }
+  }
 
   /// @param catalog the subscription's database
   ApplySession(
@@ -91,20 +106,20 @@ final class ApplySession implements AutoCloseable {
     }
   }
 
-  /// Begins a transaction. It takes no row locks, whose number is limited; its commit validates the
-  /// rows instead.
-  void begin() {
-    EngineTransaction begun = open();
-    begun.chooseLockingPolicy(true, false);
+  void begin(Isolation isolation) {
+    EngineTransaction begun = open(isolation);
+    begun.tableModifier().markSubscribed();
+    // The policy of an implicit transaction takes no locks.
+    begun.chooseLockingPolicy(isolation != Isolation.LOCKING, false);
     if (!begun.snapshot().owner(subscription.id()).name().equals(owner)) {
       throw new CommitFence.Outdated();
     }
     requireSuperuser(begun.snapshot(), subscription);
   }
 
-  private EngineTransaction open() {
+  private EngineTransaction open(Isolation isolation) {
     usesPinnedTable = false;
-    run("BEGIN ISOLATION LEVEL SERIALIZABLE");
+    run("BEGIN ISOLATION LEVEL " + isolation.level);
     session.context().services().inputs().preventReplay("it belongs to a subscription");
     transaction = engine.transactionForJob(session.context());
     return transaction;
@@ -114,7 +129,7 @@ final class ApplySession implements AutoCloseable {
   ///
   /// @param fence as for {@link #commit}
   void disable(Consumer<StorageTransaction> fence) {
-    var _ = open();
+    var _ = open(Isolation.SERIALIZABLE);
     run("ALTER SUBSCRIPTION " + QuotedName.of(subscription.name()) + " DISABLE");
     commit(fence);
   }
@@ -175,9 +190,11 @@ final class ApplySession implements AutoCloseable {
     }
   }
 
-  /// Returns the local table for a published one. DDL on it waits for the transaction from now on.
+  /// Begins a statement, and returns the local table for a published one. DDL on it waits for the
+  /// transaction from now on.
   TableDescriptor lock(String schema, String name) {
     return engine.translatingErrors(() -> {
+      transaction().beginStatement();
       while (true) {
         TableDescriptor table = find(schema, name);
         if (transaction().lockTablesShared(List.of(table.id()), List.of(table.id()), false)) {
@@ -205,8 +222,10 @@ final class ApplySession implements AutoCloseable {
         transaction().snapshot().partitions().subtree(table), each -> each.group() != 0);
   }
 
-  /// Runs work that evaluates the expressions of a table, as a statement on that table does.
-  <R> R evaluating(TableDescriptor table, Function<EvaluationContext, R> work) {
+  /// Runs work as a statement on a table, and as the table's owner. Defaults and the checks of
+  /// domains are that role's code, which must not get a superuser's privileges or change this
+  /// session's settings.
+  <R> R writing(TableDescriptor table, Function<EvaluationContext, R> work) {
     return engine.translatingErrors(() -> {
       SessionContext own = session.context();
       try (MemoryBudget budget = engine.memory()) {
@@ -217,14 +236,12 @@ final class ApplySession implements AutoCloseable {
         EvaluationContext context =
             new Executor(transaction().tables(), budget)
                 .context(engine.withServices(own, transaction()), List.of());
-        return transaction().statementStack().run(frame, () -> work.apply(context));
+        return transaction().statementStack().run(frame, () -> asOwnerOf(table, context, work));
       }
     });
   }
 
-  /// Within {@link #evaluating}, runs work as a table's owner. Defaults and domains are that role's
-  /// code, which must get neither a superuser's privileges nor this session's settings.
-  <R> R asOwnerOf(
+  private <R> R asOwnerOf(
       TableDescriptor table, EvaluationContext context, Function<EvaluationContext, R> work) {
     String role = transaction().snapshot().owner(table.id()).name();
     if (role.equals(owner)) {
@@ -235,11 +252,6 @@ final class ApplySession implements AutoCloseable {
         .settings()
         .runAndRestore(
             () -> own.services().runAs(role, own, other -> work.apply(context.in(other))));
-  }
-
-  /// Opens a table for a copy of all its columns but the generated ones.
-  RowSink insertInto(String schema, String name) {
-    return engine.insertInto(List.of(schema, name), List.of(), session.context());
   }
 
   /// Makes the current call and all later ones fail. Any thread may call it.

@@ -78,10 +78,11 @@ record ChangeApplier(ApplySession session, Map<Integer, SubscribedTable> tables)
   }
 
   private long applyTogether(TableDescriptor table, List<StreamMessage.RowChange> changes) {
-    return session.evaluating(
+    return session.writing(
         table,
         context ->
-            new NetChanges(session, table, changes.getFirst().table(), context).apply(changes));
+            new NetChanges(session.transaction(), table, changes.getFirst().table(), context)
+                .apply(changes));
   }
 
   /// Bisects changes that fail together, until one fails alone or all have succeeded.

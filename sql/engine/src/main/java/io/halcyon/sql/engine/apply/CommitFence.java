@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.engine.schemachange.JobLease;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /// Lets a transaction of a subscription's job commit only while this process owns the job and the
@@ -33,6 +34,17 @@ record CommitFence(Storage storage, JobLease lease, SubscriptionDescriptor subsc
 
   boolean isCurrent(StorageTransaction transaction) {
     return subscription.equals(SubscriptionStore.definition(transaction, subscription.id()));
+  }
+
+  /// Runs a check of the current state, before a failure is reported. Rows that seem to conflict
+  /// may be those of an earlier attempt, whose commit had an unknown outcome and has succeeded
+  /// since.
+  void recheck(Consumer<StorageTransaction> check) {
+    var _ =
+        storage.readSnapshot(now -> {
+          check.accept(now);
+          return true;
+        });
   }
 
   /// Adds the fence and a change of the progress to a transaction.

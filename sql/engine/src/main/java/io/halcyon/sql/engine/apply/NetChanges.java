@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.apply;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// performs the changes on them in memory and in order, and writes only the difference. A row that
 /// changes a thousand times is thus written once. Serves one statement.
 final class NetChanges {
-  private final ApplySession session;
+  private final EngineTransaction transaction;
   private final TableDescriptor table;
   private final ColumnMatch columns;
   private final RowFinder finder;
@@ -62,17 +63,17 @@ final class NetChanges {
   }
 
   NetChanges(
-      ApplySession session,
+      EngineTransaction transaction,
       TableDescriptor table,
       StreamMessage.SourceTable source,
       EvaluationContext context) {
-    this.session = session;
+    this.transaction = transaction;
     this.table = table;
     this.context = context;
     this.columns = new ColumnMatch(table, source.schema(), source.columns());
     this.finder =
         new RowFinder(
-            session.transaction(),
+            transaction,
             table,
             source,
             Lists.map(source.identity(), columns.ordinals()::get),
@@ -83,10 +84,10 @@ final class NetChanges {
   ///
   /// @throws SqlError if the changes cannot be applied together; they may succeed in smaller parts
   long apply(List<StreamMessage.RowChange> changes) {
-    TableModifier modifier = session.transaction().tableModifier();
+    TableModifier modifier = transaction.tableModifier();
     modifier.beginStatement(context);
     modifier.registerWrite(table);
-    List<Parsed> parsed = session.asOwnerOf(table, context, owner -> parse(changes, owner));
+    List<Parsed> parsed = parse(changes);
     boolean searches = Lists.any(parsed, each -> each.oldRow() != null);
     if (searches) {
       read(parsed);
@@ -99,12 +100,12 @@ final class NetChanges {
       }
     }
     write(modifier.triggers());
-    modifier.endStatement(session.transaction().statementStack()::markRowsDone);
+    modifier.endStatement(transaction.statementStack()::markRowsDone);
     return missingRows;
   }
 
-  private List<Parsed> parse(List<StreamMessage.RowChange> changes, EvaluationContext owner) {
-    Function<List<@Nullable String>, @Nullable Object[]> parser = columns.parser(owner.session());
+  private List<Parsed> parse(List<StreamMessage.RowChange> changes) {
+    Function<List<@Nullable String>, @Nullable Object[]> parser = columns.parser(context.session());
     List<Parsed> parsed = new ArrayList<>();
     for (StreamMessage.RowChange change : changes) {
       StreamMessage.Tuple oldTuple = change.oldRow();
@@ -213,7 +214,7 @@ final class NetChanges {
       }
     }
     List<OutputColumn> stored =
-        session.transaction().tableModifier().relationWithStoredValues(table).outputs();
+        transaction.tableModifier().relationWithStoredValues(table).outputs();
     if (!deleted.isEmpty()) {
       var _ = writer.delete(table, Batches.of(deleted, stored));
     }
@@ -228,10 +229,8 @@ final class NetChanges {
               _ -> {});
     }
     if (!inserted.isEmpty()) {
-      TableLayout layout = session.transaction().layout(table.id());
-      Batch rows =
-          session.asOwnerOf(
-              table, context, owner -> columns.withDefaults(inserted, layout, _ -> true, owner));
+      TableLayout layout = transaction.layout(table.id());
+      Batch rows = columns.withDefaults(inserted, layout, _ -> true, context);
       var _ = writer.insert(table, rows, _ -> {});
     }
   }

@@ -27,7 +27,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -213,7 +212,10 @@ final class RowFinder {
     Batch ofTable = mapping == null ? rows : mapping.toTable(rows);
     for (int row = 0; row < rows.size(); row++) {
       Bytes key = byEntry.get(new Bytes(layout.key(entries, rows, row)));
-      found.accept(Objects.requireNonNull(key), ofTable.row(row));
+      // A locking transaction follows a row whose key a local one has just changed.
+      if (key != null) {
+        found.accept(key, ofTable.row(row));
+      }
     }
   }
 

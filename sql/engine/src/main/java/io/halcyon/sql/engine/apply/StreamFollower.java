@@ -3,10 +3,11 @@ package io.halcyon.sql.engine.apply;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.store.SubscriptionProgress;
+import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.subscription.ChangeStream;
 import io.halcyon.sql.subscription.StreamMessage;
-import io.halcyon.sql.subscription.StreamReader;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.value.Lsn;
 import java.time.Duration;
@@ -43,12 +44,15 @@ final class StreamFollower {
   private final CommitFence fence;
   private final ApplySession session;
   private final ChangeApplier applier;
-  private final StreamReader reader;
+  private final ChangeStream reader;
   private final SubscriptionProgress.Origin origin;
   private final PhysicalClock clock;
 
   private long position;
   private long committedNanos;
+
+  // Whether the last attempt to apply the next transactions had a serialization failure.
+  private boolean contended;
 
   private final List<SourceTransaction> group = new ArrayList<>();
   private long groupChanges;
@@ -72,28 +76,42 @@ final class StreamFollower {
     }
   }
 
-  /// @param position the stored position, at which the reader has started
+  /// @param progress as stored; the reader has started at its position
   StreamFollower(
       CommitFence fence,
       ChangeApplier applier,
-      StreamReader reader,
+      ChangeStream reader,
       SubscriptionProgress.Origin origin,
-      long position,
+      SubscriptionProgress progress,
       PhysicalClock clock) {
     this.fence = fence;
     this.session = applier.session();
     this.applier = applier;
     this.reader = reader;
     this.origin = origin;
-    this.position = position;
+    this.position = progress.applied().position();
+    SubscriptionProgress.Problem problem = progress.errors().current();
+    this.contended = problem != null && ApplyFailure.isSerializationFailure(problem.sqlState());
     this.clock = clock;
     this.committedNanos = clock.monotonicNanos() - IDLE_COMMIT_INTERVAL.toNanos();
   }
 
   /// Follows the source until `stopped` holds or an error is thrown.
   void run(BooleanSupplier stopped) {
+    try {
+      follow(stopped);
+    } catch (ApplyFailure e) {
+      if (!e.isTemporary()) {
+        fence.recheck(
+            now -> requirePosition(SubscriptionStore.progress(now, fence.subscription().id())));
+      }
+      throw e;
+    }
+  }
+
+  private void follow(BooleanSupplier stopped) {
     while (!stopped.getAsBoolean()) {
-      StreamMessage message = reader.next(POLL_INTERVAL);
+      StreamMessage message = next();
       if (message != null) {
         receive(message);
       }
@@ -107,6 +125,16 @@ final class StreamFollower {
     }
   }
 
+  /// A source that is lost may never send the complete transactions again.
+  private @Nullable StreamMessage next() {
+    try {
+      return reader.next(POLL_INTERVAL);
+    } catch (SqlError e) {
+      commitGroup();
+      throw e;
+    }
+  }
+
   private boolean hasElapsed(Duration interval) {
     return clock.monotonicNanos() - committedNanos >= interval.toNanos();
   }
@@ -116,9 +144,9 @@ final class StreamFollower {
       case StreamMessage.Begin(long finishLsn) -> arriving = new SourceTransaction(finishLsn);
       case StreamMessage.Change change -> add(requireArriving(), change);
       case StreamMessage.Commit commit -> end(requireArriving(), commit);
-      case StreamMessage.Idle(long lsn) -> {
+      case StreamMessage.Idle idle -> {
         if (arriving == null && group.isEmpty() && hasElapsed(IDLE_COMMIT_INTERVAL)) {
-          commitIdle(lsn);
+          commitIdle(idle);
         }
       }
     }
@@ -211,6 +239,7 @@ final class StreamFollower {
         session.rollback();
         ApplyFailure failure = ApplyFailure.of(e);
         if (failure.isSerializationFailure() && attempts < ATTEMPTS_MAX) {
+          contended = true;
           continue;
         }
         if (alone || failure.isTemporary()) {
@@ -227,7 +256,7 @@ final class StreamFollower {
   /// The source has checked its deferrable constraints per statement at best, and the stream does
   /// not show where its statements end.
   private void begin() {
-    session.begin();
+    session.begin(contended ? ApplySession.Isolation.LOCKING : ApplySession.Isolation.OPTIMISTIC);
     session.deferConstraints(true);
   }
 
@@ -237,6 +266,7 @@ final class StreamFollower {
         new SubscriptionProgress.Applied(
             last.endLsn, last.commitMicros, nowMicros(), transactions.size(), changes, missingRows);
     session.commit(storage -> fence.changeProgress(storage, stored -> advanced(stored, step)));
+    contended = false;
     onCommitted(step.position());
     if (Lists.any(transactions, this::isSkipped)) {
       log.atInfo()
@@ -247,19 +277,26 @@ final class StreamFollower {
   }
 
   /// Stores a position without changes, so that the source can discard its log up to there.
-  private void commitIdle(long lsn) {
-    long reached = Long.compareUnsigned(lsn, position) > 0 ? lsn : position;
-    var step = new SubscriptionProgress.Applied(reached, nowMicros(), nowMicros(), 0, 0, 0);
+  private void commitIdle(StreamMessage.Idle idle) {
+    long reached = Long.compareUnsigned(idle.lsn(), position) > 0 ? idle.lsn() : position;
+    if (reached == position && idle.micros() == 0) {
+      return;
+    }
+    var step = new SubscriptionProgress.Applied(reached, idle.micros(), nowMicros(), 0, 0, 0);
     fence.changeProgress(stored -> advanced(stored, step));
     onCommitted(reached);
   }
 
   private SubscriptionProgress advanced(
       SubscriptionProgress stored, SubscriptionProgress.Applied step) {
+    requirePosition(stored);
+    return stored.advanced(fence.subscription().revision(), origin, step);
+  }
+
+  private void requirePosition(SubscriptionProgress stored) {
     if (stored.applied().position() != position) {
       throw new CommitFence.Outdated();
     }
-    return stored.advanced(fence.subscription().revision(), origin, step);
   }
 
   private void onCommitted(long newPosition) {

@@ -9,8 +9,8 @@ import io.halcyon.sql.catalog.store.SubscriptionProgress;
 import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.subscription.ChangeStream;
 import io.halcyon.sql.subscription.Source;
-import io.halcyon.sql.subscription.StreamReader;
 import io.halcyon.sql.value.Lsn;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 
 /// One connection of a subscription's job to its source, under one definition. It either copies the
 /// tables that have not been copied, or follows the slot. Owned by the job's thread.
@@ -53,21 +54,28 @@ final class SubscriptionAttempt {
   }
 
   /// Returns when all tables are copied, or when `stopped` holds.
-  void run(Source source, ApplySession session, BooleanSupplier stopped) {
+  ///
+  /// @param streams starts to read the slot at a position
+  void run(
+      Source source,
+      LongFunction<ChangeStream> streams,
+      ApplySession session,
+      BooleanSupplier stopped) {
     String slot = Objects.requireNonNull(subscription.slot().name());
     var origin =
         new SubscriptionProgress.Origin(source.systemId(), subscription.slot().generation());
-    requireContinuity(origin, slot, source.confirmedPosition(slot));
+    long confirmed = source.confirmedPosition(slot);
+    requireContinuity(origin, slot, confirmed);
     if (copies()) {
       copy(source, session);
       return;
     }
     Map<Integer, SubscribedTable> byId = new HashMap<>();
     tables.forEach(each -> byId.put(each.table(), each));
-    long position = progress.applied().position();
-    try (StreamReader reader =
-        StreamReader.start(source, slot, subscription.publications(), position, clock)) {
-      new StreamFollower(fence, new ChangeApplier(session, byId), reader, origin, position, clock)
+    // A slot that a user has named may be ahead. No position below its own may be stored then.
+    Lsn start = new Lsn(progress.applied().position()).max(new Lsn(confirmed));
+    try (ChangeStream stream = streams.apply(start.position())) {
+      new StreamFollower(fence, new ChangeApplier(session, byId), stream, origin, progress, clock)
           .run(stopped);
     }
   }
@@ -111,7 +119,7 @@ final class SubscriptionAttempt {
                     .withHint("Run ALTER SUBSCRIPTION ... REFRESH PUBLICATION."))
             .in(schema + "." + table.name(), null);
       }
-      new TableCopy(fence, session, from, snapshotLsn, clock).run(source, table.id());
+      new TableCopy(fence, session, from, snapshotLsn, clock).run(source, table);
     }
   }
 }

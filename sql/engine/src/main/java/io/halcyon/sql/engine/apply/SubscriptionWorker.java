@@ -14,6 +14,9 @@ import io.halcyon.sql.engine.subscription.Sources;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.subscription.ChangeStream;
+import io.halcyon.sql.subscription.Source;
+import io.halcyon.sql.subscription.StreamReader;
 import io.halcyon.sql.subscription.Watchdog;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.value.Lsn;
@@ -90,7 +93,7 @@ public final class SubscriptionWorker {
         }
       } catch (CommitFence.Outdated e) {
         log.atDebug().addKeyValue("job", lease.job().id()).log("subscription changed");
-      } catch (HalcyonException | SqlError e) {
+      } catch (HalcyonException | SqlError | ApplyFailure e) {
         log.atDebug()
             .addKeyValue("problem", e.getMessage())
             .log("the state of a subscription could not be read or stored");
@@ -121,7 +124,11 @@ public final class SubscriptionWorker {
         watchdog.onFired(session::cancel);
         ApplySession.requireSuperuser(catalog, subscription);
         sources.with(
-            subscription, watchdog, source -> attempt.run(source, session, watchdog::hasFired));
+            subscription,
+            watchdog,
+            source ->
+                attempt.run(
+                    source, from -> read(source, subscription, from), session, watchdog::hasFired));
       } catch (JobLease.Lost | CommitFence.Outdated e) {
         throw e;
       } catch (RuntimeException e) {
@@ -130,6 +137,11 @@ public final class SubscriptionWorker {
         }
       }
     }
+  }
+
+  private ChangeStream read(Source source, SubscriptionDescriptor subscription, long from) {
+    String slot = Objects.requireNonNull(subscription.slot().name());
+    return StreamReader.start(source, slot, subscription.publications(), from, clock);
   }
 
   private ApplySession open(CatalogSnapshot catalog, SubscriptionDescriptor subscription) {

@@ -9,6 +9,8 @@ import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.copy.CopyFormat;
 import io.halcyon.sql.copy.CopyReader;
 import io.halcyon.sql.copy.ForceOptions;
+import io.halcyon.sql.engine.dml.RowLoad;
+import io.halcyon.sql.engine.dml.TableSink;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -60,33 +62,43 @@ final class TableCopy {
     this.clock = clock;
   }
 
-  /// @param id the local table
-  void run(Source source, int id) {
+  /// @param local the local table, as of an earlier catalog
+  void run(Source source, TableDescriptor local) {
+    int id = local.id();
     boolean pinned = false;
     try {
-      session.begin();
+      session.begin(
+          mayBulkLoad(local)
+              ? ApplySession.Isolation.SERIALIZABLE
+              : ApplySession.Isolation.OPTIMISTIC);
       TableDescriptor table = session.lock(published.schema(), published.name());
       if (table.id() != id) {
         throw new CommitFence.Outdated();
       }
       pinned = session.isPinned(table);
       report(id);
-      load(source, table);
+      var _ = session.writing(table, context -> load(source, table, context));
       session.commit(storage -> markCopied(storage, id));
     } catch (SqlError | ApplyFailure e) {
-      throw ApplyFailure.of(e)
-          .in(published.schema() + "." + published.name(), null)
-          .pinnedIf(pinned);
+      ApplyFailure failure = ApplyFailure.of(e);
+      if (!failure.isTemporary()) {
+        fence.recheck(storage -> requireUncopied(storage, id));
+      }
+      throw failure.in(published.schema() + "." + published.name(), null).pinnedIf(pinned);
     }
     fence.changeProgress(stored -> stored.copying(fence.subscription().revision(), null));
     fence.lease().forgetSetbacks();
   }
 
-  private void load(Source source, TableDescriptor table) {
+  private boolean mayBulkLoad(TableDescriptor table) {
+    return !table.partitioned() && fence.storage().readSnapshot(now -> RowLoad.isEmpty(table, now));
+  }
+
+  /// Returns the number of rows.
+  private long load(Source source, TableDescriptor table, EvaluationContext context) {
     ColumnMatch columns = new ColumnMatch(table, published.schema(), published.columns());
-    RowSink sink = session.insertInto(published.schema(), published.name());
-    // That has turned row locks on, and a large table has too many rows for them.
-    session.transaction().chooseLockingPolicy(true, false);
+    RowSink sink =
+        TableSink.openUnchecked(session.transaction(), table, List.of(), context.session());
     CopyReader reader =
         new CopyReader(
             FORMAT,
@@ -94,7 +106,7 @@ final class TableCopy {
             (fields, _) -> {
               add(fields);
               if (batch.size() == Batch.ROWS || batchBytes >= BATCH_BYTES_MAX) {
-                flush(table, columns, sink);
+                flush(table, columns, sink, context);
               }
             },
             (error, line) -> error.withContext(place(line)));
@@ -108,8 +120,8 @@ final class TableCopy {
           reader.add(data);
         });
     reader.finish();
-    flush(table, columns, sink);
-    var _ = sink.finish();
+    flush(table, columns, sink, context);
+    return sink.finish();
   }
 
   private void add(List<@Nullable String> fields) {
@@ -122,14 +134,12 @@ final class TableCopy {
     batch.add(fields);
   }
 
-  private void flush(TableDescriptor table, ColumnMatch columns, RowSink sink) {
+  private void flush(
+      TableDescriptor table, ColumnMatch columns, RowSink sink, EvaluationContext context) {
     if (batch.isEmpty()) {
       return;
     }
-    Batch converted =
-        session.evaluating(
-            table,
-            context -> session.asOwnerOf(table, context, owner -> convert(table, columns, owner)));
+    Batch converted = convert(table, columns, context);
     long first = rows + 1;
     sink.add(converted, row -> place(first + row));
     rows += batch.size();
@@ -174,13 +184,17 @@ final class TableCopy {
     reportedNanos = clock.monotonicNanos();
   }
 
-  /// An earlier attempt whose outcome was unknown may have committed after all.
   private void markCopied(StorageTransaction storage, int table) {
     fence.require(storage);
+    requireUncopied(storage, table);
+    SubscriptionStore.putTable(storage, fence.subscription().id(), state(table, true));
+  }
+
+  /// An earlier attempt whose outcome was unknown may have committed after all.
+  private void requireUncopied(StorageTransaction storage, int table) {
     SubscribedTable stored = SubscriptionStore.table(storage, fence.subscription().id(), table);
     if (stored == null || stored.copied()) {
       throw new CommitFence.Outdated();
     }
-    SubscriptionStore.putTable(storage, fence.subscription().id(), state(table, true));
   }
 }

@@ -3,7 +3,6 @@ package io.halcyon.sql.engine.dml;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Routines;
@@ -118,7 +117,7 @@ public final class RowLoad implements AutoCloseable {
     Routines routines = transaction.snapshot().routines();
     if (table.partitioned()
         || (Lists.any(table.triggers(), TriggerDescriptor::enabled)
-            && !ReplicationRole.isReplica(context.session()))
+            && !transaction.tableModifier().isReplicaRole(context.session()))
         || Lists.any(table.indexes(), transaction.tableModifier().deferredConstraints()::isDeferred)
         || Lists.any(table.indexes(), IndexDescriptor::excludes)
         || routines.mayWrite(UserCalls.in(transaction.layout(table.id()).defaults()))
@@ -140,7 +139,8 @@ public final class RowLoad implements AutoCloseable {
         : null;
   }
 
-  private static boolean isEmpty(TableDescriptor table, StorageTransaction reader) {
+  /// Returns whether a table that is not partitioned has no rows.
+  public static boolean isEmpty(TableDescriptor table, StorageTransaction reader) {
     byte[] start = new KeyEncoder().tablePrefix(table.storage(), IndexDescriptor.PRIMARY).toBytes();
     byte[] end = Objects.requireNonNull(StoredKey.prefixEnd(start));
     StorageTransaction.ScanPage page =

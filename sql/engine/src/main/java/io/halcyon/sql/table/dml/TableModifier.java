@@ -93,6 +93,7 @@ public final class TableModifier {
   private final Set<Integer> fullyModified = new HashSet<>();
   private DmlStatementState currentStatement = new DmlStatementState();
   private boolean multiStatement;
+  private boolean subscribed;
   private boolean committing;
   private long rowsWritten;
   private @Nullable EvaluationContext context;
@@ -762,7 +763,16 @@ public final class TableModifier {
   /// Returns whether the session's replication role is `replica`, which disables foreign keys and
   /// triggers.
   public boolean isReplicaRole() {
-    return ReplicationRole.isReplica(context().session());
+    return isReplicaRole(context().session());
+  }
+
+  public boolean isReplicaRole(SessionContext session) {
+    return (subscribed && suspended.isEmpty()) || ReplicationRole.isReplica(session);
+  }
+
+  /// Lets a subscription write as a replica under any role. Functions that it calls do not.
+  public void markSubscribed() {
+    subscribed = true;
   }
 
   Isolation isolation() {
