@@ -87,8 +87,10 @@ public final class VerifyCommand implements Callable<Integer> {
   @Option(
       names = "--source",
       paramLabel = "SETTINGS",
+      defaultValue = "${env:HALCYON_VERIFY_SOURCE:-}",
       description =
-          "How the routers reach this cluster's PostgreSQL port, as in 'host=r1,r2 port=7432 user=halcyon'."
+          "How the routers reach this cluster's PostgreSQL port, as in 'host=r1,r2 port=7432 user=halcyon'"
+              + " (env HALCYON_VERIFY_SOURCE, for one with a password)."
               + " The workload subscription needs it, and is otherwise not among all.")
   private String source = "";
 
@@ -265,9 +267,15 @@ public final class VerifyCommand implements Callable<Integer> {
             run.seed());
     try (ClientDatabase database = database(routers, range)) {
       LiveView view = new LiveView(terminal, run.length());
-      Verification verification =
-          new Runner(run, database, SystemClock.INSTANCE, view)
-              .run(kinds, faultInjector, checker());
+      Verification verification;
+      try {
+        verification =
+            new Runner(run, database, SystemClock.INSTANCE, view)
+                .run(kinds, faultInjector, checker());
+      } catch (IllegalArgumentException refused) {
+        erase(database, range);
+        throw wrong(String.valueOf(refused.getMessage()));
+      }
       Path page = RunFiles.write(verification, facts(run, routers, range), _ -> {}, directory);
       erase(database, range);
       new Summary(terminal, shared.format()).print(verification, Map.of("report", page.toString()));

@@ -7,13 +7,10 @@ import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlRow;
 import io.halcyon.core.failure.HalcyonException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 
-/// A ledger whose subscriber is another database of the same cluster, so that each fault affects
-/// both ends. That database, the publication, the subscription and its slot have the schema's name.
+/// A ledger in a schema's tables. Its publication has the schema's name.
 final class SqlLedger implements Ledger {
   private static final List<String> TABLES =
       List.of(
@@ -30,29 +27,18 @@ final class SqlLedger implements Ledger {
       """;
 
   private final SqlClient publisher;
-  private final SqlClient subscriber;
   private final SqlSchema schema;
-  private final String name;
 
   SqlLedger(SqlClient publisher, SqlSchema schema) {
     this.publisher = publisher;
     this.schema = schema;
-    this.name = schema.name();
-    this.subscriber =
-        publisher.with(
-            ClientDatabase.SERIALIZABLE.in(name).withStatementTimeout(Duration.ofMinutes(1)));
   }
 
   @Override
   public void create() {
+    String name = schema.name();
     setUp(() -> {
-      if (!hasDatabase()) {
-        publisher.update("CREATE DATABASE " + name);
-      }
-      for (SqlClient side : List.of(publisher, subscriber)) {
-        side.update("CREATE SCHEMA IF NOT EXISTS " + name);
-        TABLES.forEach(table -> side.update(schema.in(table)));
-      }
+      createTables(publisher, schema);
       if (publisher.query("SELECT 1 FROM pg_publication WHERE pubname = $1", name).isEmpty()) {
         publisher.update(
             schema.in("CREATE PUBLICATION " + name + " FOR TABLE @head, @journal, @cell, @recent"));
@@ -60,31 +46,22 @@ final class SqlLedger implements Ledger {
     });
   }
 
-  @Override
-  public boolean subscribe() {
-    setUp(() -> {
-      if (status("state").isEmpty()) {
-        dropSlot(); // of an interrupted attempt
-        String source = "dbname=halcyon " + Objects.requireNonNull(schema.source());
-        subscriber.update(
-            "CREATE SUBSCRIPTION %s CONNECTION '%s' PUBLICATION %s"
-                .formatted(name, source.replace("'", "''"), name));
-      }
-    });
-    String unready =
-        "SELECT 1 FROM halcyon_subscription_tables WHERE subname = $1 AND state <> 'ready'";
-    return hasApplied("0/1") && translated(() -> publisher.query(unready, name)).isEmpty();
+  static void createTables(SqlClient side, SqlSchema schema) {
+    side.update("CREATE SCHEMA IF NOT EXISTS " + schema.name());
+    TABLES.forEach(table -> side.update(schema.in(table)));
   }
 
-  /// A refusal here, such as a wrong address or a missing privilege, is no anomaly of the database.
-  private static void setUp(Runnable statements) {
+  /// A refusal before the first fault, such as for a wrong address or a missing privilege, is no
+  /// anomaly of the database.
+  static void setUp(Runnable statements) {
     try {
       statements.run();
     } catch (SqlException e) {
       throw SqlFailures.failure(e.sqlState(), e.text())
           .<RuntimeException>map(failure -> new HalcyonException(failure, e))
           .orElseGet(() ->
-              new IllegalStateException("the subscription cannot be set up: " + e.getMessage(), e));
+              new IllegalArgumentException(
+                  "the workload subscription cannot be set up: " + e.getMessage(), e));
     }
   }
 
@@ -107,16 +84,11 @@ final class SqlLedger implements Ledger {
   }
 
   @Override
-  public LedgerState publisher() {
-    return state(publisher);
+  public LedgerState state() {
+    return stateOf(publisher, schema);
   }
 
-  @Override
-  public LedgerState subscriber() {
-    return state(subscriber);
-  }
-
-  private LedgerState state(SqlClient side) {
+  static LedgerState stateOf(SqlClient side, SqlSchema schema) {
     SqlRow row = translated(() -> side.query(schema.in(STATE))).getFirst();
     return new LedgerState(
         row.getLong(0),
@@ -138,37 +110,19 @@ final class SqlLedger implements Ledger {
   }
 
   @Override
-  public boolean hasApplied(String position) {
-    String columns = "state, error, coalesce(applied_lsn >= '%s', false)".formatted(position);
-    SqlRow status = translated(() -> status(columns)).getFirst();
-    if ("stopped".equals(status.getString(0))) {
-      throw new WrongAnswerException("the subscription has stopped: " + status.getString(1));
-    }
-    return status.getBoolean(2);
-  }
-
-  private List<SqlRow> status(String columns) {
-    return publisher.query(
-        "SELECT " + columns + " FROM halcyon_subscriptions WHERE subname = $1", name);
+  public SqlSubscriber subscriber(int number) {
+    return new SqlSubscriber(publisher, schema, number);
   }
 
   /// Drops everything but the publisher's schema.
   void remove() {
-    if (hasDatabase()) {
-      subscriber.update("DROP SUBSCRIPTION IF EXISTS " + name);
-      publisher.update("DROP DATABASE " + name + " WITH (FORCE)");
-      dropSlot();
-      publisher.update("DROP PUBLICATION IF EXISTS " + name);
+    for (int number = 1; subscriber(number).exists(); number++) {
+      subscriber(number).remove();
     }
-  }
-
-  private boolean hasDatabase() {
-    return !publisher.query("SELECT 1 FROM pg_database WHERE datname = $1", name).isEmpty();
-  }
-
-  private void dropSlot() {
-    publisher.update(
-        "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = $1",
-        name);
+    if (!publisher
+        .query("SELECT 1 FROM pg_publication WHERE pubname = $1", schema.name())
+        .isEmpty()) {
+      publisher.update("DROP PUBLICATION " + schema.name());
+    }
   }
 }

@@ -6,12 +6,32 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.verify.database.Ledger;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 
 /// Writes to published tables and reads snapshots of their subscriber, for a [SubscriberCheck].
+///
+/// A forced erasure makes the slot lose its history. A new subscriber then takes over, and the old
+/// one is read until the new one has copied the tables.
 final class SubscriptionWorkload implements Workload {
   private static final int SNAPSHOTS_PERCENT = 40;
 
+  private static final int SLOT_CHECKS_PERCENT = 3;
+
+  /// How far the newest subscriber has come.
+  private enum Stage {
+    NEW,
+    SUBSCRIBED,
+    /// Its slot is lost, or it is unknown whether its subscription was created.
+    ABANDONED
+  }
+
   private final TxnLog log;
+  private final ReentrantLock setUpLock = new ReentrantLock();
+  private int newest = 1; // guarded by setUpLock
+  private Stage stage = Stage.NEW; // guarded by setUpLock
+
+  // The number of the subscriber that is read; 0 before the first is ready.
+  private volatile int current;
 
   // The closing client's goal: the publisher's last transaction, and a position after it.
   private volatile long finalHead = -1;
@@ -27,14 +47,48 @@ final class SubscriptionWorkload implements Workload {
     return List.of(
         client -> OperationOutcome.of(ledger(client)::create),
         this::append,
-        client -> OperationOutcome.of(() -> require(ledger(client).subscribe())));
+        client -> OperationOutcome.of(() -> require(keepSubscribed(ledger(client)))));
+  }
+
+  /// Returns whether the subscriber that is read is known to follow the publisher.
+  private boolean keepSubscribed(Ledger ledger) {
+    if (!setUpLock.tryLock()) {
+      return false;
+    }
+    try {
+      if (stage == Stage.SUBSCRIBED && ledger.subscriber(newest).hasLostSlot()) {
+        stage = Stage.ABANDONED;
+      }
+      if (stage == Stage.ABANDONED) {
+        ledger.subscriber(newest).unsubscribe();
+        newest++;
+        stage = Stage.NEW;
+      }
+      if (stage == Stage.NEW) {
+        ledger.subscriber(newest).create();
+        stage = Stage.ABANDONED;
+        ledger.subscriber(newest).subscribe();
+        stage = Stage.SUBSCRIBED;
+      }
+      if (current != newest && ledger.subscriber(newest).isReady()) {
+        current = newest;
+      }
+      return current == newest;
+    } finally {
+      setUpLock.unlock();
+    }
   }
 
   @Override
   public OperationOutcome step(Client client) {
+    if (client.chance(SLOT_CHECKS_PERCENT)) {
+      return OperationOutcome.of(() -> keepSubscribed(ledger(client)));
+    }
     return client.chance(SNAPSHOTS_PERCENT)
         ? log.tell(
-            client, actions -> actions.add(SubscriberCheck.seen(ledger(client).subscriber())))
+            client,
+            actions ->
+                actions.add(SubscriberCheck.seen(ledger(client).subscriber(current).state())))
         : append(client);
   }
 
@@ -57,14 +111,15 @@ final class SubscriptionWorkload implements Workload {
     return log.tell(
         client,
         actions -> {
-          long head = ledger.publisher().head();
+          require(keepSubscribed(ledger));
+          long head = ledger.state().head();
           if (head != finalHead) {
             finalPosition = ledger.position();
             finalHead = head;
           }
-          require(ledger.hasApplied(finalPosition));
-          LedgerState subscriber = ledger.subscriber();
-          LedgerState publisher = ledger.publisher();
+          require(ledger.subscriber(current).hasApplied(finalPosition));
+          LedgerState subscriber = ledger.subscriber(current).state();
+          LedgerState publisher = ledger.state();
           require(publisher.head() == head);
           actions.addAll(SubscriberCheck.drained(subscriber, publisher));
         });

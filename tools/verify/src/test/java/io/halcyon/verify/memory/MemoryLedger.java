@@ -5,17 +5,13 @@ import io.halcyon.verify.database.Ledger;
 import io.halcyon.verify.database.Session;
 import io.halcyon.verify.database.Txn;
 
-/// A ledger in one key, whose subscriber never lags.
+/// A ledger in one key, whose subscribers never lag. Each loses its slot after some transactions.
 record MemoryLedger(Session session) implements Ledger {
   private static final String HEAD = "ledger";
+  private static final int TRANSACTIONS_PER_SLOT = 25;
 
   @Override
   public void create() {}
-
-  @Override
-  public boolean subscribe() {
-    return true;
-  }
 
   @Override
   public long append() {
@@ -32,13 +28,8 @@ record MemoryLedger(Session session) implements Ledger {
   }
 
   @Override
-  public LedgerState publisher() {
+  public LedgerState state() {
     return session.transact(txn -> LedgerState.after(head(txn)));
-  }
-
-  @Override
-  public LedgerState subscriber() {
-    return publisher();
   }
 
   @Override
@@ -47,7 +38,37 @@ record MemoryLedger(Session session) implements Ledger {
   }
 
   @Override
-  public boolean hasApplied(String position) {
-    return true;
+  public Subscriber subscriber(int number) {
+    long last = (long) number * TRANSACTIONS_PER_SLOT;
+    return new Subscriber() {
+      @Override
+      public void create() {}
+
+      @Override
+      public void subscribe() {}
+
+      @Override
+      public boolean isReady() {
+        return true;
+      }
+
+      @Override
+      public boolean hasApplied(String position) {
+        return !hasLostSlot();
+      }
+
+      @Override
+      public boolean hasLostSlot() {
+        return MemoryLedger.this.state().head() > last;
+      }
+
+      @Override
+      public LedgerState state() {
+        return LedgerState.after(Math.min(last, MemoryLedger.this.state().head()));
+      }
+
+      @Override
+      public void unsubscribe() {}
+    };
   }
 }
