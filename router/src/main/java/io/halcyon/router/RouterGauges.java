@@ -19,6 +19,8 @@ import io.halcyon.router.txn.kv.TransactionSessions;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.state.Placements;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.memory.ProcessMemory;
@@ -130,11 +132,14 @@ final class RouterGauges {
                     .orElse(0)));
   }
 
-  /// Decides from memory, so that a cluster without subscriptions and slots runs no query.
+  /// Decides from memory, so that a cluster without logical replication runs no query. A slot that
+  /// is lost may have no protection any more, but its publication remains.
   private static boolean usesReplication(DistributedSqlEngine engine, ClusterView view) {
+    CatalogSnapshot catalog = engine.cachedCatalog().whole();
     return view.current().state().getHistory().getProtectionsList().stream()
             .anyMatch(SlotProtections::isOfSlot)
-        || !engine.cachedCatalog().whole().ofKind(SubscriptionDescriptor.class).isEmpty();
+        || !catalog.ofKind(PublicationDescriptor.class).isEmpty()
+        || !catalog.ofKind(SubscriptionDescriptor.class).isEmpty();
   }
 
   static void register(RouterMetrics metrics, ProcessMemory memory) {
