@@ -77,6 +77,8 @@ class StatementLogTest {
     for (String password : List.of("\"secret\"", "secret", "'a'secret''")) {
       assertThat(Redaction.of("alter user a password " + password))
           .isEqualTo("alter user a password ?");
+      assertThat(Redaction.of("alter subscription s connection " + password))
+          .isEqualTo("alter subscription s connection ?");
     }
     assertThat(Redaction.of("SELECT role, password FROM t")).endsWith("FROM t");
   }

@@ -116,7 +116,7 @@ class StandbyIT {
         "host=\\S+ port=7432", "host=" + source.routerPostgresAddress().replace(":", " port="));
   }
 
-  /// Sends each statement by itself, as psql does.
+  /// Sends the statements one at a time, as psql does.
   private static void run(SqlClient sql, String block) {
     for (String statement : block.strip().split(";", -1)) {
       if (!statement.isBlank()) {

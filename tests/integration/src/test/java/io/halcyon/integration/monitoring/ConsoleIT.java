@@ -3,6 +3,8 @@ package io.halcyon.integration.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.client.SqlClient;
+import io.halcyon.client.SqlOptions;
 import io.halcyon.client.SqlSession;
 import io.halcyon.integration.Eventually;
 import io.halcyon.integration.PrometheusText;
@@ -202,6 +204,7 @@ class ConsoleIT {
         Eventually.holds("the second router is ready", second::ready);
         seesALockChain(browser, second);
         seesStatementsTablesAndJobs(browser);
+        seesASubscription(browser);
         browser.show("Processes");
         for (String process : List.of("n1 \\S+", cluster.routerAddress(), address)) {
           browser.awaitMatch("process-list", process + " up \\S+ \\w+ [\\d.]+ of \\d+ [\\d.]+ .iB");
@@ -271,6 +274,38 @@ class ConsoleIT {
     browser.click("#database option[value^='<']");
     browser.awaitText("table-list", "no tables");
     readUntilShown(browser, "hot-keys", "<img>");
+  }
+
+  /// The subscriber is another database, and logs in over TLS by password and then by certificate.
+  private static void seesASubscription(ConsoleBrowser browser) throws IOException {
+    SqlClient source = cluster.client().sql();
+    source.update("CREATE PUBLICATION books FOR TABLE accounts");
+    source.update("CREATE DATABASE mirror");
+    SqlClient mirror = source.with(SqlOptions.DEFAULT.in("mirror"));
+    mirror.update("CREATE TABLE accounts (id int PRIMARY KEY CHECK (id <> 4712))");
+    mirror.update(
+        ("CREATE SUBSCRIPTION \"%s\" CONNECTION 'postgresql://halcyon:first@%s/halcyon"
+                + "?sslmode=verify-full&sslrootcert=%s' PUBLICATION books WITH (slot_name = 'mirror')")
+            .formatted(
+                MARKUP,
+                cluster.routerPostgresAddress(),
+                cluster.directory().resolve("certificates/ca.crt")));
+    browser.show("Replication");
+    browser.awaitMatch("subscription-list", MARKUP + " mirror following .* 1 of 1");
+    browser.awaitText("slot-list", "mirror halcyon active");
+    mirror.update(
+        ("ALTER SUBSCRIPTION \"%1$s\" CONNECTION 'postgresql://halcyon@%2$s/halcyon"
+                + "?sslcert=%3$s.crt&sslkey=%3$s.key'")
+            .formatted(
+                MARKUP,
+                cluster.routerPostgresAddress(),
+                cluster.directory().resolve("certificates/client.halcyon")));
+    source.update("INSERT INTO accounts VALUES (4712)");
+    assertThat(browser.awaitText("subscription-list", "stopped 23514 in public.accounts"))
+        .doesNotContain("4712");
+    browser.awaitText("slot-list", "no reader");
+    browser.screenshots();
+    mirror.update("DROP SUBSCRIPTION \"" + MARKUP + "\"");
   }
 
   private static void readUntilShown(ConsoleBrowser browser, String id, String wanted) {

@@ -3,6 +3,7 @@ package io.halcyon.integration.sql;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import java.util.HashMap;
 import java.util.List;
@@ -10,10 +11,11 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
-/// Collects the key-value pairs of what one logger writes.
+/// Collects what one logger writes.
 public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
   private final Logger logger;
   private final List<Map<String, Object>> lines = new CopyOnWriteArrayList<>();
+  private final List<String> texts = new CopyOnWriteArrayList<>();
 
   public LogLines(String name) {
     logger = (Logger) LoggerFactory.getLogger(name);
@@ -25,8 +27,19 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
   @Override
   protected void append(ILoggingEvent event) {
     Map<String, Object> line = new HashMap<>();
-    event.getKeyValuePairs().forEach(pair -> line.put(pair.key, pair.value));
+    if (event.getKeyValuePairs() != null) {
+      event.getKeyValuePairs().forEach(pair -> line.put(pair.key, pair.value));
+    }
     lines.add(line);
+    texts.add(
+        event.getFormattedMessage()
+            + line
+            + ThrowableProxyUtil.asString(event.getThrowableProxy()));
+  }
+
+  /// Returns each line's message, pairs and exception.
+  public List<String> texts() {
+    return List.copyOf(texts);
   }
 
   public List<Map<String, Object>> with(String key, Object value) {
