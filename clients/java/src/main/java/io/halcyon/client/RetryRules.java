@@ -52,6 +52,13 @@ final class RetryRules {
     return leavesOpen(failure, unanswered);
   }
 
+  /// Like [#unaryLeavesOpen], for a program without options. Released clients report its refused
+  /// login as ambiguous, like any other status without a trailer.
+  static boolean programLeavesOpen(Failure failure, Throwable thrown) {
+    return leavesOpen(
+        failure, !TransactionStreams.answered(thrown) && !(failure instanceof Failure.Unsupported));
+  }
+
   /// Like [#conclusion], for a unary call. A conflict in the last attempt does not rule out that an
   /// earlier, unacknowledged attempt committed.
   static Failure unaryConclusion(Failure last, boolean open, boolean timedOut) {

@@ -4,6 +4,7 @@ import static io.halcyon.client.HalcyonClientIT.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.TxnConflict;
@@ -115,8 +116,7 @@ class ProgramsIT {
 
   @Test
   void aLostAnswerIsAskedForAgainUnderTheSameRequestId() {
-    scripted.answers.add(
-        answers -> answers.onError(io.grpc.Status.UNAVAILABLE.asRuntimeException()));
+    scripted.answers.add(answers -> answers.onError(Status.UNAVAILABLE.asRuntimeException()));
     scripted.answers.add(answers -> fail(answers, new Failure.Ambiguous("s3 is silent")));
     scripted.answers.add(answers ->
         fail(
@@ -158,6 +158,29 @@ class ProgramsIT {
     scripted.answers.add(_ -> {});
     assertThat(failureOf(() -> hurried.execute(Program.of(Action.get("a")))))
         .isInstanceOf(Failure.DeadlineExceeded.class);
+  }
+
+  @Test
+  void aRefusedLoginIsReportedAsInEarlierReleases() {
+    Runnable blocking = () -> client.execute(TRANSFER, WriteOptions.DEFAULT);
+    Runnable future =
+        () -> client.async().await(client.async().execute(TRANSFER, WriteOptions.DEFAULT));
+    for (Runnable call : List.of(blocking, future)) {
+      refuse(Status.PERMISSION_DENIED);
+      assertThat(failureOf(call)).isInstanceOf(Failure.Denied.class);
+      refuse(Status.UNAVAILABLE);
+      refuse(Status.PERMISSION_DENIED);
+      assertThat(failureOf(call)).isInstanceOf(Failure.Ambiguous.class);
+    }
+
+    refuse(Status.PERMISSION_DENIED);
+    assertThat(failureOf(() -> client.execute(TRANSFER))).isInstanceOf(Failure.Ambiguous.class);
+    refuse(Status.UNAUTHENTICATED);
+    assertThat(failureOf(() -> client.execute(TRANSFER))).isInstanceOf(Failure.Invalid.class);
+  }
+
+  private void refuse(Status status) {
+    scripted.answers.add(answers -> answers.onError(status.asRuntimeException()));
   }
 
   @Test
