@@ -1,13 +1,14 @@
 package io.halcyon.sql.answer;
 
-import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionRandom;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
@@ -19,6 +20,7 @@ import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// Answers statements with our own parser, binder and evaluator.
@@ -29,6 +31,10 @@ final class HalcyonAnswer {
   private HalcyonAnswer() {}
 
   static SessionContext session(String zone) {
+    return session(zone, new SessionRandom(RecordedInputs.NONE));
+  }
+
+  static SessionContext session(String zone, RandomGenerator random) {
     return new SessionContext(
         TimeZones.find(zone),
         NOW,
@@ -38,16 +44,19 @@ final class HalcyonAnswer {
         "postgres",
         "postgres",
         List.of("public"),
-        Randomness.seeded(1));
+        random);
   }
 
   static Answer of(String zone, String sql) {
+    return of(session(zone), sql);
+  }
+
+  static Answer of(SessionContext session, String sql) {
     try {
       Statement statement = Parser.parse(sql).getFirst();
       if (!(statement instanceof Query query)) {
         throw SqlError.unsupported("anything but a query");
       }
-      SessionContext session = session(zone);
       BoundQuery bound = QueryBinder.bind(query, Catalog.BUILT_IN, session);
       Executor executor = Executor.withoutTables();
       EvaluationContext context = executor.context(session, List.of());

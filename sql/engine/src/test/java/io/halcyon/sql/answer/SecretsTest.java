@@ -2,6 +2,7 @@ package io.halcyon.sql.answer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.runtime.Randomness;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,6 +17,8 @@ class SecretsTest {
   }
 
   private static String answer(String call) {
-    return HalcyonAnswer.of("UTC", "SELECT " + call).lines().getLast();
+    return HalcyonAnswer.of(HalcyonAnswer.session("UTC", Randomness.seeded(1)), "SELECT " + call)
+        .lines()
+        .getLast();
   }
 }

@@ -41,10 +41,10 @@ class RefusedFeaturesTest {
           create cast (text as json) without function | without function
           create text search dictionary d (template = ispell) | ispell
           create type span | shell
-          create table u (p point) | point
+          create table u (p path) | path
           alter table t add p polygon[] | polygon
           select '(1,2),(3,4)'::box | box
-          select point(1, 2) | point
+          select lseg(point(1, 2), point(3, 4)) | lseg
           create domain d as circle | circle
           select ctid from t | ctid
           delete from t a using t b where a.ctid < b.ctid | ctid
