@@ -36,10 +36,11 @@ public final class Sequences {
   private static final long POLL_MILLIS = 100;
   private static final byte[] NO_MARK = {};
 
-  /// The counter of transaction ids. Its storage id is below those of all objects.
+  /// The counter of transaction ids. Its storage id follows those of the catalog and of the
+  /// key-value leases, and is below those of all objects.
   private static final SequenceDescriptor TRANSACTION_IDS =
       SequenceDescriptor.of(
-          2,
+          3,
           0,
           "transaction IDs",
           new SequenceDescriptor.Values(Types.INT8_OID, 1, 1, 1, Long.MAX_VALUE, 1, false));
