@@ -27,6 +27,7 @@ final class TableEncoder {
   private final StoredRows rows;
   private final PublishedTable published;
   private final ValueFormat format;
+  private final List<ValueFormat> columnFormats;
   private final RelationMessages description;
   private final UniqueKeys uniqueKeys;
   private final Map<Operation, RowExpression> filters = new HashMap<>();
@@ -47,6 +48,7 @@ final class TableEncoder {
     this.rows = rows;
     this.published = published;
     this.format = format;
+    this.columnFormats = Lists.map(published.columns(), each -> format.of(each.sqlType(), catalog));
     this.description = RelationMessages.of(published, catalog, format.encoding());
     this.uniqueKeys = new UniqueKeys(rows.layout());
     this.relationOrdinals = ordinals(relation.columns(), table);
@@ -207,7 +209,7 @@ final class TableEncoder {
     message.int16(ordinals.length);
     for (int i = 0; i < ordinals.length; i++) {
       Object value = old && !identifies[i] ? null : row[ordinals[i]];
-      format.write(published.columns().get(i).sqlType(), value, message);
+      columnFormats.get(i).write(published.columns().get(i).sqlType(), value, message);
     }
     return message.build();
   }

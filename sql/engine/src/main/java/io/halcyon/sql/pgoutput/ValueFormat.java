@@ -1,5 +1,7 @@
 package io.halcyon.sql.pgoutput;
 
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -7,12 +9,21 @@ import io.halcyon.sql.text.BinaryFormats;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import org.jspecify.annotations.Nullable;
 
 /// How a client wants its values.
 ///
 /// @param session supplies the settings of text output, such as the time zone
 public record ValueFormat(SessionContext session, Encoding encoding, boolean binary) {
+  /// Returns the format for a type. The names of text search objects come from the catalog at the
+  /// stream's position, not from the session's.
+  ValueFormat of(SqlType type, CatalogSnapshot catalog) {
+    return SearchObjects.kindOf(type.isArray() ? Types.elementOf(type) : type) == null
+        ? this
+        : new ValueFormat(SessionContext.forTextsOf(catalog), encoding, binary);
+  }
+
   /// Adds a column's value to a tuple.
   void write(SqlType type, @Nullable Object value, MessageBuilder out) {
     if (value == null) {

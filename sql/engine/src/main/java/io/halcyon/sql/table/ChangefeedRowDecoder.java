@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -23,6 +24,7 @@ public final class ChangefeedRowDecoder {
   private static final String HIDDEN_KEY = "_rowid";
 
   private final String name;
+  private final SessionContext context;
   private final EntryLayout rows;
   private final List<ColumnDescriptor> columns;
   private final List<Integer> key;
@@ -30,8 +32,9 @@ public final class ChangefeedRowDecoder {
   private final int[] slots;
 
   /// @param name the table name that the feed reports
-  public ChangefeedRowDecoder(TableLayout layout, String name) {
+  public ChangefeedRowDecoder(TableLayout layout, String name, CatalogSnapshot catalog) {
     this.name = name;
+    this.context = SessionContext.forTextsOf(catalog);
     this.rows = layout.rows();
     this.columns = layout.table().columns();
     this.key = rows.parts().stream().map(EntryLayout.KeyPart::ordinal).toList();
@@ -101,7 +104,7 @@ public final class ChangefeedRowDecoder {
     for (int ordinal : ordinals) {
       SqlType type = columns.get(ordinal).sqlType();
       name(json, columns.get(ordinal));
-      JsonBuild.append(json, type, values[ordinal], SessionContext.FOR_TEXTS);
+      JsonBuild.append(json, type, values[ordinal], context);
     }
     return json.append('}').toString();
   }

@@ -132,6 +132,17 @@ class LogicalDecoderTest {
   }
 
   @Test
+  void configurationsAreSentByName() {
+    commit("create table t (id int primary key, c regconfig)");
+    publish("table t");
+    commit(
+        "create text search configuration own (copy = simple)",
+        "insert into t values (1, 'own'), (2, 'french')");
+
+    assertThat(transactions).containsExactly("I t N(1,public.own); I t N(2,french)");
+  }
+
+  @Test
   void uniqueValuesAreReleasedBeforeTheyAreTaken() {
     commit(
         """

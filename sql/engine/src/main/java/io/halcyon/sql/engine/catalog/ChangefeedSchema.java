@@ -69,6 +69,6 @@ public final class ChangefeedSchema {
         database.id() == DatabaseDescriptor.FIRST_ID
             ? QuotedName.along(List.of("public"), schema, table.name())
             : QuotedName.joined(List.of(database.name(), schema, table.name()));
-    return new ChangefeedRowDecoder(own.layout(table.id()), name);
+    return new ChangefeedRowDecoder(own.layout(table.id()), name, own.snapshot());
   }
 }
