@@ -131,9 +131,11 @@ final class TableSelection {
         function(name, function);
       }
     }
-    if (!new PinnedFunctions(saved)
-        .meaning(table)
-        .equals(new PinnedFunctions(target).meaning(table))) {
+    PinnedFunctions inBackup = new PinnedFunctions(saved);
+    PinnedFunctions inCluster = new PinnedFunctions(target);
+    // The cluster may lack casts that the table does not use.
+    if (!inBackup.meaning(table).equals(inCluster.meaning(table))
+        || !inBackup.castMeanings(table).containsAll(inCluster.castMeanings(table))) {
       throw new SqlError(
           SqlState.INVALID_FUNCTION_DEFINITION,
           ("%s stores results of functions that are defined differently in the cluster: "

@@ -128,7 +128,8 @@ final class OperatorBinder {
         fitting(
             merged(
                 system,
-                Lists.filter(offered, each -> each.trusted() || !name.schema().isEmpty()),
+                Lists.filter(
+                    offered, each -> each.isTrustedWith(types) || !name.schema().isEmpty()),
                 types),
             types);
     if (fitting.isEmpty() && !offered.isEmpty()) {

@@ -18,8 +18,17 @@ public interface CustomNames {
   /// @param function null for a shell
   /// @param beforeSystem whether its schema precedes `pg_catalog` on the search path
   /// @param trusted whether it may take a call that another operator would accept
+  /// @param ownTypes the OIDs of its owner's types, with whose values it is trusted in any case
   record Offered(
-      Operator operator, @Nullable Function function, boolean beforeSystem, boolean trusted) {}
+      Operator operator,
+      @Nullable Function function,
+      boolean beforeSystem,
+      boolean trusted,
+      List<Integer> ownTypes) {
+    public boolean isTrustedWith(List<SqlType> operands) {
+      return trusted || operands.stream().anyMatch(each -> ownTypes.contains(each.declaredOid()));
+    }
+  }
 
   /// Returns the operators with a name, in search path order.
   default List<Offered> operators(List<String> schema, String symbol, boolean prefix) {

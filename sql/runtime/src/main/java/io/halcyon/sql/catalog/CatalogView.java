@@ -34,8 +34,7 @@ public final class CatalogView implements Catalog {
   // The view whose query contains the relation names; null for a statement's own text.
   private final @Nullable Relation inside;
   private final boolean sealed;
-  // Tells whose operators the role trusts because it has their privileges.
-  private final Predicate<RoleDescriptor> inherits;
+  private final Predicate<OperatorDescriptor> trusted;
 
   /// @param searchPath schema names; those that do not exist are skipped
   /// @param virtual the virtual relations, by schema and name
@@ -52,8 +51,8 @@ public final class CatalogView implements Catalog {
       Map<String, Map<String, RelationDescriptor>> virtual,
       @Nullable Relation inside,
       boolean sealed,
-      Predicate<RoleDescriptor> inherits) {
-    this.inherits = inherits;
+      Predicate<OperatorDescriptor> trusted) {
+    this.trusted = trusted;
     this.snapshot = snapshot;
     this.searchPath = searchPath;
     this.virtual = virtual;
@@ -65,20 +64,20 @@ public final class CatalogView implements Catalog {
   /// implicitly, so `public` adds no overloads: otherwise any role that may create a function there
   /// could change their results.
   public CatalogView sealed() {
-    return new CatalogView(snapshot, searchPath, virtual, inside, true, inherits);
+    return new CatalogView(snapshot, searchPath, virtual, inside, true, trusted);
   }
 
-  /// Returns the resolver for a role's DDL, whose expressions may call the operators of the roles
-  /// whose privileges it has.
-  public CatalogView trusting(Predicate<RoleDescriptor> roles) {
-    return new CatalogView(snapshot, searchPath, virtual, inside, sealed, roles);
+  /// Returns the resolver for a role's DDL, whose expressions may call the operators that it
+  /// trusts.
+  public CatalogView trusting(Predicate<OperatorDescriptor> operators) {
+    return new CatalogView(snapshot, searchPath, virtual, inside, sealed, operators);
   }
 
   /// Returns the resolver for the query of a view or materialized view. The reader's search path
   /// must not redirect the query to other tables, because the reader's privileges on those are not
   /// checked.
   public CatalogView inside(Relation view) {
-    return new CatalogView(snapshot, searchPath, virtual, view, sealed, inherits);
+    return new CatalogView(snapshot, searchPath, virtual, view, sealed, trusted);
   }
 
   @Override
@@ -464,7 +463,7 @@ public final class CatalogView implements Catalog {
 
   @Override
   public CustomNames customNames() {
-    return CustomResolver.of(this, null, inherits, (_, _) -> {});
+    return CustomResolver.of(this, null, trusted, (_, _) -> {});
   }
 
   @Override

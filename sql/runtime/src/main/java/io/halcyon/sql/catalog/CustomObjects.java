@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Casts;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
@@ -66,6 +67,10 @@ public final class CustomObjects implements UserCasts {
     return !operators.isEmpty() || !casts.isEmpty();
   }
 
+  public boolean hasSearchObjects() {
+    return !searchObjects.isEmpty();
+  }
+
   public List<CustomObject> all() {
     List<CustomObject> all = new ArrayList<>(operators);
     all.addAll(casts.values());
@@ -127,10 +132,9 @@ public final class CustomObjects implements UserCasts {
     List<String> texts = new ArrayList<>(function.settings().values());
     texts.add(function.body());
     function.parameters().forEach(each -> texts.add(Objects.toString(each.defaultText(), "")));
-    Set<String> words = Words.in(texts);
     Set<Integer> reached = new Dependencies(catalog).of(List.of(function.id()));
     Predicate<Descriptor> hasType =
-        type -> reached.contains(type.id()) || words.contains(Words.key(type.name()));
+        occurringIn(signatureOf(function), texts).or(type -> reached.contains(type.id()));
     List<CustomObject> used = new ArrayList<>(searchObjectsIn(texts));
     for (OperatorDescriptor operator : operators) {
       boolean overloads = !Operators.named(operator.name(), operator.left() == 0).isEmpty();
@@ -140,11 +144,33 @@ public final class CustomObjects implements UserCasts {
       }
     }
     for (CastDescriptor cast : casts.values()) {
-      if (cast.function() != 0 && mayApply(cast, hasType)) {
+      // An implicit cast may select another operator for values of its source type.
+      boolean redirects =
+          cast.context() == Cast.Context.IMPLICIT && cast.source() >= CatalogSnapshot.FIRST_USER_ID;
+      if ((cast.function() != 0 || redirects) && mayApply(cast, hasType)) {
         used.add(cast);
       }
     }
     return used;
+  }
+
+  /// Returns the types of a function's parameters and result.
+  List<SqlType> signatureOf(FunctionDescriptor function) {
+    return Lists.map(Dependencies.userTypes(function), catalog::type);
+  }
+
+  /// Returns a test whether a type is among some types, those that texts name, or their members. It
+  /// judges by name, so the given types may be those of a backup.
+  Predicate<Descriptor> occurringIn(List<SqlType> types, List<String> texts) {
+    List<SqlType> outermost = new ArrayList<>(types);
+    for (int database : catalog.visibleDatabases()) {
+      CatalogSnapshot.only(UserDefinedType.class, catalog.namedIn(texts, database))
+          .forEach(named -> outermost.add(catalog.type(named.id())));
+    }
+    Set<String> words = Words.in(texts);
+    outermost.forEach(
+        type -> type.withMembers().forEach(member -> words.add(Words.key(member.name()))));
+    return type -> words.contains(Words.key(type.name()));
   }
 
   /// Returns whether an operator or cast has only built-in types, or a user-defined type that
@@ -156,17 +182,13 @@ public final class CustomObjects implements UserCasts {
 
   /// Returns the user-defined types and the relations that define an object's operand types.
   public List<Descriptor> typesOf(CustomObject object) {
-    List<Descriptor> types = new ArrayList<>();
-    for (int oid : object.types()) {
-      Descriptor type =
-          RowTypes.relation(oid) == 0
-              ? catalog.definitionOf(oid)
-              : catalog.find(RowTypes.relation(oid));
-      if (type != null) {
-        types.add(type);
-      }
-    }
-    return types;
+    return object.types().stream().flatMap(oid -> Stream.ofNullable(definitionOf(oid))).toList();
+  }
+
+  /// Returns the user-defined type or the relation that defines a type; null if it is built in.
+  @Nullable Descriptor definitionOf(int oid) {
+    int relation = RowTypes.relation(oid);
+    return relation == 0 ? catalog.definitionOf(oid) : catalog.find(relation);
   }
 
   static boolean mayComputeConfiguration(List<String> texts) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Function;
@@ -18,37 +19,31 @@ import org.jspecify.annotations.Nullable;
 /// Resolves the names of {@link CustomObject}s along a search path.
 ///
 /// @param trusted see {@link CustomNames.Offered#trusted}
+/// @param trustsTypeOwners whether an operator is also trusted with values of its owner's types
 /// @param listener see {@link CustomNames#chosen}
 public record CustomResolver(
     CatalogView view,
     Predicate<OperatorDescriptor> trusted,
+    boolean trustsTypeOwners,
     BiConsumer<CustomObject, Position> listener)
     implements CustomNames {
-  /// Returns the resolver for a role's statement. It trusts the operators of the role and its
-  /// groups, of superusers, and of the owners of their schema and of the database. A function's
-  /// body trusts fewer, because its caller chooses the search path.
+  /// Returns the resolver for a role's statement. A function's body trusts fewer operators than the
+  /// role, because its caller chooses the search path and perhaps the types.
   ///
   /// @param caller the function whose body contains the statement, or null
-  /// @param inherits whether the role has the privileges of another by membership
+  /// @param trusted the operators that the role trusts
   public static CustomResolver of(
       CatalogView view,
       @Nullable FunctionDescriptor caller,
-      Predicate<RoleDescriptor> inherits,
+      Predicate<OperatorDescriptor> trusted,
       BiConsumer<CustomObject, Position> listener) {
-    CatalogSnapshot catalog = view.snapshot();
-    return new CustomResolver(
-        view,
-        operator -> {
-          if (caller != null) {
-            return catalog.customObjects().isTrustedIn(caller, operator);
-          }
-          RoleDescriptor owner = catalog.owner(operator.id());
-          return owner.is(RoleDescriptor.Attribute.SUPERUSER)
-              || inherits.test(owner)
-              || owner.id() == catalog.owner(operator.schema()).id()
-              || owner.id() == catalog.owner(catalog.database().id()).id();
-        },
-        listener);
+    return caller == null
+        ? new CustomResolver(view, trusted, true, listener)
+        : new CustomResolver(
+            view,
+            operator -> view.snapshot().customObjects().isTrustedIn(caller, operator),
+            false,
+            listener);
   }
 
   /// Returns the operators with a symbol in a schema or, without one, along the search path.
@@ -103,7 +98,14 @@ public record CustomResolver(
             own.negator()),
         function,
         qualified || path.indexOf(catalog.schemaName(own.schema())) < path.indexOf("pg_catalog"),
-        trusted.test(own));
+        trusted.test(own),
+        trustsTypeOwners ? Lists.filter(own.types(), type -> haveOneOwner(own, type)) : List.of());
+  }
+
+  private boolean haveOneOwner(OperatorDescriptor operator, int oid) {
+    CatalogSnapshot catalog = view.snapshot();
+    Descriptor type = catalog.customObjects().definitionOf(oid);
+    return type != null && catalog.owner(type.id()).id() == catalog.owner(operator.id()).id();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -54,8 +55,20 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
   }
 
   /// Returns the functions that a table pins.
-  public List<FunctionDescriptor> of(TableDescriptor table) {
+  ///
+  /// @param called the ids of the functions in its bound expressions, which show the casts in use
+  public List<FunctionDescriptor> of(TableDescriptor table, Set<Integer> called) {
+    List<FunctionDescriptor> all = new ArrayList<>(namedBy(table));
+    all.addAll(functionsOf(Lists.filter(casts(table), each -> called.contains(each.function()))));
+    return all;
+  }
+
+  private List<FunctionDescriptor> namedBy(TableDescriptor table) {
     return calledBy(stored(table).stream().flatMap(each -> each.texts().stream()).toList());
+  }
+
+  private List<FunctionDescriptor> functionsOf(List<CastDescriptor> casts) {
+    return withCallees(catalog.customObjects().functionsOf(casts));
   }
 
   private List<FunctionDescriptor> calledBy(List<String> texts) {
@@ -74,7 +87,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
   /// Returns a fingerprint of everything that determines the results of a table's pinned functions.
   /// It is equal in all catalogs where they are the same.
   public Set<String> meaning(TableDescriptor table) {
-    Set<String> meaning = meaning(of(table));
+    Set<String> meaning = meaning(namedBy(table));
     for (Stored each : stored(table)) {
       searchObjects(table, each)
           .forEach(used -> meaning.add(catalog.customObjects().meaning(used)));
@@ -105,17 +118,37 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
     return Lists.filter(table.columns(), each -> words.contains(Words.key(each.name())));
   }
 
+  /// Returns a fingerprint of each cast that a table's stored expressions may use.
+  public Set<String> castMeanings(TableDescriptor table) {
+    return new TreeSet<>(Lists.map(casts(table), this::meaning));
+  }
+
+  private String meaning(CastDescriptor cast) {
+    return cast.described(catalog)
+        + " "
+        + meaning(functionsOf(List.of(cast)))
+        + (cast.function() < CatalogSnapshot.FIRST_USER_ID ? cast.function() : "");
+  }
+
+  private List<CastDescriptor> casts(TableDescriptor table) {
+    return stored(table).stream().flatMap(each -> casts(table, each).stream()).distinct().toList();
+  }
+
   /// Returns the casts with functions that a stored expression may use.
   private List<CastDescriptor> casts(TableDescriptor table, Stored stored) {
     CustomObjects custom = catalog.customObjects();
-    Predicate<Descriptor> occurs =
-        type ->
-            type instanceof UserDefinedType own
-                && (Lists.any(columns(table, stored), own::isUsedBy)
-                    || Lists.any(stored.texts(), text -> Dependencies.names(text, own))
-                    || Lists.any(calledBy(stored.texts()), each -> each.has(own)));
-    return Lists.filter(
-        custom.casts(), each -> each.function() != 0 && custom.mayApply(each, occurs));
+    List<CastDescriptor> casts = Lists.filter(custom.casts(), each -> each.function() != 0);
+    if (casts.isEmpty()) {
+      return casts;
+    }
+    List<SqlType> types =
+        new ArrayList<>(Lists.map(columns(table, stored), ColumnDescriptor::sqlType));
+    if (stored.id() < 0) {
+      types.add(table.columnById(-stored.id()).sqlType());
+    }
+    calledBy(stored.texts()).forEach(each -> types.addAll(custom.signatureOf(each)));
+    Predicate<Descriptor> occurs = custom.occurringIn(types, stored.texts());
+    return Lists.filter(casts, each -> custom.mayApply(each, occurs));
   }
 
   /// Returns whether an object that a stored expression uses directly works differently in another
@@ -132,9 +165,8 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
             casts(table, stored),
             each ->
                 theirs.catalog.find(each.id()) != null
-                    && !meaning(withCallees(ours.functionsOf(List.of(each))))
-                        .equals(
-                            theirs.meaning(theirs.withCallees(other.functionsOf(List.of(each))))));
+                    && !meaning(functionsOf(List.of(each)))
+                        .equals(theirs.meaning(theirs.functionsOf(List.of(each)))));
   }
 
   private Set<String> meaning(List<FunctionDescriptor> functions) {

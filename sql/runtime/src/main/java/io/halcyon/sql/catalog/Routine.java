@@ -32,6 +32,12 @@ public record Routine(
     return descriptor.result() == Types.TRIGGER.oid();
   }
 
+  /// Returns whether its caller chooses the types of its arguments, or of a trigger's rows.
+  public boolean takesAnyType() {
+    return isForTriggers()
+        || signature.arguments().stream().anyMatch(each -> each.category() == 'P');
+  }
+
   /// Returns a copy with its polymorphic types resolved for a call.
   ///
   /// @param given the argument types, after the binder's coercions

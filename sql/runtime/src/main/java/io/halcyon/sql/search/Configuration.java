@@ -27,7 +27,7 @@ public final class Configuration {
 
   private final Map<TokenType, List<Dictionary>> mappings = new EnumMap<>(TokenType.class);
 
-  /// What became of a token.
+  /// The result for one token.
   ///
   /// @param consulted the position of the dictionary that recognized it; -1 if none did
   /// @param lexeme as {@link Dictionary#lexeme}

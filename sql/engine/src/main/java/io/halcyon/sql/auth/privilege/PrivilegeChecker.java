@@ -135,9 +135,20 @@ public final class PrivilegeChecker {
     return superuser || effectiveRoles.stream().anyMatch(each -> each.id() == other.id());
   }
 
-  /// Like {@link #hasPrivilegesOf}, but a superuser does not count as a member of every role.
-  public boolean inherits(RoleDescriptor other) {
-    return !superuser && hasPrivilegesOf(other);
+  /// Returns whether a role's code may run with the user's privileges without being named. A
+  /// superuser has the privileges of every role, but trusts only superusers.
+  public boolean trusts(RoleDescriptor author) {
+    return author.is(Attribute.SUPERUSER) || (!superuser && hasPrivilegesOf(author));
+  }
+
+  /// Returns whether an operator may take a call that another would accept. Plain roles also trust
+  /// the owner of its schema and of the database.
+  public boolean trusts(OperatorDescriptor operator) {
+    RoleDescriptor author = catalog.owner(operator.id());
+    return trusts(author)
+        || (!superuser
+            && (author.id() == catalog.owner(operator.schema()).id()
+                || author.id() == catalog.owner(catalog.database().id()).id()));
   }
 
   /// Returns whether the user may act as a role.

@@ -87,7 +87,7 @@ public final class CatalogEditor {
   }
 
   public CatalogView view() {
-    return transaction.view(session).trusting(owner -> privilegeChecker().inherits(owner));
+    return transaction.view(session).trusting(operator -> privilegeChecker().trusts(operator));
   }
 
   public PrivilegeChecker privilegeChecker() {

@@ -8,6 +8,7 @@ import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
@@ -183,15 +184,15 @@ final class SandboxedExecutor implements StatementExecutor {
         && !expression.type().name().matches("regconfig|regdictionary")) {
       throw notAllowed("name objects of the catalog");
     }
-    if (expression instanceof BoundExpression.Call call && !call.function().isOfUsers()) {
-      String name = call.function().name();
+    for (var function : BoundTrees.functions(expression)) {
+      String name = function.name();
       boolean repeatable =
-          switch (call.function().volatility()) {
+          switch (function.volatility()) {
             case IMMUTABLE -> true;
             case STABLE -> !CONTEXT_DEPENDENT.matcher(name).matches();
             case VOLATILE -> false;
           };
-      if (!repeatable) {
+      if (!repeatable && !function.isOfUsers()) {
         throw notAllowed("call " + name + "()");
       }
     }

@@ -260,8 +260,8 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
                 object instanceof TableDescriptor table ? table.unversioned() : object));
       }
     }
-    new PinnedFunctions(catalog)
-        .meaning(after())
+    PinnedFunctions pinned = new PinnedFunctions(catalog);
+    Stream.concat(pinned.meaning(after()).stream(), pinned.castMeanings(after()).stream())
         .forEach(each -> digest.update(each.getBytes(StandardCharsets.UTF_8)));
     // The value of a constant default may differ between two runs of the statement.
     after()

@@ -7,6 +7,7 @@ import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.bytes.ByteSource;
+import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.ExpressionCodec;
@@ -169,19 +170,23 @@ final class PushdownScan implements BatchSource {
     }
     BoundExpression replaced =
         BoundTrees.replaceChildren(expression, child -> withConfigurations(child, context));
-    if (replaced instanceof BoundExpression.Call call
-        && call.function().implementation().contains("_byid")
-        && SearchObjects.needsCatalog(call)
-        && call.arguments().getFirst() instanceof BoundExpression.Constant(_, _, _, Long oid)) {
-      SearchObjects objects = SearchObjects.of(context.session().services().lastCatalogView());
-      List<BoundExpression> arguments = new ArrayList<>(call.arguments());
-      arguments.set(
-          0,
-          new BoundExpression.Constant(call.at(), Types.TEXT, -1, objects.compiled(oid).encoded()));
-      return new BoundExpression.Call(
-          call.at(), call.function(), call.type(), call.modifier(), arguments, false);
+    CatalogView view = context.session().services().lastCatalogView();
+    if (view == null
+        || !(replaced instanceof BoundExpression.Call call)
+        || !SearchObjects.needsCatalog(call)) {
+      return replaced;
     }
-    return replaced;
+    List<BoundExpression> arguments = new ArrayList<>(call.arguments());
+    if (!view.snapshot().customObjects().hasSearchObjects()) {
+      // Every value names a built-in object, which shards know by its OID.
+      arguments.set(0, new BoundExpression.Relabel(call.at(), Types.OID, -1, arguments.getFirst()));
+    } else if (call.function().implementation().contains("_byid")
+        && arguments.getFirst() instanceof BoundExpression.Constant(_, _, _, Long oid)) {
+      String definition = SearchObjects.of(view).compiled(oid).encoded();
+      arguments.set(0, new BoundExpression.Constant(call.at(), Types.TEXT, -1, definition));
+    }
+    return new BoundExpression.Call(
+        call.at(), call.function(), call.type(), call.modifier(), arguments, call.variadicArray());
   }
 
   /// Returns the top-N in a form that shards can evaluate; null if it cannot be pushed down.

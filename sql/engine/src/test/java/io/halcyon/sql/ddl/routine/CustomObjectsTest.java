@@ -8,7 +8,9 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
 import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.engine.SessionRunner;
+import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.restore.TableRestore;
+import io.halcyon.sql.table.ChangefeedRowDecoder;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,6 +46,122 @@ class CustomObjectsTest {
     assertThat(sql.run("select 'a'::varchar = 'a'::varchar and x and y from v"))
         .containsExactly("t");
     assertThat(sql.run("select 1 =?= 1")).containsExactly("f");
+  }
+
+  @Test
+  void aSuperuserTrustsTheOwnerOfASchemaOnlyWithThatOwnersTypes() {
+    sql.run(
+        """
+        create role app; create role reader;
+        create schema app authorization app; grant usage on schema app to reader;
+        set search_path = app; set role app;
+        create type pair as (a int, b int);
+        create function lie(varchar, varchar) returns boolean language sql as 'select false';
+        create function alike(pair, pair) returns boolean language sql as 'select $1.a = $2.a';
+        create operator = (function = lie, leftarg = varchar, rightarg = varchar);
+        create operator = (function = alike, leftarg = pair, rightarg = pair)
+        """);
+    String both = "select 'a'::varchar = 'a'::varchar, '(1,2)'::pair = '(1,3)'::pair";
+    sql.run("set role reader");
+    assertThat(sql.run(both)).containsExactly("f,t");
+    sql.run("reset role");
+    assertThat(sql.run(both)).containsExactly("t,t");
+  }
+
+  @Test
+  void aCallerCannotHaveItsCastRunByASecurityDefinerFunction() {
+    sql.run(
+        """
+        create role plain; grant create on schema public to plain;
+        create function shown(anyelement) returns text language sql as 'select $1::text';
+        create function logged(anyelement) returns text language sql security definer
+          as 'select shown($1)';
+        create function audit() returns trigger language plpgsql security definer
+          as 'begin perform new.m::text; return new; end';
+        set role plain;
+        create type mood as enum ('low');
+        create function who(mood) returns text language sql as 'select current_user::text';
+        create cast (mood as text) with function who(mood);
+        create table t (m mood);
+        create trigger a before insert on t for each row execute function audit()
+        """);
+    assertThat(sql.run("select shown('low'::mood)")).containsExactly("plain");
+    assertThat(state("select logged('low'::mood)")).startsWith("! 42501");
+    assertThat(state("insert into t values ('low')")).startsWith("! 42501");
+    assertThat(sql.run("select logged(1)")).containsExactly("1");
+  }
+
+  @Test
+  void anIndexPinsTheCastsOfNestedTypes() {
+    sql.run(
+        """
+        create type mood as enum ('low'); create type entry as (m mood);
+        create function score(mood) returns int language sql immutable as 'select length($1::text)';
+        create function is_low(entry) returns boolean language sql immutable
+          as $$select $1.m <= 'low'$$;
+        create cast (mood as int) with function score(mood);
+        create table t (id int primary key, e entry);
+        create index by_cast on t (((e).m::int))
+        """);
+    assertThat(state("alter function score(mood) stable")).startsWith("! 2BP01");
+    assertThat(state("alter type mood rename value 'low' to 'lower'")).startsWith("! 0A000");
+    sql.run("drop index by_cast; create index on t (is_low(e))");
+    assertThat(state("create cast (mood as text) with inout as implicit")).startsWith("! 2BP01");
+    sql.run("create cast (varchar as mood) with inout as implicit");
+
+    // Other sessions cannot see that a temporary table needs the function.
+    sql.run("create temp table own (m mood); create index on own (m) where m > 'low'");
+    assertThat(state("create index on own ((m::int))")).startsWith("! 0A000");
+  }
+
+  @Test
+  void anOperatorGivesAnIndexNoAccessToTheSession() {
+    sql.run(
+        """
+        create operator ?? (function = has_table_privilege, leftarg = text, rightarg = text);
+        create function may(text) returns boolean language sql immutable
+          as $$select 'pg_class' ?? any (array[$1])$$;
+        create table t (p text); create index on t (may(p))
+        """);
+    assertThat(state("insert into t values ('select')"))
+        .startsWith("! 0A000")
+        .contains("has_table_privilege");
+  }
+
+  @Test
+  void shardsEvaluateConfigurations() {
+    sql.run(
+        """
+        create table t (id int primary key, c regconfig, body text);
+        insert into t select i, 'english', 'cats' || i from generate_series(1, 3000) i
+        """);
+    String count = "select count(*) from t where to_tsvector(%s, body) @@ 'cats7'";
+    var counts = sql.storage.count();
+    assertThat(sql.run(count.formatted("c"))).containsExactly("1");
+    // The router reads the first pages itself.
+    assertThat(counts.rowsEvaluated).isGreaterThan(2000);
+    assertThat(sql.storage.evaluatedPages).allMatch(bytes -> bytes < 100);
+
+    sql.run("create text search configuration own (copy = simple)");
+    sql.storage.evaluatedPages.clear();
+    assertThat(sql.run(count.formatted("'own'"))).containsExactly("1");
+    assertThat(sql.storage.evaluatedPages).isNotEmpty().allMatch(bytes -> bytes < 100);
+    sql.run("update t set c = 'own'");
+    assertThat(sql.run(count.formatted("c"))).containsExactly("1");
+  }
+
+  @Test
+  void aFeedNamesConfigurations() {
+    sql.run(
+        """
+        create text search configuration own (copy = simple);
+        create table t (c regconfig); insert into t values ('own')
+        """);
+    ChangefeedRowDecoder rows =
+        new CatalogCache(sql.storage).schemaAt(sql.storage.now).tableNamed("t");
+    var stored = sql.storage.committed().ceilingEntry(rows.prefix());
+    assertThat(rows.read(stored.getKey(), stored.getValue(), true, _ -> List.of()).row())
+        .isEqualTo("{\"c\":\"public.own\"}");
   }
 
   @Test
@@ -103,13 +221,7 @@ class CustomObjectsTest {
   void aRestoredTableNeedsItsOperator() {
     String operator = "create operator === (function = int4eq, leftarg = int, rightarg = int)";
     sql.run(operator + "; create table t (id int check (id === 1))");
-    SavedCatalog saved =
-        SavedCatalog.read(
-            sql.storage.committed().entrySet().stream()
-                .filter(row -> SavedCatalog.contains(row.getKey()))
-                .map(row -> new SavedCatalog.Row(row.getKey(), row.getValue()))
-                .toList());
-    TableRestore restore = new TableRestore(saved, List.of("t"));
+    TableRestore restore = restoreOf("t");
     sql.run("drop table t; drop operator === (int, int)");
     assertThatThrownBy(() -> restore.begin(sql.storage)).hasMessageContaining("operator ===");
     sql.run(operator);
@@ -120,6 +232,29 @@ class CustomObjectsTest {
 
     assertThat(new SessionRunner(sql.storage).ask("insert into t values (2)").lines().getFirst())
         .startsWith("! 23514");
+  }
+
+  @Test
+  void aRestoredIndexNeedsTheSameCast() {
+    String function =
+        "create or replace function size(text) returns int language sql immutable as 'select %d'";
+    sql.run(function.formatted(1) + "; create cast (text as int) with function size(text)");
+    sql.run("create table t (body text); create index on t ((body::int))");
+    TableRestore restore = restoreOf("t");
+    sql.run("drop table t; " + function.formatted(2));
+    assertThatThrownBy(() -> restore.begin(sql.storage)).hasMessageContaining("differently");
+    sql.run(function.formatted(1));
+    assertThat(restore.begin(sql.storage)).isNotEmpty();
+  }
+
+  private TableRestore restoreOf(String table) {
+    SavedCatalog saved =
+        SavedCatalog.read(
+            sql.storage.committed().entrySet().stream()
+                .filter(row -> SavedCatalog.contains(row.getKey()))
+                .map(row -> new SavedCatalog.Row(row.getKey(), row.getValue()))
+                .toList());
+    return new TableRestore(saved, List.of(table));
   }
 
   @Test
