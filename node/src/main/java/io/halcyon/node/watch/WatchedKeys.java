@@ -89,14 +89,16 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
   /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` if they have been garbage
   ///   collected
   ChangePage stored(ShardStore store, long after, long upTo) {
-    int limit = Math.max(1, PAGE / ranges.size());
     List<Change> changes = new ArrayList<>();
     long through = upTo;
     long tooLarge = 0;
     for (Range range : ranges) {
-      ChangePage page = store.changes(range.start(), range.end(), after, through, limit);
+      ChangePage page = store.changes(range.start(), range.end(), after, through, PAGE);
       changes.addAll(page.changes());
       tooLarge = page.nextTooLarge() ? page.completeThrough() + 1 : tooLarge;
+      if (page.changes().isEmpty() && page.completeThrough() >= through) {
+        continue;
+      }
       changes.sort(ORDER);
       long last = Math.min(Math.min(through, page.completeThrough()), fitting(changes));
       changes.removeIf(change -> change.timestamp() > last);
@@ -108,9 +110,10 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
   /// Returns the timestamp at which the changes fill a page.
   private static long fitting(List<Change> inOrder) {
     long bytes = 0;
+    int count = 0;
     for (Change change : inOrder) {
       bytes += LiveChange.size(change);
-      if (bytes >= PAGE_BYTES) {
+      if (bytes >= PAGE_BYTES || ++count > PAGE) {
         return change.timestamp();
       }
     }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ShardWatchTest extends WatchFixture {
@@ -76,6 +77,25 @@ class ShardWatchTest extends WatchFixture {
                   + (event.hasReplaced() ? " replaced " + event.getReplaced().toStringUtf8() : ""))
           .containsExactly("a1", "b1", "aa", "a1 replaced 1", "b1 replaced 1");
       assertThat(stored.told).isEqualTo(live.told);
+    }
+  }
+
+  @Test
+  void idlePrefixesDoNotShrinkThePagesOfAFeed() throws IOException {
+    try (TestShard shard = start(1)) {
+      long before = shard.write(1, put("x", "1")).timestamp();
+      IntStream.range(0, 30).forEach(i -> shard.write(1, put("a", "v" + i)));
+      String[] many =
+          IntStream.range(0, 1_000)
+              .mapToObj(i -> i == 0 ? "a" : "b%03d".formatted(i))
+              .toArray(String[]::new);
+
+      Received ofOne = feed(shard, before, "a");
+      Received ofMany = feed(shard, before, many);
+      drive(shard);
+
+      assertThat(ofMany.told).hasSize(30).isEqualTo(ofOne.told);
+      assertThat(ofMany.messages).isEqualTo(ofOne.messages);
     }
   }
 
