@@ -2,6 +2,7 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.plpgsql.interpreter.PlpgsqlEnvironment;
@@ -36,6 +37,7 @@ final class AutocommitRetryLoop {
   private final Notices notices;
   private final SessionStatistics statistics;
   private final Timeouts timeouts;
+  private final RecordedInputs inputs;
   // The current statement's retries that count towards the limit.
   private int otherRetries;
 
@@ -46,7 +48,8 @@ final class AutocommitRetryLoop {
       RoutineHost routines,
       Notices notices,
       SessionStatistics statistics,
-      Timeouts timeouts) {
+      Timeouts timeouts,
+      RecordedInputs inputs) {
     this.engine = engine;
     this.transaction = transaction;
     this.executor = executor;
@@ -54,6 +57,7 @@ final class AutocommitRetryLoop {
     this.notices = notices;
     this.statistics = statistics;
     this.timeouts = timeouts;
+    this.inputs = inputs;
   }
 
   /// Runs a statement.
@@ -62,6 +66,7 @@ final class AutocommitRetryLoop {
   /// @param last whether the implicit transaction ends with it
   void execute(Supplier<Invocation> statement, Client client, boolean retryable, boolean last) {
     engine.markAdvisoryLocks();
+    long effects = inputs.unrepeatableEffects();
     for (int attempt = 0; ; attempt++) {
       RetryableResultBuffer rows = new RetryableResultBuffer(client, retryable);
       try (rows) {
@@ -78,7 +83,11 @@ final class AutocommitRetryLoop {
         runAttempt(invocation, client, rows, last);
         return;
       } catch (SqlError e) {
-        prepareRetryOrThrow(e, retryable && !rows.isStreaming(), attempt, client);
+        prepareRetryOrThrow(
+            e,
+            retryable && !rows.isStreaming() && inputs.unrepeatableEffects() == effects,
+            attempt,
+            client);
       }
     }
   }
@@ -93,6 +102,7 @@ final class AutocommitRetryLoop {
       boolean retryable,
       boolean last) {
     engine.markAdvisoryLocks();
+    long effects = inputs.unrepeatableEffects();
     for (int attempt = 0; ; attempt++) {
       PlpgsqlEnvironment environment =
           PlpgsqlEnvironment.ofClient(
@@ -115,7 +125,13 @@ final class AutocommitRetryLoop {
         client.done(statement instanceof RoutineStatement.Do ? "DO" : "CALL");
         return;
       } catch (SqlError e) {
-        prepareRetryOrThrow(e, retryable && !environment.hasEndedTransaction(), attempt, client);
+        prepareRetryOrThrow(
+            e,
+            retryable
+                && !environment.hasEndedTransaction()
+                && inputs.unrepeatableEffects() == effects,
+            attempt,
+            client);
       }
     }
   }

@@ -109,7 +109,7 @@ public final class SqlSession implements AutoCloseable {
             statistics);
     this.retryLoop =
         new AutocommitRetryLoop(
-            engine, transaction, executor, routines, notices, statistics, timeouts);
+            engine, transaction, executor, routines, notices, statistics, timeouts, inputs);
     this.replay =
         new TransactionReplay(
             log, inputs, transaction, engine, executor::context, statistics, timeouts);

@@ -60,6 +60,7 @@ public final class RecordedInputs {
 
   private final @Nullable ReplayLog<?> log;
   private @Nullable Recording current;
+  private long unrepeatableEffects;
 
   /// @param log is charged for the recordings, and discarded if a statement prevents its replay
   public RecordedInputs(@Nullable ReplayLog<?> log) {
@@ -83,6 +84,19 @@ public final class RecordedInputs {
     if (log != null) {
       log.discard(reason);
     }
+  }
+
+  /// Like {@link #preventReplay}, and the statement by itself is not run again either.
+  public void preventRetry(String reason) {
+    preventReplay(reason);
+    if (log != null) {
+      unrepeatableEffects++;
+    }
+  }
+
+  /// Counts the calls of {@link #preventRetry}.
+  public long unrepeatableEffects() {
+    return unrepeatableEffects;
   }
 
   /// Declares a write. A replay would lose it unless it belongs to a recorded statement.

@@ -74,7 +74,12 @@ record StatementDispatcher(
     if (!(statement.bound() instanceof PreparedStatement.OfRefresh refresh)) {
       Supplier<Rows> start = () -> start(execution, statement, parameters, budget, sessionContext);
       return execution.transaction().hasSnapshotPerStatement()
-          ? StatementRestarts.run(session, execution.transaction(), statement, start)
+          ? StatementRestarts.run(
+              session,
+              execution.transaction(),
+              statement,
+              sessionContext.services().inputs(),
+              start)
           : start.get();
     }
     return asOwner(

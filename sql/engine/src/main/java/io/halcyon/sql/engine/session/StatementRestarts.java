@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.session;
 
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
@@ -21,14 +22,21 @@ final class StatementRestarts {
   private final StatementScope session;
   private final EngineTransaction transaction;
   private final Supplier<Rows> start;
+  private final RecordedInputs inputs;
   private final long rowsWritten;
+  private final long effects;
   private int restarts;
 
   private StatementRestarts(
-      StatementScope session, EngineTransaction transaction, Supplier<Rows> start) {
+      StatementScope session,
+      EngineTransaction transaction,
+      RecordedInputs inputs,
+      Supplier<Rows> start) {
     this.session = session;
     this.transaction = transaction;
     this.start = start;
+    this.inputs = inputs;
+    this.effects = inputs.unrepeatableEffects();
     this.rowsWritten = transaction.tableModifier().rowsWritten();
   }
 
@@ -37,12 +45,13 @@ final class StatementRestarts {
       StatementScope session,
       EngineTransaction transaction,
       PreparedStatement statement,
+      RecordedInputs inputs,
       Supplier<Rows> start) {
     if (statement.modifiesRows()) {
-      return new StatementRestarts(session, transaction, start).open();
+      return new StatementRestarts(session, transaction, inputs, start).open();
     }
     return statement.scans(BoundQuery.Scan::locks)
-        ? new StatementRestarts(session, transaction, start).new LockingQuery()
+        ? new StatementRestarts(session, transaction, inputs, start).new LockingQuery()
         : start.get();
   }
 
@@ -59,6 +68,7 @@ final class StatementRestarts {
   private void restartOrThrow(SqlError error) {
     if (!MovedRows.isCauseOf(error)
         || transaction.tableModifier().rowsWritten() != rowsWritten
+        || inputs.unrepeatableEffects() != effects
         || ++restarts > RESTARTS_MAX) {
       throw error;
     }
