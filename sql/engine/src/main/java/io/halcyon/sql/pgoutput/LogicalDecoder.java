@@ -4,7 +4,7 @@ import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.memory.SpillSpace;
+import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.value.Bytes;
 import java.util.Arrays;
@@ -33,7 +33,7 @@ public final class LogicalDecoder implements AutoCloseable {
 
   private final Source source;
   private final ValueFormat format;
-  private final SpillSpace space;
+  private final ProcessMemory memory;
   private final DecoderOutput output;
   private final Map<Integer, RelationMessages> described = new HashMap<>();
   private PublishedCatalog catalog;
@@ -44,10 +44,10 @@ public final class LogicalDecoder implements AutoCloseable {
 
   /// @param after the timestamp above which changes will be passed
   public LogicalDecoder(
-      Source source, long after, ValueFormat format, SpillSpace space, DecoderOutput output) {
+      Source source, long after, ValueFormat format, ProcessMemory memory, DecoderOutput output) {
     this.source = source;
     this.format = format;
-    this.space = space;
+    this.memory = memory;
     this.output = output;
     this.catalog = catalogAt(after);
   }
@@ -76,7 +76,7 @@ public final class LogicalDecoder implements AutoCloseable {
       long timestamp, byte[] key, byte @Nullable [] value, byte @Nullable [] replaced) {
     resolve(timestamp - 1);
     PendingTransaction transaction =
-        pending == null ? new PendingTransaction(timestamp, space) : pending;
+        pending == null ? new PendingTransaction(timestamp, memory.space()) : pending;
     pending = transaction;
     if (Arrays.equals(key, VERSION)) {
       return changeCatalog(transaction);
@@ -113,7 +113,7 @@ public final class LogicalDecoder implements AutoCloseable {
       }
     }
     described.keySet().removeIf(id -> catalog.snapshot().find(id) == null);
-    scanned = new StorageChanges(before, catalog, transaction, format, output).decode();
+    scanned = new StorageChanges(before, catalog, transaction, format, memory, output).decode();
     return !catalog.prefixes().equals(before.prefixes());
   }
 

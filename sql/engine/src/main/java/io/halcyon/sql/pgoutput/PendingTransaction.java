@@ -124,7 +124,7 @@ final class PendingTransaction implements AutoCloseable {
     output.message(Lsn.ofMessage(timestamp, --unsent), message);
   }
 
-  /// Descriptions have no position, as in PostgreSQL, since each connection gets them anew.
+  /// Descriptions have no position, as in PostgreSQL, since each connection gets them again.
   private void describe(int id, DecoderOutput output, Map<Integer, RelationMessages> described) {
     RelationMessages relation = requireNonNull(relations.get(id));
     if (!relation.equals(described.put(id, relation))) {

@@ -70,6 +70,10 @@ final class PublishedCatalog {
     return layouts.snapshot();
   }
 
+  Storage storage() {
+    return storage;
+  }
+
   /// Returns the names of the publications that do not exist in this version.
   List<String> missing() {
     return missing;

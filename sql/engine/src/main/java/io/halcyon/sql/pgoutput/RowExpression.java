@@ -4,9 +4,10 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
@@ -14,9 +15,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A stored expression over the columns of a table, evaluated for one row at a time. It calls no
-/// user-defined function.
+/// user-defined function. Not thread-safe.
 final class RowExpression {
-  private static final EvaluationContext CONTEXT =
+  /// A row filter first runs here, and may compute values of any size.
+  private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+
+  private final EvaluationContext context =
       new EvaluationContext(
           SessionContext.FOR_TEXTS,
           List.of(),
@@ -24,10 +28,11 @@ final class RowExpression {
             throw new IllegalStateException("a stored expression has no subqueries");
           },
           List.of(),
-          ExpressionMemory.UNLIMITED);
+          this::onAllocated);
 
   private final List<ColumnDescriptor> columns;
   private final CompiledExpression compiled;
+  private long allocatedBytes;
 
   RowExpression(BoundExpression expression, TableDescriptor table) {
     this.columns = table.columns();
@@ -39,7 +44,17 @@ final class RowExpression {
     for (int i = 0; i < row.length; i++) {
       values.add(Vector.repeat(columns.get(i).sqlType().physicalType(), row[i], 1));
     }
-    return compiled.evaluate(new Batch(1, values), CONTEXT).get(0);
+    allocatedBytes = 0;
+    return compiled.evaluate(new Batch(1, values), context).get(0);
+  }
+
+  private void onAllocated(long bytes) {
+    allocatedBytes += bytes;
+    if (allocatedBytes > BYTES_MAX) {
+      throw new SqlError(
+          SqlState.OUT_OF_MEMORY,
+          "a row filter or index expression of a published table needs too much memory");
+    }
   }
 
   boolean isTrue(@Nullable Object[] row) {

@@ -1,168 +1,129 @@
 package io.halcyon.sql.pgoutput;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.PublicationDescriptor.Operation;
 import io.halcyon.sql.catalog.PublishedTable;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.ReplacedStorage;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import java.util.ArrayDeque;
-import java.util.Collection;
-import java.util.Deque;
+import io.halcyon.sql.memory.ProcessMemory;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the tables that a catalog change gives new storage. Their rows may have been loaded
-/// before the commit, so they are read as of its timestamp. The catalog does not record the
-/// statement, which is inferred:
+/// before the commit, so they are read as of its timestamp.
 ///
-/// | Old storage | Statement | Messages |
-/// |---|---|---|
-/// | None | `CREATE TABLE` | Inserts |
-/// | Has other columns, another key or placement | A rewrite | See {@link RewriteDiff} |
-/// | Empty, while the new one is not | A bulk load | Inserts |
-/// | Emptied by the commit, or referenced by a table that keeps its rows | `DELETE` and a bulk load | Deletes, inserts |
-/// | Any other | `TRUNCATE` | One truncate for all tables, inserts |
+/// | The transaction has | Messages |
+/// |---|---|
+/// | Truncated the table | One truncate for all tables, inserts |
+/// | Only rewritten it | None |
+/// | Created it, or found it empty | Inserts |
+/// | Rewritten it and written rows | See {@link RewriteDiff} |
 record StorageChanges(
     PublishedCatalog before,
     PublishedCatalog after,
     PendingTransaction transaction,
     ValueFormat format,
+    ProcessMemory memory,
     DecoderOutput output) {
 
   /// Adds the messages to the transaction, and returns the ids of the tables with new storage.
   Set<Integer> decode() {
     Set<Integer> replaced = new HashSet<>();
+    Map<Integer, ReplacedStorage.Cause> causes = null;
     for (int id : after.tables().keySet()) {
       TableDescriptor table = after.snapshot().table(id);
       TableDescriptor old = old(table);
-      if (old == null || !StoredRows.prefix(old).equals(StoredRows.prefix(table))) {
+      if (old == null) {
         replaced.add(id);
-        decode(old, table);
+        insertAll(after.encoder(id));
+      } else if (!StoredRows.prefix(old).equals(StoredRows.prefix(table))) {
+        replaced.add(id);
+        if (causes == null) {
+          causes = after.storage().readSnapshotAt(transaction.timestamp(), ReplacedStorage::read);
+        }
+        decode(table, causes);
       }
     }
     return replaced;
   }
 
-  private void decode(@Nullable TableDescriptor old, TableDescriptor table) {
-    long at = transaction.timestamp();
+  private void decode(TableDescriptor table, Map<Integer, ReplacedStorage.Cause> causes) {
     TableEncoder encoder = after.encoder(table.id());
-    if (old != null) {
-      StoredRows oldRows = before.rows(old.id());
-      RewriteDiff diff = new RewriteDiff(oldRows, encoder, transaction, format, output);
-      if (!hasSameLayout(old, table)) {
-        if (oldRows.isEmpty(at - 1)) {
-          insertAll(encoder);
-        } else if (diff.differs()) {
-          replaceRewritten(table, encoder, diff);
+    switch (causes.get(table.storage())) {
+      case REWRITE -> {}
+      case TRUNCATE -> {
+        // As in PostgreSQL, a partition that is published as its ancestor is truncated only with
+        // it.
+        TableDescriptor relation = encoder.relation();
+        PublishedTable whole = after.resolve(relation);
+        if (isTruncated(relation, causes)
+            && whole != null
+            && whole.operations().contains(Operation.TRUNCATE)) {
+          transaction.truncate(encoder.description());
         }
-        return;
+        insertAll(encoder);
       }
-      boolean wasEmpty = oldRows.isEmpty(at - 1);
-      if (!wasEmpty || encoder.rows().isEmpty(at)) {
-        boolean deleted = !wasEmpty && oldRows.isEmpty(at) && !encoder.rows().isEmpty(at);
-        if (deleted || !truncateWithReferring(table)) {
-          oldRows.forEach(at - 1, output, row -> encoder.delete(row, transaction));
-        }
-      }
+      case null -> decodeWrites(table, encoder);
     }
-    insertAll(encoder);
   }
 
-  private void replaceRewritten(TableDescriptor table, TableEncoder encoder, RewriteDiff diff) {
-    boolean truncatable =
-        encoder.publishes(Operation.TRUNCATE)
-            && encoder.publishes(Operation.INSERT)
-            && referring(table).size() == 1;
-    if (encoder.canReplaceRows() && (diff.keepsIdentity() || !truncatable)) {
-      diff.replaceDiffering();
-    } else if (truncatable) {
+  private boolean isTruncated(TableDescriptor table, Map<Integer, ReplacedStorage.Cause> causes) {
+    TableDescriptor old = old(table);
+    return old != null
+        && old.storage() != table.storage()
+        && causes.get(table.storage()) == ReplacedStorage.Cause.TRUNCATE;
+  }
+
+  private void decodeWrites(TableDescriptor table, TableEncoder encoder) {
+    StoredRows oldRows = before.rows(table.id());
+    if (oldRows.isEmpty(transaction.timestamp() - 1)) {
+      insertAll(encoder);
+      return;
+    }
+    RewriteDiff diff =
+        new RewriteDiff(oldRows, encoder, transaction.timestamp(), format, memory, output);
+    if (!diff.losesOldRows()) {
+      diff.addTo(transaction);
+    } else if (canResend(table, encoder)) {
       transaction.truncate(encoder.description());
       insertAll(encoder);
     } else {
+      diff.addTo(transaction);
       output.warn(
           new SqlError(
                   SqlState.WARNING,
-                  "the changes of table \"%s\" in the transaction that rewrote it are not published"
+                  ("a transaction has rewritten table \"%s\" and changed rows that no replica"
+                          + " identity matches, so they are published as inserts")
                       .formatted(table.name()))
-              .withHint("Copy the table again, or publish its inserts, deletes and truncations."));
+              .withHint("Copy the table again."));
     }
+  }
+
+  /// Returns whether a truncate and inserts leave a subscriber with the rows that it should have.
+  private boolean canResend(TableDescriptor table, TableEncoder encoder) {
+    CatalogSnapshot catalog = after.snapshot();
+    return encoder.publishes(Operation.TRUNCATE)
+        && encoder.publishes(Operation.INSERT)
+        && encoder.publishes(Operation.DELETE)
+        && catalog.partitions().withAncestors(table).stream()
+            .flatMap(each -> catalog.referring(each.id()).stream())
+            .allMatch(child -> child.id() == table.id());
   }
 
   private void insertAll(TableEncoder encoder) {
     if (encoder.publishes(Operation.INSERT)) {
-      encoder
-          .rows()
-          .forEach(transaction.timestamp(), output, row -> encoder.insert(row, transaction));
+      StoredRows rows = encoder.rows();
+      long at = transaction.timestamp();
+      rows.forEach(
+          at, output, (key, value) -> encoder.insert(rows.decode(key, value, at), transaction));
     }
-  }
-
-  /// Truncates a table and those that reference it, as far as that is published. Returns false,
-  /// without effect, if one of them has kept its rows.
-  private boolean truncateWithReferring(TableDescriptor table) {
-    Collection<TableDescriptor> all = referring(table);
-    if (!all.stream().allMatch(each -> old(each) == null || isEmptied(each))) {
-      return false;
-    }
-    for (TableDescriptor each : all) {
-      PublishedTable published = after.tables().get(each.id());
-      // As in PostgreSQL, a partition that is published as its ancestor is truncated only with it.
-      if (published != null && isEmptied(published.relation())) {
-        PublishedTable whole = after.resolve(published.relation());
-        if (whole != null && whole.operations().contains(Operation.TRUNCATE)) {
-          transaction.truncate(after.encoder(each.id()).description());
-        }
-      }
-    }
-    return true;
-  }
-
-  /// Returns a table and all that reference it, directly or not, with their partitions.
-  private Collection<TableDescriptor> referring(TableDescriptor table) {
-    CatalogSnapshot catalog = after.snapshot();
-    Map<Integer, TableDescriptor> found = new LinkedHashMap<>();
-    Deque<TableDescriptor> left = new ArrayDeque<>(List.of(table));
-    for (TableDescriptor next = left.poll(); next != null; next = left.poll()) {
-      if (found.putIfAbsent(next.id(), next) == null) {
-        for (TableDescriptor referenced : catalog.partitions().withAncestors(next)) {
-          catalog
-              .referring(referenced.id())
-              .forEach(child -> left.addAll(catalog.partitions().subtree(child)));
-        }
-      }
-    }
-    return found.values();
   }
 
   private @Nullable TableDescriptor old(TableDescriptor table) {
     return before.snapshot().find(table.id()) instanceof TableDescriptor old ? old : null;
-  }
-
-  private boolean isEmptied(TableDescriptor table) {
-    TableDescriptor old = old(table);
-    return old != null && old.storage() != table.storage() && hasSameLayout(old, table);
-  }
-
-  private static boolean hasSameLayout(TableDescriptor old, TableDescriptor table) {
-    return old.group() == table.group()
-        && old.primary().parts().equals(table.primary().parts())
-        && old.primary().partCount() == table.primary().partCount()
-        && Lists.map(old.columns(), StorageChanges::layout)
-            .equals(Lists.map(table.columns(), StorageChanges::layout));
-  }
-
-  private static List<Object> layout(ColumnDescriptor column) {
-    return List.of(
-        column.id(),
-        column.declaredType(),
-        column.modifier(),
-        Optional.ofNullable(column.collation()));
   }
 }

@@ -15,7 +15,7 @@ import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,14 +56,14 @@ record StoredRows(TableLayout layout, Storage storage) {
     return page(prefix(layout.table()).array(), 1, at).keys().isEmpty();
   }
 
-  /// Passes the rows as of a timestamp to a consumer, in key order.
-  void forEach(long at, DecoderOutput output, Consumer<@Nullable Object[]> consumer) {
+  /// Passes the keys and values of the rows as of a timestamp to a consumer, in key order.
+  void forEach(long at, DecoderOutput output, BiConsumer<byte[], byte[]> consumer) {
     byte[] start = prefix(layout.table()).array();
     while (true) {
       StorageTransaction.ScanPage page = page(start, PAGE_ROWS, at);
       for (int row = 0; row < page.keys().size(); row++) {
         output.onProgress();
-        consumer.accept(decode(page.keys().get(row), page.values().get(row), at));
+        consumer.accept(page.keys().get(row), page.values().get(row));
       }
       if (!page.more()) {
         return;

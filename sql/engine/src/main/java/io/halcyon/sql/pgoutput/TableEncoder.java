@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes the row changes of one version of a table as its publications define them. Rows have the
@@ -89,6 +90,11 @@ final class TableEncoder {
     return rows;
   }
 
+  /// Returns the table that the changes are reported as.
+  TableDescriptor relation() {
+    return published.relation();
+  }
+
   RelationMessages description() {
     return description;
   }
@@ -98,7 +104,7 @@ final class TableEncoder {
   }
 
   /// Returns whether a subscriber gets the same row from a delete and an insert as from an update.
-  boolean canReplaceRows() {
+  private boolean canReplaceRows() {
     return hasIdentity && publishes(Operation.DELETE) && publishes(Operation.INSERT);
   }
 
@@ -107,9 +113,12 @@ final class TableEncoder {
     return Arrays.stream(ordinals).mapToObj(rows.layout().table().columns()::get).toList();
   }
 
-  /// Returns whether old rows include the published column at a position.
-  boolean identifies(int position) {
-    return identifies[position];
+  /// Returns the published columns of the replica identity; none if the table has no identity.
+  List<ColumnDescriptor> identity() {
+    return IntStream.range(0, ordinals.length)
+        .filter(position -> hasIdentity && identifies[position])
+        .mapToObj(columns()::get)
+        .toList();
   }
 
   void insert(@Nullable Object[] row, PendingTransaction transaction) {
@@ -122,18 +131,6 @@ final class TableEncoder {
     if (passes(Operation.DELETE, row)) {
       transaction.delete(description, deleteMessage(row));
     }
-  }
-
-  /// Deletes a row of an earlier version of the table. Row filters are not applied, because the
-  /// types may differ; a subscriber ignores the deletion of a row that it lacks.
-  ///
-  /// @param texts the values of the published columns
-  void deleteByText(List<@Nullable String> texts, PendingTransaction transaction) {
-    MessageBuilder message = begin('D').int8(oldRowKind()).int16(ordinals.length);
-    for (int i = 0; i < ordinals.length; i++) {
-      format.writeText(identifies[i] ? texts.get(i) : null, message);
-    }
-    transaction.delete(description, message.build());
   }
 
   /// An update becomes an insert or a delete if the row enters or leaves the row filter.

@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryDigest;
 import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.table.TableLayout;
 import java.nio.ByteBuffer;
@@ -81,7 +82,7 @@ final class UniqueKeys {
       if (!Lists.any(index.columns(), column -> !Objects.equals(before[column], after[column]))) {
         continue;
       }
-      byte[] old = key(index, before);
+      byte[] old = oldKey(index, before);
       byte[] now = key(index, after);
       if (!index.computable() || !Arrays.equals(old, now)) {
         add(old, released);
@@ -94,6 +95,16 @@ final class UniqueKeys {
   private void add(byte @Nullable [] key, LongStream.Builder hashes) {
     if (key != null) {
       hashes.accept(ByteBuffer.wrap(digest.digest(key)).getLong());
+    }
+  }
+
+  /// A transaction may create an index after its update, so the old row may never have had an
+  /// entry. It had none if its key cannot be computed.
+  private static byte @Nullable [] oldKey(Index index, @Nullable Object[] row) {
+    try {
+      return key(index, row);
+    } catch (SqlError _) {
+      return null;
     }
   }
 

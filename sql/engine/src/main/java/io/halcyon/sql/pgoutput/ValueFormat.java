@@ -32,17 +32,9 @@ public record ValueFormat(SessionContext session, Encoding encoding, boolean bin
     }
     byte[] bytes = binary ? binaryOrNull(type, value) : null;
     if (bytes == null) {
-      writeText(text(type, value), out);
+      out.int8('t').counted(encoding.encode(text(type, value)));
     } else {
       out.int8('b').counted(bytes);
-    }
-  }
-
-  void writeText(@Nullable String text, MessageBuilder out) {
-    if (text == null) {
-      out.int8('n');
-    } else {
-      out.int8('t').counted(encoding.encode(text));
     }
   }
 

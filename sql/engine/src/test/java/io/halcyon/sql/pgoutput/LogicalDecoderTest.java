@@ -10,6 +10,7 @@ import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.value.Lsn;
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LogicalDecoderTest {
   private final SessionRunner sql = new SessionRunner();
@@ -70,7 +73,7 @@ class LogicalDecoderTest {
                 List.of("p")),
             storage.now,
             new ValueFormat(SessionContext.FOR_TEXTS, Encoding.UTF8, false),
-            space,
+            new ProcessMemory(64 << 20, 8 << 20, space),
             new Output());
   }
 
@@ -195,6 +198,10 @@ class LogicalDecoderTest {
     publish("all tables");
     commit(
         "alter table parent alter v type bigint",
+        "reindex table child",
+        "reindex table parent",
+        "alter table parent alter v type bigint using v + 0 * id",
+        "begin; savepoint s; truncate parent cascade; rollback to s; reindex table parent; commit",
         "update parent set v = 7 where id = 2; alter table parent alter v type numeric",
         "truncate parent cascade",
         "insert into parent values (3, 3)",
@@ -204,7 +211,7 @@ class LogicalDecoderTest {
 
     assertThat(transactions)
         .containsExactly(
-            "D parent K(2,); I parent N(2,7)",
+            "U parent N(2,7)",
             "T child parent",
             "I parent N(3,3)",
             "T child parent; I parent N(4,4)",
@@ -256,19 +263,78 @@ class LogicalDecoderTest {
   }
 
   @Test
-  void aNewPrimaryKeyIsSentOnlyIfItAddsValues() {
-    commit("create table a (v int); create table b (v int)");
-    commit("insert into a values (5); insert into b values (5)");
+  void aRewriteByItselfSendsNothing() {
+    commit("create table a (v int); create table b (v int); create table log (v int)");
+    commit("insert into a values (5); insert into b select generate_series(1, 6000)");
     publish("all tables");
     commit(
         "alter table a add primary key (v)",
-        "alter table a alter v type bigint",
+        "alter table a alter v type text using 'x' || v; insert into log values (1)",
         "alter table b add id serial primary key",
-        "alter publication p set (publish = 'insert')",
-        "alter table a alter v type int using v + 1");
+        "insert into a values ('y')");
 
-    assertThat(transactions).containsExactly("T b; I b N(5,1)");
-    assertThat(warnings).singleElement().asString().contains("\"a\"", "not published");
+    assertThat(transactions).containsExactly("I log N(1)", "I a N(y)");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          insert, update, delete | D t K(1,); U t N(2,20); I t N(4,4)
+          insert                 | I t N(4,4)
+          update                 | U t N(2,20)
+          delete, truncate       | D t K(1,)
+          """)
+  void theWritesBesideARewriteAreSent(String operations, String expected) {
+    commit("create table t (id int primary key, v int unique)");
+    commit("insert into t values (1, 1), (2, 2), (3, 3)");
+    publish("table t with (publish = '%s')".formatted(operations));
+    commit(
+        """
+        delete from t where id = 1; alter table t alter id type text, alter v type numeric;
+        update t set v = 20 where id = '2'; insert into t values (4, 4)
+        """);
+
+    assertThat(transactions).containsExactly(expected);
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void rowsWithoutAKeyAreMatchedByTheColumnsThatARewriteKeeps() {
+    commit("create table log (v int); create table f (v int); alter table f replica identity full");
+    commit("insert into log values (1), (1), (2); insert into f values (1), (1), (2)");
+    publish("all tables");
+    commit(
+        "alter table log add n serial; insert into log values (1, 4)",
+        "alter table f alter v type bigint; update f set v = 3 where v = 2; insert into f values (1)");
+
+    assertThat(transactions.getFirst()).matches("I log N\\(1,[124]\\)");
+    assertThat(transactions.getLast().split("; ", -1))
+        .containsExactlyInAnyOrder("D f O(2)", "I f N(3)", "I f N(1)");
+  }
+
+  @Test
+  void aTableIsSentAgainIfARewriteAndWritesLeaveItsOldRowsUnidentified() {
+    commit("create table t (id text primary key); insert into t values ('a')");
+    publish("all tables");
+    commit(
+        "alter table t alter id type int using length(id); insert into t values (2)",
+        "alter publication p set (publish = 'insert')",
+        "delete from t where id = 1; alter table t alter id type uuid using md5(id::text)::uuid");
+
+    assertThat(transactions).hasSize(2).startsWith("T t; I t N(1); I t N(2)");
+    assertThat(transactions.getLast()).startsWith("I t N(c81e728d");
+    assertThat(warnings).singleElement().asString().contains("\"t\"", "published as inserts");
+  }
+
+  @Test
+  void anIndexThatFailsOnAnOldRowDoesNotStopTheDecoding() {
+    commit("create table t (id int primary key, v int); insert into t values (1, 0)");
+    publish("all tables");
+    commit("update t set v = 1; create unique index on t ((1 / v))");
+
+    assertThat(transactions).containsExactly("U t N(1,1)");
   }
 
   @Test

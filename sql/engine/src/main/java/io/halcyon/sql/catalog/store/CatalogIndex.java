@@ -33,7 +33,7 @@ public enum CatalogIndex {
   SUBSCRIPTION_PROGRESS(31),
   SUBSCRIPTION_TABLES(32),
   SUBSCRIPTION_JOBS(33),
-  /// Contains no keys. A router deletes keys in it during warm-up.
+  /// Contains no keys. A router deletes keys in it during warm-up, and watches it for a new slot.
   SCRATCH(16),
   /// See `sql.table.scan.MovedRows`.
   MOVED_ROWS(17),
@@ -46,6 +46,8 @@ public enum CatalogIndex {
   STATISTICS_VERSION(21),
   /// See {@link SlotStore}.
   SLOTS(30),
+  /// See {@link ReplacedStorage}.
+  REPLACED_STORAGE(34),
   /// See {@link ReadVersions}.
   READ_VERSIONS(22);
 

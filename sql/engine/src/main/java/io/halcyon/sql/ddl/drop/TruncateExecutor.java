@@ -65,7 +65,10 @@ public record TruncateExecutor(CatalogEditor editor) {
           .run(
               _ -> {},
               () ->
-                  editor.transaction().edit().put(table.stored(editor.newStorageId(table)).next()));
+                  editor
+                      .transaction()
+                      .edit()
+                      .truncate(table.stored(editor.newStorageId(table)).next()));
       StorageIdAllocator.drop(editor.transaction().storage(), table);
     }
     return "TRUNCATE TABLE";

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// A validated row filter of a publication. It is evaluated long after the write, in the session of
-/// whoever reads the changes, so it may depend on nothing but the row and built-in objects.
+/// the stream's reader, so it may depend on nothing but the row and built-in objects.
 ///
 /// @param text the stored SQL
 /// @param columns the ids of the columns that it reads

@@ -249,7 +249,7 @@ public final class RowLoad implements AutoCloseable {
   private void write(Batch rows, IndexLoad to) {
     to.add(rows);
     if (purpose == Purpose.REWRITE) {
-      transaction.tableModifier().recordBulkLoad(transaction.snapshot().table(table), rows.size());
+      transaction.tableModifier().recordRewrite(transaction.snapshot().table(table), rows.size());
     }
     if (to.isFull()) {
       writeRun(to);

@@ -310,7 +310,7 @@ final class OnlineBackfill implements AutoCloseable {
     transaction.catalogChanged();
     attachTo(transaction);
     if (finalPlan.rewrite() != null) {
-      transaction.tableModifier().recordBulkLoad(table, rows);
+      transaction.tableModifier().recordRewrite(table, rows);
     }
     transaction.advanceSnapshot();
   }

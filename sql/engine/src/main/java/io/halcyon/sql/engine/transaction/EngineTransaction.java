@@ -538,6 +538,7 @@ public final class EngineTransaction implements DdlTransaction {
       throw SchemaConflicts.changedMeanwhile();
     }
     edit.write(storage, level, table -> exclusiveLocks.holds(List.of(table)));
+    edit.writeReplacedStorage(storage, tableModifier()::hasWrittenRows);
     long createdMillis = clock.millis();
     long at = exclusiveLocks.barrier().commit(storage, notAfter);
     TableCounts.indexesCreated(committed.snapshot(), snapshot(), counters, createdMillis);

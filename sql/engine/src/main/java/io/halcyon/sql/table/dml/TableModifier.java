@@ -90,6 +90,7 @@ public final class TableModifier {
   private final Map<Integer, TableWriter> writers = new HashMap<>();
   // The number of inserted, updated or deleted rows, by table id.
   private final Map<Integer, Long> modifiedTables = new TreeMap<>();
+  private final Map<Integer, Long> rewrittenRows = new HashMap<>();
   private final Set<Integer> fullyModified = new HashSet<>();
   private DmlStatementState currentStatement = new DmlStatementState();
   private boolean multiStatement;
@@ -420,6 +421,17 @@ public final class TableModifier {
         .partitions()
         .withAncestors(table)
         .forEach(each -> modifiedTables.merge(each.id(), rows, Long::sum));
+  }
+
+  /// As {@link #recordBulkLoad}, for the rows of a rewrite.
+  public void recordRewrite(TableDescriptor table, long rows) {
+    recordBulkLoad(table, rows);
+    rewrittenRows.merge(table.id(), rows, Long::sum);
+  }
+
+  /// Returns whether rows of a table may have been written, other than by a rewrite.
+  public boolean hasWrittenRows(int table) {
+    return modifiedTables.getOrDefault(table, 0L) > rewrittenRows.getOrDefault(table, 0L);
   }
 
   /// Checks bulk-loaded rows against the table's foreign keys.

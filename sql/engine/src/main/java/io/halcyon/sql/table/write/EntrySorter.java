@@ -89,7 +89,12 @@ public final class EntrySorter implements AutoCloseable {
 
   /// Returns whether the run should end.
   public boolean isFull() {
-    return files.size() >= RUN_BUFFERS || !unspilled.isEmpty();
+    return files.size() >= RUN_BUFFERS || isOutOfSpace();
+  }
+
+  /// Returns whether it keeps a full buffer in memory, for lack of disk space.
+  public boolean isOutOfSpace() {
+    return !unspilled.isEmpty();
   }
 
   /// Returns whether the run must end, because it takes about twice the resources of a full one.

@@ -122,7 +122,10 @@ class PublicationsTest {
     sql.run("create table t (a int); alter table t replica identity default");
 
     for (String statement :
-        List.of("create publication p", "alter table t replica identity full")) {
+        List.of(
+            "create publication p",
+            "alter table t replica identity full",
+            "create role r replication")) {
       assertThat(sql.ask(statement).lines().getFirst()).contains("55000");
     }
     assertThat(sql.storage.committed().values())
