@@ -283,7 +283,7 @@ public final class Router implements AutoCloseable {
     AtomicInteger sessions = new AtomicInteger((int) (Randomness.identity() >>> 34));
     StatementLog statements =
         new StatementLog(clock, config.console().slowStatement(), metrics::statement);
-    Slots slots = startSlots(engine, storage, operators, timeouts);
+    Slots slots = startSlots(engine, storage, watches, operators, timeouts);
     OpenSessions open =
         new OpenSessions(
             clock, timeouts, pool, statements, tracing, this::shownAddress, slots::onSessionEnd);
@@ -368,7 +368,7 @@ public final class Router implements AutoCloseable {
     if (config.postgres().enabled()) {
       WalSenders senders =
           new WalSenders(
-              new WalSenders.Services(slots, engine, storage, watches, timeouts, clock),
+              new WalSenders.Services(slots, engine, timeouts, clock),
               () -> view.current().state().getClusterId());
       servePostgres(
           new PostgresServer.Services(services, senders, tls, metrics.sql()::error), metrics);
@@ -395,6 +395,7 @@ public final class Router implements AutoCloseable {
   private Slots startSlots(
       DistributedSqlEngine engine,
       TransactionStorage storage,
+      Watches watches,
       ClusterAdmin operators,
       EventLoopTimeouts timeouts) {
     SlotProtections protections =
@@ -403,7 +404,7 @@ public final class Router implements AutoCloseable {
             change ->
                 operators.changeHistory(change, config.transactions().callTimeout()).getHistory(),
             clock);
-    Slots slots = new Slots(engine, storage, protections, timeouts);
+    Slots slots = new Slots(engine, storage, watches, protections, timeouts);
     slots.start();
     closers.push(slots::close);
     return slots;

@@ -21,7 +21,6 @@ import io.halcyon.sql.value.Lsn;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -136,16 +135,16 @@ final class ReplicationSession {
   }
 
   private void drop(ReplicationCommand.DropSlot drop) {
-    AtomicBoolean cancelled = new AtomicBoolean();
-    while (!OpenSession.awaitCancellable(() -> tryDrop(drop), () -> cancelled.set(true))) {
-      if (cancelled.get()) {
-        throw SqlError.cancelled();
-      }
-    }
+    boolean dropped;
+    do {
+      dropped = tryDrop(drop);
+    } while (!dropped);
     client.done("DROP_REPLICATION_SLOT");
   }
 
   /// Returns false if the slot has stayed busy for some time, and the command waits.
+  ///
+  /// @throws SqlError 57014 if the command is cancelled
   private boolean tryDrop(ReplicationCommand.DropSlot drop) {
     try {
       senders.slots().drop(drop.name(), session.identity().processId());

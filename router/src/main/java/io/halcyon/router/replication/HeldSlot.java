@@ -26,6 +26,9 @@ final class HeldSlot {
   private static final Duration SAVE_INTERVAL_MIN = Duration.ofMillis(100);
   private static final int RENEWALS_PER_LEASE = 5;
 
+  /// After this time without a renewal, the client had better try another router.
+  private static final Duration OUTAGE_MAX = Duration.ofMinutes(2);
+
   private final SlotTable table;
   private final SlotProtections protections;
   private final PhysicalClock clock;
@@ -84,14 +87,28 @@ final class HeldSlot {
     wakeups.release();
   }
 
-  /// @throws SqlError if the slot is lost, or another session may have acquired it
-  void requireUsable() {
+  /// @throws SqlError 55000 if the slot belongs to another database
+  void requireDatabase(int databaseId) {
+    if (stored.databaseId() != databaseId) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "replication slot \"%s\" was not created in this database".formatted(stored.name()));
+    }
+  }
+
+  /// Returns whether no other session can have acquired the slot. A lease that has ended is renewed
+  /// later, unless another session has.
+  boolean isLeased() {
+    return clock.monotonicNanos() - renewedNanos <= SlotTable.LEASE.toNanos();
+  }
+
+  /// @throws SqlError if the slot is lost or taken, or the lease has not been renewed for long
+  void requireHeld() {
     SqlError known = failure;
     if (known != null) {
       throw known;
     }
-    if (stored.state() == StoredSlot.State.PERSISTENT
-        && clock.monotonicNanos() - renewedNanos > SlotTable.LEASE.toNanos()) {
+    if (clock.monotonicNanos() - renewedNanos > OUTAGE_MAX.toNanos()) {
       throw new SqlError(
               SqlState.CANNOT_CONNECT_NOW,
               "the lease on replication slot \"%s\" could not be renewed".formatted(stored.name()))

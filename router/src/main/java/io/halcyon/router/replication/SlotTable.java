@@ -39,8 +39,16 @@ record SlotTable(Storage storage, Timeouts timeouts) {
     return storage.readSnapshot(now -> new Listing(SlotStore.all(now), now.readTimestamp()));
   }
 
-  /// Stores a slot at the current position. The commit is acknowledged only when every clock has
-  /// passed that position, so all later transactions commit above it.
+  /// Returns the last session that acquired a slot and has not released it; null if there is none.
+  @Nullable Holder holder(String name) {
+    return list().slots().stream()
+        .filter(slot -> slot.name().equals(name))
+        .findAny()
+        .map(StoredSlot::holder)
+        .orElse(null);
+  }
+
+  /// Stores a slot at the current position.
   StoredSlot create(ReplicationSlots.Request request, long token, Reader reader) {
     return change(transaction -> {
       StoredSlot old = SlotStore.find(transaction, request.name());

@@ -2,20 +2,28 @@ package io.halcyon.router.replication;
 
 import static java.util.Objects.requireNonNull;
 
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.HistoryProtection;
+import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
+import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.catalog.store.StoredSlot;
 import io.halcyon.sql.catalog.store.StoredSlot.State;
 import io.halcyon.sql.context.ReplicationSlots;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.transaction.SqlFailureTranslator;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.session.Timeouts;
+import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.value.Lsn;
 import java.time.Duration;
@@ -23,12 +31,17 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,14 +53,18 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
   private static final int NAME_CHARS_MAX = 63;
 
-  /// How long a busy slot is awaited. A client that reconnects can be faster than the router that
-  /// releases its slot.
+  /// Less than the lease of a slot that is being created.
+  private static final Duration CREATION_MAX = Duration.ofSeconds(45);
+
+  /// How long a slot with a live reader is awaited. A client that reconnects can be faster than the
+  /// router that releases its slot.
   private static final Duration RELEASE_WAIT = Duration.ofSeconds(2);
 
   private static final Duration RELEASE_POLL = Duration.ofMillis(50);
 
   private final DistributedSqlEngine engine;
   private final Storage storage;
+  private final SlotDecoder.Sources sources;
   private final SlotTable table;
   private final SlotProtections protections;
   private final PhysicalClock clock;
@@ -59,13 +76,19 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
   public Slots(
       DistributedSqlEngine engine,
       Storage storage,
+      Watches watches,
       SlotProtections protections,
       Timeouts timeouts) {
     this.engine = engine;
     this.storage = storage;
+    this.sources = new SlotDecoder.Sources(engine, storage, watches);
     this.table = new SlotTable(storage, timeouts);
     this.protections = protections;
     this.clock = protections.clock();
+  }
+
+  SlotDecoder.Sources sources() {
+    return sources;
   }
 
   /// Starts removing what dead routers and dropped databases leave behind.
@@ -120,6 +143,7 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
       boolean complete = false;
       try {
         protections.protect(slot);
+        awaitClosed(slot.confirmed().timestamp(), begun);
         if (request.temporary()) {
           HeldSlot held = hold(table.save(slot.in(State.TEMPORARY), token, reader), begun);
           temporary.computeIfAbsent(processId, _ -> new HashMap<>()).put(slot.name(), held);
@@ -134,6 +158,29 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
       }
       return slot.confirmed();
     });
+  }
+
+  /// Waits until no shard accepts a commit at or below a timestamp. An open transaction could
+  /// otherwise commit at its snapshot, and be missing from the stream. The watched keys do not
+  /// exist, so no transaction delays this.
+  private void awaitClosed(long timestamp, long begunNanos) {
+    List<byte[]> prefixes =
+        IntStream.concat(
+                IntStream.of(0),
+                engine.catalog().tablespaces().all().stream().mapToInt(TablespaceDescriptor::group))
+            .mapToObj(group -> CatalogIndex.SCRATCH.keyIn(group).toBytes())
+            .toList();
+    try (KeyWatch watch = storage.watch(prefixes, timestamp)) {
+      var _ =
+          watch.next(
+              timestamp + 1,
+              () -> {
+                if (clock.monotonicNanos() - begunNanos > CREATION_MAX.toNanos()) {
+                  throw new HalcyonException(
+                      new Failure.Unavailable("a new replication slot needs all shards"));
+                }
+              });
+    }
   }
 
   private void requireValid(Request request) {
@@ -160,7 +207,8 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
   @Override
   public void drop(String name, int processId) {
     HeldSlot own = temporaryOf(processId, name);
-    var _ = whenReleased(() -> remove(name, own == null ? Randomness.identity() : own.token()));
+    var _ =
+        whenReleased(name, () -> remove(name, own == null ? Randomness.identity() : own.token()));
     if (own != null) {
       own.stop();
       requireNonNull(temporary.get(processId)).remove(name);
@@ -197,6 +245,40 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
     }
   }
 
+  @Override
+  public List<Message> read(Read read, SessionContext session) {
+    int processId = session.services().processId();
+    HeldSlot held = acquire(read.name(), Reader.of(processId));
+    try {
+      held.requireDatabase(read.databaseId());
+      return cancellable(cancelled -> collect(read, held, session, cancelled));
+    } catch (HalcyonException e) {
+      throw readFailure(read.name(), e);
+    } finally {
+      release(held, processId);
+    }
+  }
+
+  private List<Message> collect(
+      Read read, HeldSlot held, SessionContext session, BooleanSupplier cancelled) {
+    Lsn end = Lsn.after(read.upTo().min(current()).timestamp());
+    try (MemoryBudget budget = engine.memory().statement(cancelled)) {
+      CollectedChanges changes = new CollectedChanges(read, end, session, budget);
+      Lsn reached = changes.collect(sources, held);
+      if (read.confirms()) {
+        held.confirm(reached);
+        held.save();
+      }
+      return changes.messages();
+    }
+  }
+
+  static SqlError readFailure(String slot, HalcyonException e) {
+    return e.failure() instanceof Failure.OutOfRange
+        ? SlotProtections.lost(slot)
+        : SqlFailureTranslator.toSqlError(e);
+  }
+
   /// Makes a session the only reader of a slot, until {@link #release}.
   ///
   /// @throws SqlError 42704 if there is no such slot, 55006 if another session holds it, 55000 if
@@ -206,10 +288,12 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
     HeldSlot held =
         own != null
             ? own
-            : whenReleased(() -> {
-              long begun = clock.monotonicNanos();
-              return hold(table.acquire(name, Randomness.identity(), reader), begun);
-            });
+            : whenReleased(
+                name,
+                () -> {
+                  long begun = clock.monotonicNanos();
+                  return hold(table.acquire(name, Randomness.identity(), reader), begun);
+                });
     try {
       if (translated(() -> protections.find(held.slot()) == null)) {
         throw SlotProtections.lost(name);
@@ -249,19 +333,40 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
     return held;
   }
 
-  private <R> R whenReleased(Supplier<R> work) {
+  /// Repeats work while a slot is busy. A reader that does not renew its lease has lost its router,
+  /// so the end of that lease is awaited.
+  private <R> R whenReleased(String name, Supplier<R> work) {
+    return cancellable(cancelled -> whenReleased(name, work, cancelled));
+  }
+
+  private <R> R whenReleased(String name, Supplier<R> work, BooleanSupplier cancelled) {
     long begun = clock.monotonicNanos();
-    while (true) {
+    StoredSlot.Holder first = null;
+    while (!cancelled.getAsBoolean()) {
       try {
         return translated(work);
       } catch (SqlError e) {
-        if (!e.sqlState().equals(SqlState.OBJECT_IN_USE)
-            || clock.monotonicNanos() - begun > RELEASE_WAIT.toNanos()) {
+        if (!e.sqlState().equals(SqlState.OBJECT_IN_USE)) {
+          throw e;
+        }
+        StoredSlot.Holder holder = translated(() -> table.holder(name));
+        first = first == null ? holder : first;
+        boolean live = holder != null && !Objects.equals(holder, first);
+        Duration patience = live ? RELEASE_WAIT : SlotTable.LEASE.plus(RELEASE_WAIT);
+        if (clock.monotonicNanos() - begun > patience.toNanos()) {
           throw e;
         }
         LockSupport.parkNanos(RELEASE_POLL.toNanos());
       }
     }
+    throw SqlError.cancelled();
+  }
+
+  /// Runs work that can ask whether the session's statement has been cancelled.
+  private static <R> R cancellable(Function<BooleanSupplier, R> work) {
+    AtomicBoolean cancelled = new AtomicBoolean();
+    return OpenSession.awaitCancellable(
+        () -> work.apply(cancelled::get), () -> cancelled.set(true));
   }
 
   private static <R> R translated(Supplier<R> work) {

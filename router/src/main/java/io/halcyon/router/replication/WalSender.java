@@ -2,20 +2,11 @@ package io.halcyon.router.replication;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.proto.v1.WatchEvent;
-import io.halcyon.proto.v1.WatchResponse;
-import io.halcyon.router.feed.KeyChanges;
-import io.halcyon.router.watch.Cursor;
-import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.context.ReplicationSlots.Progress;
 import io.halcyon.sql.context.ReplicationSlots.Reader;
-import io.halcyon.sql.engine.DistributedSqlEngine;
-import io.halcyon.sql.engine.catalog.ChangefeedSchema;
-import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.pgoutput.DecoderOutput;
-import io.halcyon.sql.pgoutput.LogicalDecoder;
 import io.halcyon.sql.pgoutput.ValueFormat;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
@@ -23,13 +14,12 @@ import io.halcyon.sql.value.Lsn;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// One stream of a slot's changes: it reads them from the shards, has them decoded, and sends them
-/// with keepalives. Runs on the session's thread; the public methods may be called by any thread.
+/// One stream of a slot's changes: it sends the decoded transactions, with keepalives. Runs on the
+/// session's thread; the public methods may be called by any thread.
 public final class WalSender {
-  private static final int PROGRESS_MILLIS = 200;
-  private static final Duration POLL = Duration.ofMillis(100);
   private static final long KEEPALIVE_NANOS = Duration.ofMillis(500).toNanos();
 
   /// A status update of the client.
@@ -68,7 +58,6 @@ public final class WalSender {
   private Timeouts.@Nullable Watch timeout;
 
   // Owned by the session's thread.
-  private @Nullable ChangefeedSchema schema;
   private Lsn currentAtStart = Lsn.NONE;
   private long keepaliveNanos;
 
@@ -93,20 +82,18 @@ public final class WalSender {
   /// Returns when the client has ended the stream.
   void run() {
     requireValidStart();
-    long after = sent.timestamp();
-    try (LogicalDecoder decoder = decoder(after);
-        KeyChanges changes = new KeyChanges(services.watches(), PROGRESS_MILLIS)) {
-      // A publication that is younger than the position applies from its creation on.
-      CatalogSnapshot current = services.engine().catalog().in(slot.slot().databaseId());
-      decoder.missingPublications().forEach(name -> current.publications().require(name));
-      changes.follow(decoder.prefixes(), Cursor.after(after));
+    try (SlotDecoder decoder = decoder()) {
       restartTimeout();
       client.begin(this);
       sendKeepalive();
       slot.saveSoon();
       while (true) {
-        output.onProgress();
-        changes.poll(POLL, message -> decode(message, decoder, changes));
+        Lsn earlierCommit = lastCommit;
+        Lsn resolved = decoder.poll();
+        sent = sent.max(resolved);
+        if (!lastCommit.equals(earlierCommit)) {
+          client.flush();
+        }
       }
     } catch (Finished _) {
       client.flush();
@@ -117,11 +104,7 @@ public final class WalSender {
   }
 
   private void requireValidStart() {
-    if (slot.slot().databaseId() != session.identity().databaseId()) {
-      throw new SqlError(
-          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-          "replication slot \"%s\" was not created in this database".formatted(start.slot()));
-    }
+    slot.requireDatabase(session.identity().databaseId());
     currentAtStart = services.slots().current();
     if (start.position().timestamp() > currentAtStart.max(slot.confirmed()).timestamp()) {
       throw new SqlError(
@@ -131,50 +114,25 @@ public final class WalSender {
     }
   }
 
-  private LogicalDecoder decoder(long after) {
-    return new LogicalDecoder(
-        new LogicalDecoder.Source(
-            services.storage(), this::catalogAt, start.options().publications()),
-        after,
+  private SlotDecoder decoder() {
+    ValueFormat format =
         new ValueFormat(
-            session.context(), session.settings().clientEncoding(), start.options().binary()),
-        services.engine().memory().space(),
+            session.context(), session.settings().clientEncoding(), start.options().binary());
+    return new SlotDecoder(
+        services.slots().sources(),
+        new SlotDecoder.Request(
+            slot.slot().databaseId(),
+            start.options().publications(),
+            format,
+            sent,
+            this::requireReplication),
         output);
   }
 
-  private LayoutCache catalogAt(long timestamp) {
-    DistributedSqlEngine engine = services.engine();
-    ChangefeedSchema previous = schema;
-    ChangefeedSchema found =
-        previous == null ? engine.schemaAt(timestamp) : engine.schemaAt(timestamp, previous);
-    schema = found;
-    // The present privileges count, wherever in the past the stream is.
-    if (!WalSenders.mayReplicate(session.identity(), engine.cachedCatalog())) {
+  /// The present privileges count, wherever in the past the stream is.
+  private void requireReplication() {
+    if (!WalSenders.mayReplicate(session.identity(), services.engine().cachedCatalog())) {
       throw WalSenders.denied();
-    }
-    return found.layouts().inDatabase(slot.slot().databaseId());
-  }
-
-  private void decode(WatchResponse message, LogicalDecoder decoder, KeyChanges changes) {
-    Lsn earlierCommit = lastCommit;
-    for (WatchEvent event : message.getEventsList()) {
-      output.onProgress();
-      boolean otherKeys =
-          decoder.change(
-              event.getTimestamp(),
-              event.getKey().toByteArray(),
-              event.getKind() == WatchEvent.Kind.DELETE ? null : event.getValue().toByteArray(),
-              event.hasReplaced() ? event.getReplaced().toByteArray() : null);
-      if (otherKeys) {
-        changes.follow(decoder.prefixes(), Cursor.afterEvent(event));
-        client.flush();
-        return;
-      }
-    }
-    decoder.resolve(message.getResolvedTimestamp());
-    sent = sent.max(Lsn.after(message.getResolvedTimestamp()));
-    if (!lastCommit.equals(earlierCommit)) {
-      client.flush();
     }
   }
 
@@ -254,16 +212,23 @@ public final class WalSender {
       client.warn(warning);
     }
 
+    /// Only keepalives are sent while the slot's lease is over.
     @Override
     public void onProgress() {
-      RuntimeException reason = ending;
-      if (reason != null) {
-        throw reason;
-      }
-      slot.requireUsable();
-      if (replyWanted.getAndSet(false)
-          || clock.monotonicNanos() - keepaliveNanos >= KEEPALIVE_NANOS) {
-        sendKeepalive();
+      while (true) {
+        RuntimeException reason = ending;
+        if (reason != null) {
+          throw reason;
+        }
+        slot.requireHeld();
+        if (replyWanted.getAndSet(false)
+            || clock.monotonicNanos() - keepaliveNanos >= KEEPALIVE_NANOS) {
+          sendKeepalive();
+        }
+        if (slot.isLeased()) {
+          return;
+        }
+        LockSupport.parkNanos(SlotDecoder.POLL.toNanos());
       }
     }
   }

@@ -1,11 +1,9 @@
 package io.halcyon.router.replication;
 
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.internal.v1.SessionInfo;
 import io.halcyon.router.activity.OpenSession;
-import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -17,7 +15,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.Timeouts;
-import io.halcyon.sql.storage.Storage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -26,16 +23,9 @@ import java.util.function.Supplier;
 
 /// Runs the streams of this router, and checks who may use the replication protocol. Thread-safe.
 public final class WalSenders implements AutoCloseable {
-  private static final int NAME_CHARS_MAX = 63;
-
   /// What a stream uses.
   public record Services(
-      Slots slots,
-      DistributedSqlEngine engine,
-      Storage storage,
-      Watches watches,
-      Timeouts timeouts,
-      PhysicalClock clock) {}
+      Slots slots, DistributedSqlEngine engine, Timeouts timeouts, PhysicalClock clock) {}
 
   private final Services services;
   private final Supplier<String> clusterId;
@@ -112,9 +102,7 @@ public final class WalSenders implements AutoCloseable {
               },
               () -> sender.fail(SqlError.cancelled()));
     } catch (HalcyonException e) {
-      throw e.failure() instanceof Failure.OutOfRange
-          ? SlotProtections.lost(start.slot())
-          : SqlFailureTranslator.toSqlError(e);
+      throw Slots.readFailure(start.slot(), e);
     } finally {
       running.remove(sender);
       slots().release(slot, reader.processId());

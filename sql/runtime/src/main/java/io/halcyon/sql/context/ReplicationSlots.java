@@ -1,8 +1,10 @@
 package io.halcyon.sql.context;
 
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Lsn;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The logical replication slots of the whole cluster, without privilege checks. Changes take
@@ -61,6 +63,23 @@ public interface ReplicationSlots {
   /// A slot to create.
   record Request(String name, String plugin, int databaseId, boolean temporary, boolean twoPhase) {}
 
+  /// A request for a slot's next transactions.
+  ///
+  /// @param upTo the position below which they have committed
+  /// @param messagesMax no further transaction is added once there are this many messages
+  /// @param options those of the output plugin
+  /// @param confirms whether the slot advances past them
+  record Read(
+      String name,
+      int databaseId,
+      Lsn upTo,
+      long messagesMax,
+      Map<String, String> options,
+      boolean confirms) {}
+
+  /// A message of the output plugin.
+  record Message(Lsn position, long transactionId, Bytes data) {}
+
   /// Returns a position above all acknowledged commits.
   default Lsn current() {
     throw unavailable();
@@ -70,8 +89,7 @@ public interface ReplicationSlots {
     return List.of();
   }
 
-  /// Creates a slot, and returns its position. Every transaction that begins later commits above
-  /// it.
+  /// Creates a slot, and returns its position. Every transaction that commits later lies above it.
   ///
   /// @throws SqlError 42710 if the name is taken, 53400 if there are too many slots
   default Lsn create(Request request, int processId) {
@@ -87,6 +105,14 @@ public interface ReplicationSlots {
   ///
   /// @throws SqlError as {@link #drop}; 55000 if the slot is lost or beyond that position
   default Lsn advance(String name, Lsn target, int processId) {
+    throw unavailable();
+  }
+
+  /// Returns the messages of whole transactions, at most up to the current position.
+  ///
+  /// @throws SqlError as {@link #drop}; 55000 if the slot is lost, 53200 if they exceed the memory
+  ///   of a statement
+  default List<Message> read(Read read, SessionContext session) {
     throw unavailable();
   }
 

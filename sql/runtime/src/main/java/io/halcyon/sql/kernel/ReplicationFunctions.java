@@ -2,6 +2,7 @@ package io.halcyon.sql.kernel;
 
 import static java.util.Objects.requireNonNull;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.ReplicationSlots;
@@ -13,7 +14,11 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Lsn;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.Row;
+import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The functions of replication slots and of `pg_lsn`.
@@ -36,6 +41,8 @@ final class ReplicationFunctions {
     table.any("pg_create_logical_replication_slot", ReplicationFunctions::create);
     table.oneIn("pg_drop_replication_slot", ReplicationFunctions::drop);
     table.twoIn("pg_replication_slot_advance", ReplicationFunctions::advance);
+    table.rows("pg_logical_slot_get_binary_changes", (a, session) -> changes(a, true, session));
+    table.rows("pg_logical_slot_peek_binary_changes", (a, session) -> changes(a, false, session));
   }
 
   private static Row create(@Nullable Object[] arguments, SessionContext session) {
@@ -47,17 +54,63 @@ final class ReplicationFunctions {
             catalog(session).database().id(),
             Boolean.TRUE.equals(arguments[2]),
             Boolean.TRUE.equals(arguments[3]));
-    return row(name, "lsn", slots(name, session).create(request, session.services().processId()));
+    return row(
+        name, "lsn", changing(name, session).create(request, session.services().processId()));
   }
 
   private static String drop(String name, SessionContext session) {
-    slots(name, session).drop(name, session.services().processId());
+    changing(name, session).drop(name, session.services().processId());
     return VOID;
   }
 
   private static Row advance(String name, Lsn target, SessionContext session) {
-    Lsn reached = slots(name, session).advance(name, target, session.services().processId());
+    Lsn reached = changing(name, session).advance(name, target, session.services().processId());
     return row(name, "end_lsn", reached);
+  }
+
+  private static List<Object[]> changes(
+      @Nullable Object[] arguments, boolean confirms, SessionContext session) {
+    if (!(arguments[0] instanceof String name && arguments[3] instanceof SqlArray options)) {
+      throw new SqlError(
+          SqlState.NULL_VALUE_NOT_ALLOWED, "the slot name and the options must not be null");
+    }
+    ReplicationSlots.Read read =
+        new ReplicationSlots.Read(
+            name,
+            catalog(session).database().id(),
+            arguments[1] instanceof Lsn upTo && !upTo.equals(Lsn.NONE) ? upTo : new Lsn(-1),
+            arguments[2] instanceof Number max && max.longValue() != 0
+                ? max.longValue()
+                : Long.MAX_VALUE,
+            pairs(options),
+            confirms);
+    ReplicationSlots slots = confirms ? changing(name, session) : slots(name, session);
+    return Lists.map(
+        slots.read(read, session),
+        each -> new Object[] {each.position(), each.transactionId(), each.data()});
+  }
+
+  private static Map<String, String> pairs(SqlArray options) {
+    List<String> texts = new ArrayList<>();
+    for (Object element : options.elements()) {
+      if (!(element instanceof String text)) {
+        throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "an option must not be null");
+      }
+      texts.add(text);
+    }
+    if (texts.size() % 2 != 0) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "the option \"%s\" has no value".formatted(texts.getLast()));
+    }
+    Map<String, String> pairs = new LinkedHashMap<>();
+    for (int i = 0; i < texts.size(); i += 2) {
+      if (pairs.put(texts.get(i), texts.get(i + 1)) != null) {
+        throw new SqlError(
+            SqlState.SYNTAX_ERROR, "the option \"%s\" is given twice".formatted(texts.get(i)));
+      }
+    }
+    return pairs;
   }
 
   private static Row row(String slot, String column, Lsn position) {
@@ -71,7 +124,13 @@ final class ReplicationFunctions {
     return requireNonNull(session.services().lastCatalogView()).snapshot();
   }
 
-  /// Returns the slots for a change of one of them.
+  /// Returns the slots for a change of one of them, which no rollback undoes.
+  private static ReplicationSlots changing(String name, SessionContext session) {
+    ReplicationSlots slots = slots(name, session);
+    session.services().inputs().preventRetry("it has changed a replication slot");
+    return slots;
+  }
+
   private static ReplicationSlots slots(String name, SessionContext session) {
     SessionServices services = session.services();
     RoleDescriptor role = catalog(session).role(session.user());
@@ -83,7 +142,6 @@ final class ReplicationFunctions {
           SqlState.INSUFFICIENT_PRIVILEGE,
           "must be superuser or replication role to use replication slots");
     }
-    services.inputs().preventReplay("it has changed a replication slot");
     return services.sessions().replicationSlots();
   }
 }
