@@ -11,27 +11,42 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// A PostgreSQL 15 of a test's own, on loopback, with nothing durable. Needs Debian's
-/// `postgresql-15`, or the directory of `initdb` and `pg_ctl` in `PGBIN`.
+/// A PostgreSQL of a test's own, on loopback, with nothing durable. Needs Debian's `postgresql-15`,
+/// or the directory of `initdb` and `pg_ctl` in `PGBIN`. That of the newest release is in
+/// `PGBIN_NEWEST`.
 public final class LocalPostgres implements AutoCloseable {
   private static final Path PROGRAMS =
       Path.of(System.getenv().getOrDefault("PGBIN", "/usr/lib/postgresql/15/bin"));
 
+  private static final Path NEWEST_PROGRAMS =
+      Path.of(System.getenv().getOrDefault("PGBIN_NEWEST", "/opt/halcyon-ci/postgresql/bin"));
+
   /// The server refuses to run as root.
   private static final boolean AS_ROOT = System.getProperty("user.name").equals("root");
 
+  private final Path programs;
   private final Path directory;
   private final int port;
 
-  private LocalPostgres(Path directory, int port) {
+  private LocalPostgres(Path programs, Path directory, int port) {
+    this.programs = programs;
     this.directory = directory;
     this.port = port;
   }
 
-  /// Starts one whose first role is called like Halcyon's.
+  /// Starts a PostgreSQL 15 whose first role is called like Halcyon's.
   ///
   /// @param directory an empty one, for its files
   public static LocalPostgres start(Path directory) throws IOException {
+    return start(PROGRAMS, directory);
+  }
+
+  /// As {@link #start(Path)}, with the newest release.
+  public static LocalPostgres startNewest(Path directory) throws IOException {
+    return start(NEWEST_PROGRAMS, directory);
+  }
+
+  private static LocalPostgres start(Path programs, Path directory) throws IOException {
     if (AS_ROOT) {
       Files.setOwner(
           directory,
@@ -40,7 +55,7 @@ public final class LocalPostgres implements AutoCloseable {
               .getUserPrincipalLookupService()
               .lookupPrincipalByName("postgres"));
     }
-    LocalPostgres server = new LocalPostgres(directory, freePort());
+    LocalPostgres server = new LocalPostgres(programs, directory, freePort());
     server.run(
         "initdb",
         "-D",
@@ -76,12 +91,10 @@ public final class LocalPostgres implements AutoCloseable {
     if (AS_ROOT) {
       command.addAll(List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups"));
     }
-    command.add(PROGRAMS.resolve(program).toString());
+    command.add(programs.resolve(program).toString());
     command.addAll(List.of(arguments));
     Command.Result result = Command.run(directory, Map.of(), command);
-    assertThat(result.code())
-        .as("%s (of postgresql-15) says: %s", command, result.output())
-        .isZero();
+    assertThat(result.code()).as("%s says: %s", command, result.output()).isZero();
   }
 
   @Override

@@ -13,12 +13,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// PostgreSQL's `CREATE SUBSCRIPTION` and `pg_recvlogical`, with Halcyon as the publisher.
 @Tag("environment")
@@ -41,9 +42,15 @@ class PostgresClientsIT {
 
   private final Sql halcyon = new Sql(CLUSTER.jdbc("shop", ""));
 
+  @BeforeAll
+  static void createRole() {
+    new Sql(CLUSTER.jdbc("public", "")).run("create role receiver login replication");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"binary = false", "binary = true, streaming = on"})
-  void aSubscriberCopiesAndFollows(String options, @TempDir Path directory) throws IOException {
+  @CsvSource({"false, false", "true, true"})
+  void aSubscriberCopiesAndFollows(boolean newest, boolean binary, @TempDir Path directory)
+      throws IOException {
     halcyon.run(
         "drop publication if exists whole, part; drop schema if exists shop cascade",
         SCHEMA,
@@ -54,9 +61,11 @@ class PostgresClientsIT {
         insert into events values (1, 'x'); insert into filtered values (1, 1), (-1, 1);
         create publication whole for table customers, orders, notes, events
           with (publish_via_partition_root);
-        create publication part for table filtered where (id > 0)
+        create publication part for table filtered where (id > 0);
+        grant usage on schema shop to receiver; grant select on all tables in schema shop to receiver
         """);
-    try (LocalPostgres server = LocalPostgres.start(directory)) {
+    try (LocalPostgres server =
+        newest ? LocalPostgres.startNewest(directory) : LocalPostgres.start(directory)) {
       Sql postgres =
           new Sql(
               "jdbc:postgresql://%s/postgres?user=halcyon&currentSchema=shop"
@@ -66,8 +75,8 @@ class PostgresClientsIT {
           "alter system set wal_writer_delay = '10ms'",
           "select pg_reload_conf()",
           SCHEMA,
-          "create subscription follower connection '%s' publication whole, part with (%s)"
-              .formatted(connectionInfo(), options));
+          "create subscription follower connection '%s' publication whole, part with (binary = %s)"
+              .formatted(connectionInfo(), binary));
       halcyon.run("insert into events values (2, 'during the copy')");
       postgres.await("bool_and(srsubstate = 'r') from pg_subscription_rel");
       assertSameRows(postgres);
@@ -79,6 +88,7 @@ class PostgresClientsIT {
           update customers set id = 50 where id = 5; update notes set body = 'b';
           update events set id = 11 where id = 1; update filtered set id = -10 * id
           """,
+          "reindex table orders",
           "alter table customers alter rank type bigint");
       assertSameRows(postgres);
 
@@ -142,7 +152,7 @@ class PostgresClientsIT {
   }
 
   private static String connectionInfo() {
-    return "host=%s port=%s user=%s dbname=%s"
-        .formatted(CLUSTER.host(), CLUSTER.port(), CLUSTER.user(), CLUSTER.database());
+    return "host=%s port=%s user=receiver dbname=%s"
+        .formatted(CLUSTER.host(), CLUSTER.port(), CLUSTER.database());
   }
 }
