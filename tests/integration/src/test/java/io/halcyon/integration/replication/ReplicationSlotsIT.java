@@ -83,8 +83,9 @@ class ReplicationSlotsIT {
     sql.run("insert into e values (1)");
     try (PublisherSession creator = PublisherSession.replication(url("halcyon"));
         PublisherSession other = PublisherSession.replication(url(second))) {
+      sql.run("begin", "insert into e values (2)");
       String[] slot = creator.one("CREATE_REPLICATION_SLOT e LOGICAL pgoutput").split(",", -1);
-      sql.run("insert into e values (2)");
+      sql.run("commit");
 
       assertThat(
               other.run(
@@ -153,20 +154,28 @@ class ReplicationSlotsIT {
 
   @Test
   @Tag("slow")
-  void theSlotOfARouterThatIsCutOffFreesItself() throws SQLException {
+  void aRouterThatIsCutOffContinuesOnlyTheStreamsThatWereNotTakenOver() throws SQLException {
     create("orphan");
+    create("paused");
     sql.run("insert into t values (40)");
-    try (SlotReader first = new SlotReader(url("halcyon"), "orphan", "p");
+    try (SlotReader replaced = new SlotReader(url("halcyon"), "orphan", "p");
+        SlotReader paused = new SlotReader(url("halcyon"), "paused", "p");
         PublisherSession other = PublisherSession.open(url(second))) {
-      SlotReader.Transaction sent = first.next();
+      SlotReader.Transaction sent = replaced.next();
+      assertThat(paused.next()).isEqualTo(sent);
       cluster.network().isolateFromRouter(cluster.node(1));
-      String active = "select active from pg_replication_slots where slot_name = 'orphan'";
-      Eventually.holds("the lease ends", () -> other.run(active).contains("f"));
 
+      // The new reader waits for the end of the lease.
       try (SlotReader reader = new SlotReader(url(second), "orphan", "p")) {
         assertThat(reader.next()).isEqualTo(sent);
+        String active = "select active from pg_replication_slots where slot_name = 'paused'";
+        Eventually.holds("the other lease ends", () -> other.run(active).contains("f"));
+        other.run("insert into t values (41)");
+        cluster.network().heal();
+
+        assertThatThrownBy(replaced::next).hasMessageContaining("lease");
+        assertThat(paused.next()).isEqualTo(reader.next());
       }
-      assertThatThrownBy(first::next).hasMessageContaining("lease");
     } finally {
       cluster.network().heal();
     }
@@ -194,6 +203,16 @@ class ReplicationSlotsIT {
   }
 
   @Test
+  void aSilentReaderIsDisconnected() throws SQLException {
+    create("silent");
+    String url = url(second) + "&options=-c%20wal_sender_timeout=1s";
+    try (SlotReader reader = new SlotReader(url, "silent", "p")) {
+      Eventually.holds("the slot is free", () -> show("active", "silent").contains("f"));
+      assertThatThrownBy(reader::next).isInstanceOf(SQLException.class);
+    }
+  }
+
+  @Test
   void advancingSkipsChangesAndNeverGoesBack() throws SQLException {
     create("skip");
     String advance = "select end_lsn from pg_replication_slot_advance('skip', '%s')";
@@ -206,6 +225,48 @@ class ReplicationSlotsIT {
     try (SlotReader reader = new SlotReader(url("halcyon"), "skip", "p")) {
       assertThat(reader.next().changes()).containsExactly("I t N(31)");
     }
+  }
+
+  @Test
+  void functionsPeekAtAndConsumeWholeTransactionsWithTheStreamsPositions() throws SQLException {
+    create("polled");
+    sql.run("insert into t values (50), (51)", "insert into t values (52)");
+    String middle = now();
+    sql.run("insert into t values (53)");
+    String kinds = "select string_agg(chr(get_byte(data, 0)), ''), count(distinct xid::text) from ";
+
+    assertThat(sql.one(kinds + changes("peek", "polled", "null, null"))).isEqualTo("BRIICBICBIC,3");
+    String firstEnd =
+        sql.one(
+            "select lsn from %s order by 1 desc".formatted(changes("peek", "polled", "null, 1")));
+    try (SlotReader reader = new SlotReader(url(second), "polled", "p")) {
+      assertThat(reader.next().end().asString()).isEqualTo(firstEnd);
+    }
+    assertThat(sql.one(kinds + changes("get", "polled", "null, 1"))).isEqualTo("BRIIC,1");
+    assertThat(sql.one(kinds + changes("get", "polled", "'%s', null".formatted(middle))))
+        .isEqualTo("BRIC,1");
+    assertThat(sql.one(kinds + changes("get", "polled", "null, null"))).isEqualTo("BRIC,1");
+    assertThat(sql.one(kinds + changes("get", "polled", "null, null"))).isEqualTo("null,0");
+  }
+
+  @Test
+  void aStatementThatHasConsumedChangesIsNotRetriedWithoutThem() {
+    create("once");
+    sql.run("insert into t values (60)");
+    String conflicting =
+        """
+        do $$ begin
+          if (select count(*) from %s) > 0 then raise serialization_failure; end if;
+        end $$
+        """
+            .formatted(changes("get", "once", "null, null"));
+
+    assertThatThrownBy(() -> sql.run(conflicting)).hasMessageStartingWith("40001");
+  }
+
+  private static String changes(String verb, String slot, String limits) {
+    return "pg_logical_slot_%s_binary_changes('%s', %s, 'proto_version', '1', 'publication_names', 'p')"
+        .formatted(verb, slot, limits);
   }
 
   @Test
@@ -242,6 +303,11 @@ class ReplicationSlotsIT {
     assertThatThrownBy(() -> create("Bad name")).hasMessageStartingWith("42602");
     assertThatThrownBy(() -> sql.run("select pg_create_logical_replication_slot('x', 'wal2json')"))
         .hasMessageStartingWith("0A000");
+    assertThatThrownBy(() ->
+            sql.run("select pg_logical_slot_peek_binary_changes('taken', null, null, 'binary')"))
+        .hasMessageContaining("\"binary\" has no value");
+    assertThatThrownBy(() -> sql.run("select pg_logical_slot_get_binary_changes(null, null, null)"))
+        .hasMessageStartingWith("22004");
     assertThatThrownBy(() -> new SlotReader(url("halcyon"), "absent", "p"))
         .hasMessageContaining("slot \"absent\" does not exist");
     assertThatThrownBy(() -> new SlotReader(url("halcyon"), "taken", "typo"))
@@ -263,6 +329,7 @@ class ReplicationSlotsIT {
           List.of(
               "select pg_create_logical_replication_slot('x', 'pgoutput')",
               "select pg_drop_replication_slot('x')",
+              "select * from " + changes("peek", "x", "null, null"),
               "create role x replication",
               "alter role manager replication",
               "alter role copier password 'known'")) {

@@ -24,7 +24,8 @@ final class SlotReader implements AutoCloseable {
 
   SlotReader(String url, String slot, String publications, LogSequenceNumber from, boolean binary)
       throws SQLException {
-    session = PublisherSession.replication(url);
+    // A test may leave a reader unread for long. A later option in the URL overrides this one.
+    session = PublisherSession.replication(url.replace("?", "?options=-c%20wal_sender_timeout=0&"));
     try {
       stream =
           session
@@ -57,13 +58,17 @@ final class SlotReader implements AutoCloseable {
 
   /// Returns the changes of each transaction up to a position.
   List<List<String>> upTo(String position) throws SQLException {
-    List<List<String>> all = new ArrayList<>();
+    return transactionsUpTo(position).stream().map(Transaction::changes).toList();
+  }
+
+  List<Transaction> transactionsUpTo(String position) throws SQLException {
+    List<Transaction> all = new ArrayList<>();
     while (stream.getLastReceiveLSN().compareTo(LogSequenceNumber.valueOf(position)) < 0) {
       ByteBuffer begin = stream.readPending();
       if (begin == null) {
         LockSupport.parkNanos(5_000_000);
       } else {
-        all.add(rest(begin).changes());
+        all.add(rest(begin));
       }
     }
     return all;

@@ -1,0 +1,89 @@
+package io.halcyon.integration.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.integration.Eventually;
+import io.halcyon.node.ForcedClusterVersion;
+import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// When a slot can first exist, and how long it holds its history.
+@Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SlotLifetimeIT {
+  private static final String CREATE =
+      "select pg_create_logical_replication_slot('%s', 'pgoutput')";
+  private static final String STATUS =
+      "select slot_name, wal_status from pg_replication_slots order by 1";
+
+  @Test
+  void aSlotNeedsItsClusterVersionAndIsLostAfter72HoursWithoutProgress() throws Exception {
+    try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start()) {
+      try (PublisherSession sql = PublisherSession.open(url(cluster))) {
+        setVersion(cluster, ClusterVersions.LOGICAL_REPLICATION - 1);
+        assertThatThrownBy(() -> sql.run(CREATE.formatted("early")))
+            .hasMessageContaining("upgrade finalize");
+        assertThat(sql.run(STATUS)).isEmpty();
+
+        setVersion(cluster, ClusterVersions.LOGICAL_REPLICATION);
+        sql.run(
+            "create table t (id int primary key); create publication p for table t",
+            CREATE.formatted("read"),
+            CREATE.formatted("unread"),
+            "insert into t values (1)",
+            "delete from t");
+      }
+
+      restartAfter(cluster, Duration.ofHours(71));
+      readAndConfirm(cluster, List.of(List.of("I t N(1)"), List.of("D t K(1)")));
+
+      restartAfter(cluster, Duration.ofHours(2));
+      try (PublisherSession sql = PublisherSession.open(url(cluster))) {
+        assertThat(sql.run(STATUS)).containsExactly("read,reserved", "unread,lost");
+        sql.run("insert into t values (2)");
+      }
+      readAndConfirm(cluster, List.of(List.of("I t N(2)")));
+      assertThatThrownBy(() -> new SlotReader(url(cluster), "unread", "p"))
+          .hasMessageContaining("The slot is lost");
+    }
+  }
+
+  private static void readAndConfirm(EmbeddedCluster cluster, List<List<String>> expected)
+      throws SQLException {
+    try (PublisherSession sql = PublisherSession.open(url(cluster));
+        SlotReader reader = new SlotReader(url(cluster), "read", "p")) {
+      assertThat(reader.upTo(sql.one("select pg_current_wal_lsn()"))).isEqualTo(expected);
+      reader.confirm();
+      var _ = reader.finish();
+    }
+  }
+
+  private static void restartAfter(EmbeddedCluster cluster, Duration outage) throws IOException {
+    cluster.stopRouter();
+    cluster.node(1).kill();
+    cluster.routerClock().jump(outage);
+    cluster.node(1).clock().jump(outage);
+    var _ = cluster.node(1).start();
+    cluster.startRouter();
+    cluster.awaitReady(Duration.ofMinutes(2));
+  }
+
+  private static void setVersion(EmbeddedCluster cluster, int version) {
+    ForcedClusterVersion.set(cluster.node(1).running().orElseThrow(), version);
+    Eventually.holds(
+        "the router has the version",
+        () -> ClusterVersions.of(cluster.router().view().current().state()) == version);
+  }
+
+  private static String url(EmbeddedCluster cluster) {
+    return "jdbc:postgresql://%s/halcyon?user=halcyon".formatted(cluster.routerPostgresAddress());
+  }
+}
