@@ -134,7 +134,7 @@ public final class AnalyzeRunner {
     }
     // Statistics expose values, so statistics of uncommitted rows must not be written.
     for (TableDescriptor table : later) {
-      transaction.tableModifier().markFullyModified(table.id());
+      transaction.tableModifier().modifiedRows().markFullyModified(table.id());
       notice(
           context,
           "\"%s\" will be analyzed in the background after the commit".formatted(table.name()));

@@ -318,7 +318,7 @@ public final class JobAttempt implements AutoCloseable {
       runner.complete(before, changed, pass, session);
       JobStore.end(transaction.storage(), job, pass == null ? 0 : pass.rows(), null);
       var _ = transaction.commit(Long.MAX_VALUE);
-      modifications.add(transaction.tableModifier().modifiedRowCounts());
+      modifications.add(transaction.tableModifier().modifiedRows().counts());
     } catch (HalcyonException e) {
       // Writers were blocked for the transaction's whole lifetime, so do not retry.
       if (e.failure() instanceof Failure.TxnEnded) {

@@ -532,13 +532,13 @@ public final class EngineTransaction implements DdlTransaction {
       exclusiveLocks.barrier().fenceAndAwaitLeases(age);
     }
     StatisticsStore.removeOfMoved(storage, committed.snapshot(), snapshot())
-        .forEach(table -> tableModifier().markFullyModified(table));
+        .forEach(table -> tableModifier().modifiedRows().markFullyModified(table));
     // The lock can be lost, so the version is also read with validation.
     if (CatalogStore.version(storage) != committed.snapshot().version()) {
       throw SchemaConflicts.changedMeanwhile();
     }
     edit.write(storage, level, table -> exclusiveLocks.holds(List.of(table)));
-    edit.writeReplacedStorage(storage, tableModifier()::hasWrittenRows);
+    edit.writeReplacedStorage(storage, tableModifier().modifiedRows()::hasWrites);
     long createdMillis = clock.millis();
     long at = exclusiveLocks.barrier().commit(storage, notAfter);
     TableCounts.indexesCreated(committed.snapshot(), snapshot(), counters, createdMillis);
@@ -786,7 +786,7 @@ public final class EngineTransaction implements DdlTransaction {
 
   /// Returns the number of modified rows by table id.
   public Map<Integer, Long> changedRows() {
-    return tableModifier == null ? Map.of() : tableModifier.modifiedRowCounts();
+    return tableModifier == null ? Map.of() : tableModifier.modifiedRows().counts();
   }
 
   @Override

@@ -55,12 +55,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
@@ -88,10 +86,7 @@ public final class TableModifier {
   // The statements that are suspended until a function returns, the innermost first.
   private final Deque<DmlStatementState> suspended = new ArrayDeque<>();
   private final Map<Integer, TableWriter> writers = new HashMap<>();
-  // The number of inserted, updated or deleted rows, by table id.
-  private final Map<Integer, Long> modifiedTables = new TreeMap<>();
-  private final Map<Integer, Long> rewrittenRows = new HashMap<>();
-  private final Set<Integer> fullyModified = new HashSet<>();
+  private final ModifiedRows modified = new ModifiedRows();
   private DmlStatementState currentStatement = new DmlStatementState();
   private boolean multiStatement;
   private boolean subscribed;
@@ -389,22 +384,11 @@ public final class TableModifier {
 
   /// Returns the ids of the tables that the transaction has modified so far.
   public Set<Integer> modifiedTables() {
-    return modifiedTables.keySet();
+    return modified.tables();
   }
 
-  /// Returns the number of rows modified so far, by table id.
-  public Map<Integer, Long> modifiedRowCounts() {
-    if (fullyModified.isEmpty()) {
-      return Map.copyOf(modifiedTables);
-    }
-    Map<Integer, Long> counts = new HashMap<>(modifiedTables);
-    fullyModified.forEach(table -> counts.put(table, (long) Integer.MAX_VALUE));
-    return counts;
-  }
-
-  /// Makes {@link #modifiedRowCounts} report a table as completely modified.
-  public void markFullyModified(int table) {
-    fullyModified.add(table);
+  public ModifiedRows modifiedRows() {
+    return modified;
   }
 
   private void count(TableDescriptor table, Counter kind, Batch rows) {
@@ -416,22 +400,13 @@ public final class TableModifier {
 
   /// Records that rows were bulk-loaded into a table, outside the transaction.
   public void recordBulkLoad(TableDescriptor table, long rows) {
-    catalog
-        .get()
-        .partitions()
-        .withAncestors(table)
-        .forEach(each -> modifiedTables.merge(each.id(), rows, Long::sum));
+    catalog.get().partitions().withAncestors(table).forEach(each -> modified.add(each.id(), rows));
   }
 
   /// As {@link #recordBulkLoad}, for the rows of a rewrite.
   public void recordRewrite(TableDescriptor table, long rows) {
     recordBulkLoad(table, rows);
-    rewrittenRows.merge(table.id(), rows, Long::sum);
-  }
-
-  /// Returns whether rows of a table may have been written, other than by a rewrite.
-  public boolean hasWrittenRows(int table) {
-    return modifiedTables.getOrDefault(table, 0L) > rewrittenRows.getOrDefault(table, 0L);
+    modified.markRewritten(table.id(), rows);
   }
 
   /// Checks bulk-loaded rows against the table's foreign keys.
@@ -479,7 +454,7 @@ public final class TableModifier {
     PatchResult result =
         blindWrites().patchRow(dml, layouts.apply(table.id()), catalog.get(), context());
     if (result instanceof PatchResult.Patched) {
-      modifiedTables.merge(table.id(), 1L, Long::sum);
+      modified.add(table.id(), 1);
       tables.counts().lookedUp(table, IndexDescriptor.PRIMARY, 1, 1);
       tables
           .counts()
@@ -737,7 +712,7 @@ public final class TableModifier {
   /// changed.
   private TableWriter writer(TableDescriptor table) {
     TableLayout layout = layouts.apply(table.id());
-    modifiedTables.putIfAbsent(table.id(), 0L);
+    modified.add(table.id(), 0);
     return Objects.requireNonNull(
         writers.compute(
             table.id(),
