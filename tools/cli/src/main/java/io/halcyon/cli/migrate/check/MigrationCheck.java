@@ -6,6 +6,7 @@ import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
+import io.halcyon.cli.migrate.replication.Phase;
 import io.halcyon.cli.migrate.replication.StepListener;
 import io.halcyon.cli.migrate.replication.StoredState;
 import io.halcyon.cli.migrate.replication.Subscription;
@@ -42,14 +43,18 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
       if (!isSuperuser(source, findings)) {
         return new MigrationCheck(findings, plan);
       }
+      StoredState state = new StoredState(source);
+      if (state.exists() && state.phase() != Phase.PREPARING) {
+        throw new MigrationException(
+            "%s has a migration already; see halcyon migrate status".formatted(source.address()));
+      }
       listener.step("checking the servers and the tables");
       findings.addAll(ServerChecks.run(source, choices.excluded()));
       DatabaseLocale locale = DatabaseLocale.of(source);
       Set<String> roles = checkTarget(addresses, source, locale, findings);
       List<Table> tables = Table.all(source, choices.excluded());
       for (Table table : Table.withRows(tables)) {
-        findings.addAll(
-            TableChecks.run(source, table, choices.shardKeys().containsKey(table.label())));
+        findings.addAll(TableChecks.run(source, table, choices.shardKeys().keySet()));
       }
       String name = addresses.target().database();
       try {
@@ -118,6 +123,12 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
         checkExisting(address, locale, findings);
       }
       return roles;
+    } catch (MigrationException e) {
+      // The schema can be tried without a cluster.
+      findings.add(
+          Finding.error(
+              "target", String.valueOf(e.getMessage()), "Start the cluster, or correct --target."));
+      return Set.of("halcyon");
     }
   }
 

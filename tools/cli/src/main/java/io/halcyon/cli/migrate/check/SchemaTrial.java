@@ -3,6 +3,7 @@ package io.halcyon.cli.migrate.check;
 import io.halcyon.cli.migrate.database.Address;
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.MigrationException;
+import io.halcyon.cli.migrate.database.ShellWord;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
@@ -105,7 +106,7 @@ final class SchemaTrial {
     refused.add(object);
     String kind = object.kind().toLowerCase(Locale.ROOT);
     String problem = "%s: %s".formatted(kind, failure.reason());
-    String exclude = "leave it out with --exclude '%s'.".formatted(object.label());
+    String exclude = "leave it out with --exclude %s.".formatted(ShellWord.of(object.label()));
     if (dependent) {
       if (!object.isAnnotation()) {
         findings.add(

@@ -70,6 +70,18 @@ final class ServerChecks {
               "Before the cutover, set it again in PostgreSQL with password_encryption = 'scram-sha-256'."),
           new Rule(
               false,
+              "select distinct 'role ' || rolname from pg_auth_members a"
+                  + " join pg_roles r on r.oid = a.member where admin_option and not rolsuper",
+              "its memberships are copied without ADMIN OPTION, which Halcyon lacks",
+              "In Halcyon, let a role with CREATEROLE grant them."),
+          new Rule(
+              false,
+              "select 'max_slot_wal_keep_size'"
+                  + " where current_setting('max_slot_wal_keep_size') <> '-1'",
+              "the migration must begin again if its slot falls further behind than this",
+              "Make it larger than the WAL of the time that the copy and the index builds take."),
+          new Rule(
+              false,
               "select schemaname || '.' || matviewname from pg_matviews",
               "a materialized view is computed once in Halcyon, and not replicated",
               "Refresh it after a cutover or rollback."),

@@ -69,7 +69,13 @@ public final class Database implements AutoCloseable {
       Connection connection = new Driver().connect(address.jdbcUrl(), properties);
       database = new Database(address, Objects.requireNonNull(connection));
     } catch (SQLException e) {
-      throw new MigrationException("cannot connect to " + address, e);
+      MigrationException failure = new MigrationException("cannot connect to " + address, e);
+      throw address.password().isEmpty() && failure.reason().contains("no password")
+          ? new MigrationException(
+              "%s needs a password; put it into --%s-password-file or ~/.pgpass"
+                  .formatted(address, address.side().key()),
+              failure)
+          : failure;
     }
     try {
       database.execute(SETTINGS);

@@ -59,6 +59,11 @@ public final class MigrationException extends RuntimeException {
 
   /// Returns whether the same step may succeed on a new connection.
   public boolean isTransient() {
-    return sqlState.startsWith("08") || TRANSIENT.contains(sqlState);
+    return isOfConnection() || TRANSIENT.contains(sqlState);
+  }
+
+  /// Returns whether a connection could not be opened, or has broken.
+  public boolean isOfConnection() {
+    return sqlState.startsWith("08");
   }
 }

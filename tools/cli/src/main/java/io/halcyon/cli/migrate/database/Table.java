@@ -13,6 +13,7 @@ import java.util.Set;
 /// @param identity `pg_class.relreplident`
 /// @param key the columns that identify a row in the stream: those of the identity's index, or else
 ///   of the primary key. Empty if it has neither, or if the primary key is deferrable.
+/// @param allowsFullIdentity false from PostgreSQL 18 if it has a generated column
 public record Table(
     long oid,
     String schema,
@@ -21,10 +22,12 @@ public record Table(
     boolean logged,
     String identity,
     List<Column> columns,
-    List<String> key) {
+    List<String> key,
+    boolean allowsFullIdentity) {
   private static final String TABLES =
       """
-      select c.oid, n.nspname, c.relname, c.relkind = 'p', c.relpersistence = 'p', c.relreplident
+      select c.oid, n.nspname, c.relname, c.relkind = 'p', c.relpersistence = 'p', c.relreplident,
+             current_setting('server_version_num')::int < 180000
       from pg_class c join pg_namespace n on n.oid = c.relnamespace
       where c.relkind in ('r', 'p') and %s and c.oid not in (
         select objid from pg_depend where classid = 'pg_class'::regclass and deptype = 'e')
@@ -83,7 +86,10 @@ public record Table(
                 row.flag(4),
                 row.text(5),
                 columns.getOrDefault(row.number(0), List.of()),
-                keys.getOrDefault(row.number(0), List.of())))
+                keys.getOrDefault(row.number(0), List.of()),
+                row.flag(6)
+                    || !Lists.any(
+                        columns.getOrDefault(row.number(0), List.of()), Column::generated)))
         .filter(table -> !excluded.contains(table.label()) && !excluded.contains(table.schema()))
         .toList();
   }
@@ -105,9 +111,22 @@ public record Table(
 
   /// Returns whether the table still accepts `UPDATE` and `DELETE` once it is published.
   public boolean hasReplicaIdentity() {
-    return identity.equals("f")
-        || (!identity.equals("n")
-            && !key.isEmpty()
-            && !Lists.any(columns, column -> column.generated() && key.contains(column.name())));
+    return identity.equals("f") ? allowsFullIdentity : !identity.equals("n") && hasStoredKey();
+  }
+
+  private boolean hasStoredKey() {
+    return !key.isEmpty()
+        && !Lists.any(columns, column -> column.generated() && key.contains(column.name()));
+  }
+
+  /// Returns the sentence that tells a user how to give it a replica identity.
+  public String identityRemedy() {
+    String alter = "ALTER TABLE " + sql() + " REPLICA IDENTITY ";
+    if (hasStoredKey()) {
+      return "Run " + alter + "DEFAULT.";
+    }
+    return allowsFullIdentity
+        ? "Add a primary key, or run " + alter + "FULL."
+        : "Add a primary key without generated columns, and run " + alter + "DEFAULT.";
   }
 }

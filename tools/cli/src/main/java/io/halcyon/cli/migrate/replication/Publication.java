@@ -40,8 +40,8 @@ record Publication(Database database, String name) {
       for (Table table : Table.withRows(Table.all(database, excluded))) {
         if (!table.hasReplicaIdentity()) {
           throw new MigrationException(
-              "%s has no replica identity in %s; run ALTER TABLE %s REPLICA IDENTITY FULL"
-                  .formatted(table.label(), database.side().product(), table.sql()));
+              "%s has no replica identity in %s. %s"
+                  .formatted(table.label(), database.side().product(), table.identityRemedy()));
         }
       }
     });

@@ -1,6 +1,7 @@
 package io.halcyon.cli.migrate.schema;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /// An object of the source, and the statements that create it in Halcyon.
@@ -19,8 +20,12 @@ public record SchemaObject(String kind, String schema, String name, List<String>
     this(kind, "", name, List.of(statement));
   }
 
-  /// Returns the name for messages and `--exclude`.
+  /// Returns the name for messages and `--exclude`. A role or database often has the name of a
+  /// schema.
   public String label() {
+    if (kind.equals(Roles.KIND) || kind.equals("DATABASE")) {
+      return kind.toLowerCase(Locale.ROOT) + " " + name;
+    }
     return schema.isEmpty() ? name : schema + "." + name;
   }
 

@@ -99,6 +99,6 @@ class TableComparisonTest {
   }
 
   private static Layout layout(List<String> key) {
-    return Layout.of(new Table(1, "public", "t", false, true, "f", COLUMNS, key));
+    return Layout.of(new Table(1, "public", "t", false, true, "f", COLUMNS, key, true));
   }
 }
