@@ -41,7 +41,8 @@ final class StepReport implements StepListener, AutoCloseable {
   }
 
   /// Runs resumable work, and again after each transient failure until those have gone on for a
-  /// minute. A failure before the first step is final, so that a wrong address is reported at once.
+  /// minute. A failure to connect before the first step is final, so that a wrong address is
+  /// reported at once.
   <T> T resuming(Supplier<T> work) {
     Deadline outage = null;
     while (true) {
@@ -49,12 +50,12 @@ final class StepReport implements StepListener, AutoCloseable {
       try {
         return work.get();
       } catch (MigrationException e) {
-        if (!begun || !e.isTransient()) {
+        if (!e.isTransient() || (!begun && e.isOfConnection())) {
           throw e;
         }
         if (outage == null || attempt.hasPassed()) {
           outage = Deadline.after(RETRY_TIMEOUT);
-          step("trying again after: " + e.getMessage());
+          step("trying again after: " + e.reason().lines().findFirst().orElse(""));
         } else if (outage.hasPassed()) {
           throw e;
         }

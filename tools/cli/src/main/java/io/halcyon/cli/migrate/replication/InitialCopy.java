@@ -4,6 +4,7 @@ import io.halcyon.cli.migrate.database.Addresses;
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.Deadline;
 import io.halcyon.cli.migrate.database.MigrationException;
+import io.halcyon.cli.migrate.database.ShellWord;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
@@ -60,11 +61,13 @@ public final class InitialCopy {
         if (!phase.isSteady() && !phase.command().equals("start")) {
           throw phase.refusal("start");
         }
+        // Refuses a wrong --target.
+        migration.database(Side.TARGET);
         if (acceptChanges) {
           acceptSchemaChanges(migration, phase.publisher());
         }
         if (!phase.isSteady()) {
-          copyData(migration);
+          copyData(migration, excluded);
         }
         return migration.phase();
       }
@@ -130,21 +133,21 @@ public final class InitialCopy {
     }
   }
 
-  /// Names each statement by its position and its object.
+  /// Names each statement by its position, and the kind and label of its object, with tabs between.
   private static Map<String, String> steps(List<SchemaObject> objects) {
     Map<String, String> steps = new TreeMap<>();
     for (SchemaObject object : objects) {
       for (String statement : object.statements()) {
         String kind = object.kind().toLowerCase(Locale.ROOT);
         steps.put(
-            String.format(Locale.ROOT, "%08d %s %s", steps.size(), kind, object.label()),
+            String.format(Locale.ROOT, "%08d\t%s\t%s", steps.size(), kind, object.label()),
             statement);
       }
     }
     return steps;
   }
 
-  private void copyData(Migration migration) {
+  private void copyData(Migration migration, Set<String> excluded) {
     ChangeStream stream = migration.streamFrom(Side.SOURCE);
     Subscription subscription = stream.subscription();
     if (migration.phase() == Phase.SUBSCRIBING) {
@@ -169,13 +172,13 @@ public final class InitialCopy {
           });
       migration.setPhase(Phase.INDEXING);
     }
-    runSteps(migration.state(Side.TARGET), AFTER_COPY);
+    runSteps(migration.state(Side.TARGET), AFTER_COPY, excluded);
     listener.step("applying the changes since the copy");
     subscription.alter("set (follow = true)");
     await(subscription, () -> subscription.tablesWhere("srsubstate <> 'r'").isEmpty());
     long beat = stream.beat();
     await(subscription, () -> stream.hasArrived(beat));
-    runSteps(migration.state(Side.TARGET), WHEN_CONSISTENT);
+    runSteps(migration.state(Side.TARGET), WHEN_CONSISTENT, excluded);
     migration.setPhase(Phase.FOLLOWING);
   }
 
@@ -198,20 +201,31 @@ public final class InitialCopy {
     }
   }
 
-  /// Runs each statement by itself, so that it is an online job that survives its router.
-  private void runSteps(StoredState target, String list) {
+  /// Runs each statement in autocommit, so that it is an online job that survives its router.
+  ///
+  /// @param excluded may name more than at the beginning, because rows can make a statement fail
+  private void runSteps(StoredState target, String list, Set<String> excluded) {
     Map<String, String> steps = target.list(list);
     target.database().execute(SchemaPlan.SESSION + "; set row_security = on");
     int done = 0;
     for (Map.Entry<String, String> step : steps.entrySet()) {
-      String object = step.getKey().substring(step.getKey().indexOf(' ') + 1);
-      listener.step("creating %s (%d of %d)".formatted(object, done + 1, steps.size()));
+      String[] name = step.getKey().split("\t", 3);
+      String object = name[1] + " " + name[2];
       try {
-        target.database().execute(step.getValue());
+        if (!excluded.contains(name[2])) {
+          listener.step("creating %s (%d of %d)".formatted(object, done + 1, steps.size()));
+          target.database().execute(step.getValue());
+        }
       } catch (MigrationException e) {
+        if (e.isTransient()) {
+          throw e;
+        }
         // An interrupted run may have completed its last statement without recording that.
         if (done > 0 || !e.is("42P07", "42710")) {
-          throw new MigrationException("cannot create %s: %s".formatted(object, e.getMessage()), e);
+          throw new MigrationException(
+              "cannot create %s: %s\nRemove the cause and run the command again, or add --exclude %s"
+                  .formatted(object, e.reason(), ShellWord.of(name[2])),
+              e);
         }
       }
       target.remove(list, step.getKey());

@@ -5,11 +5,13 @@ import io.halcyon.cli.migrate.database.Fields;
 import io.halcyon.cli.migrate.database.Sql;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// The statements that copy the source database's owner, privileges and settings. Stateless.
 final class DatabaseProperties {
-  /// Their stored values are lists of names that are quoted already.
+  /// Their stored values are lists of names.
   private static final Set<String> LISTS =
       Set.of(
           "search_path",
@@ -17,15 +19,22 @@ final class DatabaseProperties {
           "local_preload_libraries",
           "session_preload_libraries");
 
-  /// Halcyon's defaults for these differ from a PostgreSQL server's, and change results. The
-  /// session's own values say nothing, because the driver and the role override them.
+  private static final Pattern LISTED = Pattern.compile("\"((?:[^\"]|\"\")*+)\"|[^,\\s]+");
+
+  /// The server's settings that change what an application sees. Halcyon's defaults for the first
+  /// two are not PostgreSQL's. The session's own values say nothing, because the driver and the
+  /// role override them.
   private static final String SERVER_DEFAULTS =
       """
-      select s.name, coalesce(
-        (select f.setting from pg_file_settings f
-         where lower(f.name) = lower(s.name) and f.applied order by f.seqno desc limit 1),
-        s.boot_val), s.reset_val, s.source
-      from pg_settings s where s.name in ('default_transaction_isolation', 'TimeZone')
+      select s.name,
+        case when s.source = 'command line' then s.reset_val else coalesce(f.setting, s.boot_val) end
+      from pg_settings s left join lateral (
+        select setting from pg_file_settings
+        where lower(name) = lower(s.name) and applied order by seqno desc limit 1) f on true
+      where s.name in ('default_transaction_isolation', 'TimeZone')
+        or (f.setting is not null and s.name in ('search_path', 'DateStyle', 'IntervalStyle',
+          'default_text_search_config', 'bytea_output', 'statement_timeout', 'lock_timeout',
+          'idle_in_transaction_session_timeout'))
       """;
 
   private static final String SETTINGS =
@@ -71,21 +80,32 @@ final class DatabaseProperties {
     source.withoutEffect(() -> {
       // The session's own SET hides where the value came from.
       source.execute("set local default_transaction_isolation to default");
-      for (Fields row : source.query(SERVER_DEFAULTS)) {
-        boolean flag = row.text(3).equals("command line");
-        defaults.add(new Fields(List.of(row.text(0), row.text(flag ? 2 : 1))));
-      }
+      defaults.addAll(source.query(SERVER_DEFAULTS));
     });
     return defaults;
   }
 
   private static SchemaObject setting(String alter, String owner, String name, String value) {
-    String written =
-        !LISTS.contains(name) ? Sql.literal(value) : value.equals("\"\"") ? "''" : value;
+    String written = LISTS.contains(name) ? literals(value) : Sql.literal(value);
     return new SchemaObject(
         SchemaObject.SETTING,
         name + owner,
         "%s SET %s = %s".formatted(alter, Sql.name(name).replace(".", "\".\""), written));
+  }
+
+  /// Quotes each name of a list, since any role can store any text as its search path.
+  private static String literals(String list) {
+    List<String> names =
+        LISTED
+            .matcher(list)
+            .results()
+            .map(name ->
+                name.group(1) == null
+                    ? name.group().toLowerCase(Locale.ROOT)
+                    : name.group(1).replace("\"\"", "\""))
+            .map(Sql::literal)
+            .toList();
+    return names.isEmpty() ? "''" : String.join(", ", names);
   }
 
   private static SchemaObject access(Database source, String name) {

@@ -24,6 +24,8 @@ public record PgDump(String program) {
   private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) (\\d+)");
   private static final Pattern HEADER =
       Pattern.compile("-- Name: (.*); Type: ([A-Z ]+); Schema: (.*); Owner: .*");
+  private static final Pattern OMITTED =
+      Pattern.compile("SET default_.*|ALTER TABLE .* CLUSTER ON .*");
 
   /// Returns the objects in an order in which they can be created.
   ///
@@ -113,7 +115,8 @@ public record PgDump(String program) {
   }
 
   /// Groups a plain dump's statements by the comments that name their objects. The dump's `SET`s
-  /// are left out, because the session that runs the statements has its own.
+  /// are left out, because the session that runs the statements has its own. So is the mark of the
+  /// index for `CLUSTER`, because Halcyon stores rows in the order of their primary key.
   static List<SchemaObject> parse(String dump) {
     List<SchemaObject> objects = new ArrayList<>();
     for (ScriptStatements.Commented statement : ScriptStatements.of(dump)) {
@@ -125,7 +128,7 @@ public record PgDump(String program) {
               new SchemaObject(header.group(2), schema, header.group(1), new ArrayList<>()));
         }
       }
-      if (!objects.isEmpty() && !statement.sql().startsWith("SET default_")) {
+      if (!objects.isEmpty() && !OMITTED.matcher(statement.sql()).matches()) {
         objects.getLast().statements().add(statement.sql());
       }
     }

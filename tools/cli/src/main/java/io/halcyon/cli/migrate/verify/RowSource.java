@@ -17,7 +17,7 @@ interface RowSource {
   /// Streams the rows with `COPY`, in the session's open transaction.
   static RowSource copying(Database database, Layout layout) {
     String copy =
-        "copy (select %s from %s) to stdout"
+        "copy (select %s from only %s) to stdout"
             .formatted(Sql.names(layout.columnNames()), layout.table().sql());
     return action -> {
       try {
