@@ -56,7 +56,7 @@ final class EndCommands {
         names = "--without-target",
         description =
             "Halcyon is lost; do not connect to it. After a cutover this loses the transactions that"
-                + " it has not sent, and leaves the sequences where they were.")
+                + " it has not sent, and moves each sequence past the values in its columns.")
     private boolean withoutTarget;
 
     Abandon(Terminal terminal) {

@@ -1,6 +1,7 @@
 package io.halcyon.cli.migrate;
 
 import io.halcyon.cli.migrate.database.Deadline;
+import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.replication.ChangeStream;
@@ -50,26 +51,11 @@ final class StatusCommand implements Callable<Integer> {
       if (!phase.command().isEmpty()) {
         lines.add("next:      halcyon migrate %s, unless it is running".formatted(phase.command()));
       }
-      String writer = writer(migration, phase);
-      row.with("writable", writer);
-      lines.add("writable:  " + writer);
-      ChangeStream stream = migration.streamFrom(phase.publisher());
-      if (phase == Phase.COPYING) {
-        Subscription.Copy copy = stream.subscription().copy();
-        row.with("tables", copy.tables())
-            .with("tables_copied", copy.tablesCopied())
-            .with("rows_copied", copy.rows());
-        lines.add(
-            "copied:    %d of %d tables, %,d rows"
-                .formatted(copy.tablesCopied(), copy.tables(), copy.rows()));
-      }
-      boolean late = phase.isSteady() && !addLag(stream, row, lines, problems);
-      if (late || phase == Phase.COPYING || phase == Phase.INDEXING) {
-        problems.add(stream.subscription().problem());
-        problems.remove("");
-      }
-      if (phase.isSteady()) {
-        problems.addAll(migration.schemaChanges(phase.publisher()));
+      try {
+        addStream(migration, phase, row, lines, problems);
+      } catch (MigrationException e) {
+        // The phase and the WAL matter most when Halcyon does not answer.
+        problems.add(e.getMessage());
       }
       long retained = retainedWalBytes(migration);
       lines.add("WAL held:  " + ByteCount.show(retained));
@@ -77,6 +63,31 @@ final class StatusCommand implements Callable<Integer> {
       row.with("retained_wal_bytes", retained).with("problems", problems);
       options.printer(terminal).single(row, String.join("\n", lines));
       return problems.isEmpty() ? 0 : 1;
+    }
+  }
+
+  private void addStream(
+      Migration migration, Phase phase, Row row, List<String> lines, List<String> problems) {
+    String writer = writer(migration, phase);
+    row.with("writable", writer);
+    lines.add("writable:  " + writer);
+    ChangeStream stream = migration.streamFrom(phase.publisher());
+    if (phase == Phase.COPYING) {
+      Subscription.Copy copy = stream.subscription().copy();
+      row.with("tables", copy.tables())
+          .with("tables_copied", copy.tablesCopied())
+          .with("rows_copied", copy.rows());
+      lines.add(
+          "copied:    %d of %d tables, %,d rows"
+              .formatted(copy.tablesCopied(), copy.tables(), copy.rows()));
+    }
+    boolean late = phase.isSteady() && !addLag(stream, row, lines, problems);
+    if (late || phase == Phase.COPYING || phase == Phase.INDEXING) {
+      problems.add(stream.subscription().problem());
+      problems.remove("");
+    }
+    if (phase.isSteady()) {
+      problems.addAll(migration.schemaChanges(phase.publisher()));
     }
   }
 

@@ -61,9 +61,4 @@ public record ChangeStream(Migration migration, Side publisher) {
     }
     return beat;
   }
-
-  void drop() {
-    subscription().drop();
-    slots().drop();
-  }
 }

@@ -74,6 +74,9 @@ public final class Ending {
     removeStream(source, migration.name());
     WriteFence fence = migration.fence(Side.SOURCE);
     fence.claim();
+    if (!migration.state(Side.SOURCE).isWritable()) {
+      Sequences.advancePastRows(source);
+    }
     fence.open();
     Deadline deadline = Deadline.after(TIMEOUT);
     while (!fence.removeTriggers()) {

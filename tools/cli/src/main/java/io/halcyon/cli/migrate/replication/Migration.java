@@ -116,15 +116,20 @@ public final class Migration implements AutoCloseable {
           SchemaChanges.between(
               state(writer).list(StoredState.DIGESTS), SchemaChanges.digests(source)));
     }
-    changes.addAll(SchemaChanges.differences(tables(Side.SOURCE), tables(Side.TARGET)));
+    List<Table> written = tables(writer);
+    List<Table> following = tables(writer.other());
+    changes.addAll(
+        writer == Side.SOURCE
+            ? SchemaChanges.differences(written, following)
+            : SchemaChanges.differences(following, written));
     if (changes.isEmpty()) {
       new Publication(database(writer), name)
-          .missing(tables(writer))
+          .missing(written)
           .forEach(table -> changes.add("table " + table.label() + " is not published"));
       if (phase().isSteady()) {
         Set<String> ready =
             new HashSet<>(streamFrom(writer).subscription().tablesWhere("srsubstate = 'r'"));
-        Table.withRows(tables(writer.other())).stream()
+        Table.withRows(following).stream()
             .filter(table -> !ready.contains("" + table.oid()))
             .forEach(table -> changes.add("table " + table.label() + " is not replicated"));
       }

@@ -15,22 +15,48 @@ record Slots(Database database, String name) {
     return " from pg_replication_slots where slot_name = " + Sql.literal(name);
   }
 
-  /// Creates the slot ahead of its use. PostgreSQL then waits for the open transactions of all its
-  /// databases, which must not happen while both sides are fenced.
+  /// Returns an expression for the name of this session's temporary slot.
+  private String reserved() {
+    return Sql.literal(name + "_") + " || pg_backend_pid()";
+  }
+
+  /// Creates a temporary slot in PostgreSQL, for {@link #startHere}. That waits for the open
+  /// transactions of all its databases, which must not happen while both sides are fenced.
   void reserve() {
-    drop();
-    database.execute("select pg_create_logical_replication_slot('%s', 'pgoutput')".formatted(name));
+    create(reserved(), true);
+  }
+
+  private void create(String nameExpression, boolean temporary) {
+    try {
+      database.execute(
+          "select pg_create_logical_replication_slot(%s, 'pgoutput', %b)"
+              .formatted(nameExpression, temporary));
+    } catch (MigrationException e) {
+      throw database.side() == Side.SOURCE && e.is("57014")
+          ? new MigrationException(
+              "PostgreSQL cannot create a slot until the open write transactions of all its"
+                  + " databases have ended; see pg_stat_activity, or raise --timeout",
+              e)
+          : e;
+    }
   }
 
   /// Leaves a slot that delivers exactly the transactions which commit from now on.
   void startHere() {
-    if (database.side() == Side.SOURCE
-        && database.hasRows("select 1" + own() + " and not active")) {
-      database.execute(
-          "select pg_replication_slot_advance('%s', pg_current_wal_flush_lsn())".formatted(name));
-    } else {
-      reserve();
+    drop();
+    if (database.side() == Side.TARGET
+        || !database.hasRows(
+            "select 1 from pg_replication_slots where slot_name = " + reserved())) {
+      create(Sql.literal(name), false);
+      return;
     }
+    // A copy is durable at once. An advanced slot can fall back in a crash, and would then send
+    // Halcyon its own transactions.
+    database.execute(
+        "select pg_replication_slot_advance(%s, pg_current_wal_flush_lsn())".formatted(reserved()));
+    database.execute(
+        "select pg_copy_logical_replication_slot(%s, '%s', false)".formatted(reserved(), name));
+    database.execute("select pg_drop_replication_slot(%s)".formatted(reserved()));
   }
 
   /// Drops the slot if it exists, and ends the session that uses it.

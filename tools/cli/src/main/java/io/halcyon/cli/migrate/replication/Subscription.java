@@ -14,13 +14,15 @@ public record Subscription(Database database, String name) {
   private static final String WITHOUT_STATEMENT_TEXT =
       """
       set log_statement = none; set log_min_error_statement = panic;
-      set log_min_duration_statement = -1; set pg_stat_statements.track_utility = off
+      set log_min_duration_statement = -1; set log_min_duration_sample = -1;
+      set log_transaction_sample_rate = 0; set pg_stat_statements.track_utility = off
       """;
 
   private static final String WITH_STATEMENT_TEXT =
       """
       reset log_statement; reset log_min_error_statement;
-      reset log_min_duration_statement; reset pg_stat_statements.track_utility
+      reset log_min_duration_statement; reset log_min_duration_sample;
+      reset log_transaction_sample_rate; reset pg_stat_statements.track_utility
       """;
 
   private String own() {
@@ -42,6 +44,20 @@ public record Subscription(Database database, String name) {
     if (postgres) {
       database.execute(WITH_STATEMENT_TEXT);
     }
+  }
+
+  /// Subscribes to a slot that exists, without a copy.
+  void createOnSlot(Address publisher) {
+    // From version 16, PostgreSQL applies changes as a table's owner, and stops if policies apply
+    // to that role.
+    boolean asSuperuser =
+        database.side() == Side.SOURCE
+            && database.hasRows(
+                "select 1 from pg_class where relrowsecurity and relforcerowsecurity"
+                    + " and current_setting('server_version_num')::int >= 160000 limit 1");
+    create(
+        publisher,
+        "create_slot = false, copy_data = false" + (asSuperuser ? ", run_as_owner = true" : ""));
   }
 
   /// Checks that this side can log in to the publisher, and changes nothing.

@@ -17,13 +17,12 @@ import java.util.Optional;
 /// has all transactions and a slot records its new ones; and at most one subscription exists, so no
 /// change can loop.
 public final class Switchover {
-  private static final Duration PREPARED_AGE_MAX = Duration.ofSeconds(5);
-
   private final Migration migration;
   private final Side from;
   private final Side to;
   private final Duration timeout;
   private final StepListener listener;
+  private Phase phase;
   private Deadline outage = Deadline.never();
 
   /// @param timeout bounds the wait for a low lag, and then that for the last transactions
@@ -33,84 +32,78 @@ public final class Switchover {
     this.to = to;
     this.timeout = timeout;
     this.listener = listener;
+    this.phase = migration.phase();
   }
 
   /// Runs or resumes it, also after an interrupted switchover in the other direction.
   ///
-  /// @return how long this run kept both sides from taking writes; empty if nothing was left to do
+  /// @return how long this run kept both sides from taking writes; empty if it has stopped none
+  /// @throws MigrationException whose message ends with the side that takes writes, or the way to
+  ///   open one
   public Optional<Duration> run() {
-    Phase phase = migration.phase();
     if (!phase.isSteady() && !List.of("cutover", "rollback").contains(phase.command())) {
       throw phase.refusal(to == Side.TARGET ? "cut over" : "roll back");
     }
-    for (Side side : Side.values()) {
-      migration.database(side).limitStatements(timeout.plusSeconds(10));
-      migration.fence(side).claim();
+    try {
+      return resume();
+    } catch (MigrationException e) {
+      throw new MigrationException(e.getMessage() + "\n" + situation(), e);
     }
-    if (phase == Phase.drained(phase.publisher())) {
-      Side next = phase.publisher();
-      // If that side has not opened, both are fenced and equal, and either can take the writes.
-      phase = migration.state(next).isWritable() ? Phase.steady(next) : Phase.drained(to);
-      migration.setPhase(phase);
+  }
+
+  private String situation() {
+    if (phase.isSteady()) {
+      return phase.publisher().product() + " still takes the writes.";
     }
-    if (phase == Phase.steady(to)) {
-      // An interrupted command may have left a fence, a reserved slot or triggers.
+    return "No transaction is lost, but both sides may refuse writes until you run halcyon migrate"
+        + " cutover or rollback."
+        + (phase == Phase.CUTOVER_DRAINING
+            ? " The rollback works without Halcyon."
+            : " If Halcyon is lost, run halcyon migrate abandon --without-target.");
+  }
+
+  private Optional<Duration> resume() {
+    claim(to);
+    if (phase == Phase.steady(to) || phase == Phase.draining(from)) {
+      // The stream has not changed, so the other side is not needed.
       reopen(to);
       return Optional.empty();
     }
-    if (phase == Phase.draining(from)) {
-      reopen(to);
-      return Optional.of(outage.elapsed());
+    claim(from);
+    if (phase == Phase.drained(phase.publisher())) {
+      Side next = phase.publisher();
+      if (migration.state(next).isWritable()) {
+        complete(next);
+        if (next == to) {
+          return Optional.empty();
+        }
+      } else {
+        // Both sides are fenced and equal, so either can take the writes.
+        enter(Phase.drained(to));
+      }
     }
-    if (phase != Phase.drained(to)) {
-      stopWrites(phase);
+    if (phase.isSteady()) {
+      prepare();
+      enter(Phase.draining(to));
     }
-    try {
-      reverseStream();
-    } catch (MigrationException e) {
-      throw new MigrationException(
-          e.getMessage()
-              + "\nNo transaction is lost, but both sides may refuse writes until you run"
-              + " halcyon migrate cutover or rollback",
-          e);
+    if (phase == Phase.draining(to)) {
+      stopWrites();
+      enter(Phase.drained(to));
     }
+    reverseStream();
     Duration took = outage.elapsed();
-    migration.setPhase(Phase.steady(to));
-    removeTriggers(to);
+    complete(to);
     return Optional.of(took);
   }
 
-  /// Fences the old side and makes the other equal to it, sequences included. After a failure, the
-  /// old side takes writes again.
-  private void stopWrites(Phase phase) {
-    try {
-      if (phase.isSteady()) {
-        prepare();
-        migration.setPhase(Phase.draining(to));
-      }
-      List<Table> tables = migration.tables(from);
-      listener.step("stopping the writes to " + from.product());
-      outage = Deadline.after(timeout);
-      migration.fence(from).close(tables, outage);
-      listener.step("waiting for the last transactions");
-      migration.streamFrom(from).drain(outage);
-      migration.requireNoSchemaChanges(from);
-      listener.step("setting the sequences");
-      Sequences.copy(migration.database(from), migration.database(to));
-    } catch (MigrationException e) {
-      try {
-        reopen(from);
-      } catch (MigrationException second) {
-        e.addSuppressed(second);
-        throw new MigrationException(
-            "%s\n%s may refuse writes until you run halcyon migrate cutover or rollback"
-                .formatted(e.getMessage(), from.product()),
-            e);
-      }
-      throw new MigrationException(
-          "%s\n%s still takes the writes".formatted(e.getMessage(), from.product()), e);
-    }
-    migration.setPhase(Phase.drained(to));
+  private void claim(Side side) {
+    migration.database(side).limitStatements(timeout.plusSeconds(10));
+    migration.fence(side).claim();
+  }
+
+  private void enter(Phase next) {
+    migration.setPhase(next);
+    phase = next;
   }
 
   /// Does all that can fail or take long while the old side still takes writes.
@@ -118,11 +111,11 @@ public final class Switchover {
     listener.step("checking the schema and the stream back");
     Database source = migration.database(Side.SOURCE);
     migration.requireNoSchemaChanges(from);
-    migration.fence(from).requireNonePrepared(migration.tables(from), PREPARED_AGE_MAX);
+    migration.fence(from).requireNonePrepared(migration.tables(from));
     new Publication(migration.database(to), migration.name())
         .extend(migration.state(Side.SOURCE).excluded());
-    new Subscription(migration.database(from), migration.name())
-        .tryConnection(migration.addresses().ofPublisher(to));
+    ChangeStream back = migration.streamFrom(to);
+    back.subscription().tryConnection(migration.addresses().ofPublisher(to));
     if (to == Side.TARGET) {
       List<String> others =
           source.texts(
@@ -137,8 +130,10 @@ public final class Switchover {
           migration.database(to),
           List.copyOf(migration.state(to).list(StoredState.ROLES).keySet()));
     } else {
-      migration.streamFrom(to).slots().reserve();
+      back.slots().reserve();
     }
+    // Only those that advance from now on must be set while the writes are stopped.
+    Sequences.copy(migration.database(from), migration.database(to));
     listener.step("waiting for " + to.product() + " to catch up");
     Deadline deadline = Deadline.after(timeout);
     Deadline round;
@@ -148,27 +143,56 @@ public final class Switchover {
     } while (round.hasPassed() && !deadline.hasPassed());
   }
 
+  /// Fences the old side and makes the other equal to it, sequences included. After a failure, the
+  /// old side takes writes again.
+  private void stopWrites() {
+    try {
+      List<Table> tables = migration.tables(from);
+      listener.step(
+          "stopping the writes to %s; after an interruption, run cutover or rollback"
+              .formatted(from.product()));
+      outage = Deadline.after(timeout);
+      migration.fence(from).close(tables, outage);
+      listener.step("waiting for the last transactions");
+      migration.streamFrom(from).drain(outage);
+      migration.requireNoSchemaChanges(from);
+      listener.step("setting the sequences");
+      Sequences.copy(migration.database(from), migration.database(to));
+    } catch (MigrationException e) {
+      try {
+        reopen(from);
+      } catch (MigrationException second) {
+        e.addSuppressed(second);
+      }
+      throw e;
+    }
+  }
+
   /// Gives the writes back to the side whose stream is still in place.
   private void reopen(Side side) {
-    if (!migration.state(side).isWritable()) {
+    // A commit that closes the fence may be in flight, even if the side still reads as writable.
+    if (!phase.isSteady() || !migration.state(side).isWritable()) {
       migration.fence(side).open();
     }
-    migration.setPhase(Phase.steady(side));
-    if (side == Side.TARGET) {
-      migration.streamFrom(Side.SOURCE).slots().drop();
-    }
+    enter(Phase.steady(side));
     removeTriggers(side);
   }
 
   private void reverseStream() {
     listener.step("starting the stream to " + from.product());
-    migration.streamFrom(from).drop();
+    migration.streamFrom(from).subscription().drop();
     ChangeStream back = migration.streamFrom(to);
     back.subscription().drop();
     back.slots().startHere();
-    back.subscription()
-        .create(migration.addresses().ofPublisher(to), "create_slot = false, copy_data = false");
+    back.subscription().createOnSlot(migration.addresses().ofPublisher(to));
     migration.fence(to).open();
+  }
+
+  /// Cleans up after a side has opened. The old slot can stay busy for seconds after a failover.
+  private void complete(Side opened) {
+    migration.streamFrom(opened.other()).slots().drop();
+    enter(Phase.steady(opened));
+    removeTriggers(opened);
   }
 
   private void removeTriggers(Side opened) {

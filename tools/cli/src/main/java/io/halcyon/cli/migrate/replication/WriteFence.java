@@ -17,6 +17,7 @@ import java.util.List;
 /// @param token this command's fencing token
 record WriteFence(Database database, long token) {
   private static final Duration GRACE = Duration.ofSeconds(2);
+  private static final Duration PREPARED_AGE_MAX = Duration.ofSeconds(5);
 
   private static final String TRIGGER =
       "create trigger halcyon_migration_fence before insert or update or delete or truncate on %s"
@@ -30,7 +31,8 @@ record WriteFence(Database database, long token) {
       begin
         if %1$b and not exists (
             select from pg_catalog.pg_stat_subscription where pid = pg_catalog.pg_backend_pid()) then
-          raise read_only_sql_transaction using message = 'this database has moved to Halcyon';
+          raise read_only_sql_transaction using message = 'this database has moved to Halcyon',
+            hint = 'See halcyon migrate status.';
         end if;
         return null;
       end $$;
@@ -42,7 +44,8 @@ record WriteFence(Database database, long token) {
                          where original and not is_temporary)
             else exists (select from pg_catalog.pg_event_trigger_ddl_commands()
                          where schema_name is distinct from 'pg_temp') end) then
-          raise read_only_sql_transaction using message = 'this database has moved to Halcyon';
+          raise read_only_sql_transaction using message = 'this database has moved to Halcyon',
+            hint = 'See halcyon migrate status.';
         end if;
       end $$;
       drop event trigger if exists halcyon_migration_ddl;
@@ -91,7 +94,7 @@ record WriteFence(Database database, long token) {
       create function halcyon_migration.fence() returns trigger language plpgsql as $$
       begin
         raise exception 'this database is a copy of one in PostgreSQL, and takes no writes before a cutover'
-          using errcode = '25006';
+          using errcode = '25006', hint = 'See halcyon migrate status.';
       end $$
       """;
 
@@ -126,8 +129,8 @@ record WriteFence(Database database, long token) {
         if (!e.is("55P03", "40001", "40P01")) {
           throw e;
         }
+        requireNonePrepared(tables);
         if (deadline.hasPassed()) {
-          requireNonePrepared(tables, Duration.ZERO);
           throw new MigrationException(
               "open transactions have not ended within %s: %s".formatted(deadline, e.getMessage()));
         }
@@ -151,9 +154,9 @@ record WriteFence(Database database, long token) {
     tables.forEach(table -> database.execute(TRIGGER.formatted(table.sql())));
   }
 
-  /// Refuses prepared transactions that have written to the tables. Only their coordinator knows
-  /// whether they must commit.
-  void requireNonePrepared(List<Table> tables, Duration olderThan) {
+  /// Refuses prepared transactions that have written to the tables and are not about to end. Only
+  /// their coordinator knows whether they must commit.
+  void requireNonePrepared(List<Table> tables) {
     if (database.side() == Side.TARGET) {
       return;
     }
@@ -165,7 +168,7 @@ record WriteFence(Database database, long token) {
             where x.prepared < clock_timestamp() - interval '%d ms'
               and own.virtualtransaction in (select l.virtualtransaction %s)
             """
-                .formatted(olderThan.toMillis(), WRITE_LOCKS.formatted(oids(tables))));
+                .formatted(PREPARED_AGE_MAX.toMillis(), WRITE_LOCKS.formatted(oids(tables))));
     if (!prepared.isEmpty()) {
       throw new MigrationException(
           "prepared transactions hold writes: %s. End them with COMMIT PREPARED or ROLLBACK PREPARED"
