@@ -12,6 +12,9 @@ alter table customers alter notes set storage external;
 create table orders (
   region int, id serial, customer bigint references customers, total numeric, primary key (region, id));
 create index on orders (customer);
+alter table orders cluster on orders_customer_idx;
+create role shopkeeper;
+alter table orders owner to shopkeeper, enable row level security, force row level security;
 create table "Odd one"."a ""log""" (line text, score float8);
 alter table "Odd one"."a ""log""" replica identity full;
 create table readings (sensor int, day date, primary key (sensor, day)) partition by range (day);

@@ -9,9 +9,11 @@ import io.halcyon.cli.migrate.database.Addresses;
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Side;
+import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.replication.Migration;
 import io.halcyon.cli.migrate.replication.StepListener;
 import io.halcyon.cli.migrate.replication.Switchover;
+import io.halcyon.integration.replication.PrivatePostgres.Version;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
@@ -19,65 +21,91 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/// `halcyon migrate` between a PostgreSQL and a cluster, with a database for each test.
+/// `halcyon migrate` between a PostgreSQL that asks for a password and a cluster, with a database
+/// for each test.
 @Tag("environment")
 class MigrateIT {
+  private static final String PASSWORD = "it's a \\ secret";
   private static final String ORDER =
       "insert into public.orders (region, customer, total) values (1, 1, 1)";
+  private static final String OWN = " where database = current_database() and not temporary";
+  private static final Map<Version, PrivatePostgres> SERVERS = new EnumMap<>(Version.class);
 
-  @SuppressWarnings("NullAway.Init") // set before all tests
-  private static PrivatePostgres postgres;
+  @TempDir static Path directory;
 
   @SuppressWarnings("NullAway.Init") // set before all tests
   private static EmbeddedCluster cluster;
 
+  private Version version = Version.V15;
   private String name = "";
 
   @BeforeAll
   static void startServers() throws IOException {
-    postgres = PrivatePostgres.start(PrivatePostgres.Version.V15);
+    Files.writeString(directory.resolve("password"), PASSWORD + "\n");
+    for (Version each : Version.values()) {
+      PrivatePostgres postgres = PrivatePostgres.start(each);
+      SERVERS.put(each, postgres);
+      postgres.execute(
+          "postgres",
+          "create role mover superuser login password " + Sql.literal(PASSWORD),
+          "alter system set wal_retrieve_retry_interval = '50ms'",
+          "alter system set timezone = 'Asia/Kolkata'",
+          "select pg_reload_conf()");
+    }
     cluster = Halcyon.cluster(1).start();
   }
 
   @AfterAll
   static void stopServers() {
+    SERVERS.values().forEach(PrivatePostgres::close);
     cluster.close();
-    postgres.close();
   }
 
   @Test
-  void theCheckListsEveryObstacleAndStartPublishesNothing() {
+  void theCheckListsEveryObstacleAndStartChangesNothing() {
     create(
+        Version.NEWEST,
         "obstacles",
         """
         create table parent (id int primary key); create table child () inherits (parent);
         create rule keep as on delete to parent do instead nothing; create extension pgstattuple;
+        create function native(text) returns record as '$libdir/pgstattuple', 'pgstattuple' language c;
         create unlogged table cache (id int primary key); select lo_create(0);
-        create table skewed (kind int, id int, primary key (kind, id));
-        insert into skewed select 1, generate_series(1, 2000)
+        create table doubled (n int, twice int generated always as (2 * n) stored);
+        alter table doubled replica identity full;
+        create table skewed (kind int, id int, primary key (kind, id)) partition by range (id);
+        create table skewed_all partition of skewed default;
+        insert into skewed select 1, generate_series(1, 2000);
+        create table "To do" (done boolean, id int, primary key (done, id))
         """);
 
     Run start = migrate("start");
 
     assertThat(start.code()).isEqualTo(1);
     assertThat(start.out())
-        .contains("public.child: table:", "public.child: it has no replica identity")
-        .contains("public.parent keep", "pgstattuple", "large objects", "public.cache")
-        .contains("--shard-key public.skewed=kind,id");
-    assertThat(postgres.query(name, "select pubname from pg_publication")).isEmpty();
-    assertThat(postgres.query(name, "select 1 from pg_namespace where nspname ~ 'halcyon'"))
+        .contains("public.child: table: INHERITS", "public.child: it has no usable replica")
+        .contains("public.parent keep: rule", "pgstattuple: extension", "public.native(text)")
+        .contains("large objects", "public.cache", "public.doubled: it has no usable replica")
+        .contains("--shard-key public.skewed=kind,id", "--shard-key 'public.To do=done,id'");
+    assertThat(query(Side.SOURCE, "select pubname from pg_publication")).isEmpty();
+    assertThat(query(Side.SOURCE, "select 1 from pg_namespace where nspname ~ 'halcyon'"))
         .isEmpty();
+    assertThatThrownBy(() -> open(Side.TARGET)).hasMessageContaining("does not exist");
   }
 
   @Test
   void aCutoverNoticesDdlAndStopsEveryKindOfWriter() throws IOException {
-    start("writers");
+    start(Version.V15, "Writers-1");
     assertRefusesWrites(Side.TARGET);
     execute(
         Side.SOURCE,
@@ -87,8 +115,7 @@ class MigrateIT {
     succeed("start", "--accept-schema-changes");
 
     execute(Side.SOURCE, "begin; " + ORDER + "; prepare transaction 'undecided'");
-    assertThat(migrate("cutover", "--timeout", "3s").err())
-        .contains("'undecided'", "still takes the writes");
+    assertThat(migrate("cutover").err()).contains("'undecided'", "still takes the writes");
     execute(Side.SOURCE, "commit prepared 'undecided'");
     try (Database idle = open(Side.SOURCE);
         Database writing = open(Side.SOURCE)) {
@@ -100,20 +127,58 @@ class MigrateIT {
     }
     execute(Side.TARGET, ORDER);
     assertThat(succeed("verify")).contains("no differences");
-    assertThat(postgres.query(name, "select count(*) from orders")).containsExactly("1202");
+    assertThat(query(Side.SOURCE, "select count(*) from public.orders")).containsExactly("1202");
     succeed("finish");
     assertRefusesWrites(Side.SOURCE);
+    assertThat(query(Side.TARGET, "select slot_name from pg_replication_slots" + OWN)).isEmpty();
+
+    execute(Side.TARGET, ORDER);
+    succeed("abandon", "--without-target");
+    assertThat(
+            query(Side.SOURCE, ORDER + " returning id = (select max(id) + 1 from public.orders)"))
+        .containsExactly("t");
+  }
+
+  @Test
+  void startCopiesRolesAndSettingsAndResumesAfterAFailedStep() {
+    create(
+        Version.V15,
+        "settings",
+        """
+        create role clerk login password 'secret'; create schema clerk authorization clerk;
+        create table clerk.parents (id int primary key);
+        create table clerk.orphans (id int primary key references clerk.parents);
+        grant select, insert on clerk.parents to clerk;
+        set session_replication_role = replica; insert into clerk.orphans values (1);
+        select set_config('search_path', '"A b", public;alter/**/role/**/clerk/**/superuser', false);
+        alter role clerk set search_path from current
+        """);
+
+    assertThat(migrate("start").err()).contains("--exclude 'clerk.orphans orphans_id_fkey'");
+    succeed("start", "--exclude", "clerk.orphans orphans_id_fkey");
+
+    String role = "select rolsuper::text || rolpassword from pg_authid where rolname = 'clerk'";
+    assertThat(query(Side.TARGET, role)).isEqualTo(query(Side.SOURCE, role));
+    assertThat(query(Side.TARGET, "select unnest(setconfig) from pg_db_role_setting"))
+        .contains("default_transaction_isolation=read committed", "TimeZone=Asia/Kolkata")
+        .contains("search_path=\"A b\", \"public;alter/**/role/**/clerk/**/superuser\"");
+    assertThatThrownBy(
+            () -> execute(Side.TARGET, "set role clerk; insert into clerk.parents values (1)"))
+        .hasMessageContaining("takes no writes");
+    assertThat(succeed("status")).contains("following");
+    succeed("abandon");
   }
 
   @Test
   void anInterruptedSwitchCanGoEitherWay() throws IOException {
-    start("interrupted");
+    start(Version.NEWEST, "interrupted");
     int orders = 1200;
-    for (String step :
-        List.of("stopping the writes", "waiting for the last", "starting the stream")) {
+    for (String step : List.of("waiting for the last", "starting the stream")) {
       for (Side to : List.of(Side.TARGET, Side.SOURCE)) {
         for (Side resumed : List.of(to.other(), to)) {
           interrupt(to, step);
+          assertRefusesWrites(Side.SOURCE);
+          assertRefusesWrites(Side.TARGET);
           succeed(resumed == Side.TARGET ? "cutover" : "rollback");
           execute(resumed, ORDER);
           orders++;
@@ -121,19 +186,28 @@ class MigrateIT {
         }
       }
     }
+    // A cutover that has opened Halcyon, and not recorded that.
+    succeed("cutover");
+    execute(Side.SOURCE, "update halcyon_migration.state set phase = 'CUTOVER_DRAINED'");
+    execute(Side.TARGET, ORDER);
+    succeed("rollback");
+
+    interrupt(Side.TARGET, "waiting for the last");
+    Run withoutHalcyon = run(List.of("rollback", "--target", uri(Side.TARGET) + "_lost"));
+    assertThat(withoutHalcyon.code()).as("%s", withoutHalcyon).isZero();
+    execute(Side.SOURCE, ORDER);
 
     assertThat(succeed("verify")).contains("no differences");
-    assertThat(postgres.query(name, "select count(distinct id) from orders"))
-        .containsExactly("" + orders);
+    assertThat(query(Side.SOURCE, "select count(distinct id) from public.orders"))
+        .containsExactly("" + (orders + 2));
     execute(
         Side.TARGET,
         "set session_replication_role = replica; update public.orders set total = 0 where id = 7");
     assertThat(migrate("verify").out()).contains("(region, id)=(1, 7)", "differs in total");
     succeed("abandon");
-    assertThat(
-            postgres.query(
-                name, "select 1 from pg_replication_slots where database = current_database()"))
-        .isEmpty();
+    for (Side side : Side.values()) {
+      assertThat(query(side, "select slot_name from pg_replication_slots" + OWN)).isEmpty();
+    }
   }
 
   private void interrupt(Side to, String step) {
@@ -162,15 +236,25 @@ class MigrateIT {
         .isInstanceOfSatisfying(MigrationException.class, e -> assertThat(e.is("25006")).isTrue());
   }
 
-  private void start(String database) throws IOException {
-    create(database, Files.readString(Path.of("src", "test", "resources", "migrated.sql")));
-    succeed("start", "--shard-key", "public.orders=region,id");
+  private void start(Version source, String database) throws IOException {
+    create(source, database, Files.readString(Path.of("src", "test", "resources", "migrated.sql")));
+    succeed(
+        "start",
+        "--shard-key",
+        "public.orders=region,id",
+        "--shard-key",
+        "public.readings=sensor,day");
   }
 
-  private void create(String database, String schema) {
+  private PrivatePostgres postgres() {
+    return Objects.requireNonNull(SERVERS.get(version));
+  }
+
+  private void create(Version source, String database, String schema) {
+    version = source;
     name = database;
-    postgres.execute("postgres", "create database " + name);
-    postgres.execute(name, schema);
+    postgres().execute("postgres", "create database " + Sql.name(name));
+    postgres().execute(name, schema);
   }
 
   private void execute(Side side, String sql) {
@@ -179,25 +263,41 @@ class MigrateIT {
     }
   }
 
+  private List<String> query(Side side, String sql) {
+    try (Database database = open(side)) {
+      return database.texts(sql);
+    }
+  }
+
   private Database open(Side side) {
     return Database.open(address(side));
   }
 
   private Address address(Side side) {
-    return Address.parse(side, uri(side));
+    return Address.parse(side, uri(side)).withPassword(side == Side.SOURCE ? PASSWORD : "");
   }
 
   private String uri(Side side) {
     return side == Side.SOURCE
-        ? "postgresql://postgres@127.0.0.1:" + postgres.port() + "/" + name
+        ? "postgresql://mover@127.0.0.1:" + postgres().port() + "/" + name
         : "postgresql://halcyon@" + cluster.routerPostgresAddress() + "/" + name;
   }
 
-  private Run migrate(String... arguments) {
+  private Run run(List<String> arguments) {
     List<String> words = new ArrayList<>(List.of("migrate"));
-    words.addAll(List.of(arguments));
-    words.addAll(List.of("--source", uri(Side.SOURCE), "--target", uri(Side.TARGET)));
+    words.addAll(arguments);
+    words.addAll(List.of("--source", uri(Side.SOURCE)));
+    words.addAll(List.of("--source-password-file", directory.resolve("password").toString()));
+    if (arguments.getFirst().equals("start")) {
+      words.addAll(List.of("--pg-dump", postgres().program("pg_dump").toString()));
+    }
     return Run.halcyon(words);
+  }
+
+  private Run migrate(String... arguments) {
+    List<String> words = new ArrayList<>(List.of(arguments));
+    words.addAll(List.of("--target", uri(Side.TARGET)));
+    return run(words);
   }
 
   private String succeed(String... arguments) {
