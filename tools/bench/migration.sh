@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # migration.sh - `halcyon migrate` from a PostgreSQL under pgbench's TPC-B at a fixed rate. Prints the time of the
 # start, the rate that PostgreSQL reached, the lag, and for how long a cutover and a rollback stop the writes.
+# The lag is the age of the last applied commit, sampled each second.
 # Exits with 3 if the rate is missed by 5 %, the lag reaches 5 s, or the cutover takes 10 s.
 #
-# Environment: RATE (500), SCALE (10: a million rows), CLIENTS (8), WARM_UP (60) and DURATION (120) in seconds,
+# Environment: RATE (500), SCALE (10: a million rows), CLIENTS (8), WARM_UP (30) and DURATION (60) in seconds,
 # HALCYON (./halcyon), BENCH_WORK. Needs psql, pg_dump, pgbench and what peers/postgres.sh needs.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 begin migration
@@ -26,15 +27,16 @@ pgbench "$url" -n -M prepared -c "${CLIENTS:-8}" -R "$rate" -T 7200 >"$work/pgbe
 began=$SECONDS
 migrate start >&2
 start_seconds=$((SECONDS - began))
-sleep "${WARM_UP:-60}"
+sleep "${WARM_UP:-30}"
 
-before=$(sql -c 'select count(*) from pgbench_history')
 began=$SECONDS
-while ((SECONDS - began < ${DURATION:-120})); do
-  { migrate status --timeout 60s || true; } | field lag_millis
-  sleep 5
+from=$(sql -c 'select localtimestamp')
+while ((SECONDS - began < ${DURATION:-60})); do
+  psql "$HALCYON_MIGRATE_TARGET" -XAt -c 'select (lag_seconds * 1000)::int from halcyon_subscriptions'
+  sleep 1
 done >"$work/lag.txt"
-reached=$((($(sql -c 'select count(*) from pgbench_history') - before) / (SECONDS - began)))
+reached=$(sql -c "select round(count(*) / extract(epoch from localtimestamp - '$from'))
+  from pgbench_history where mtime >= '$from'")
 lag_max=$(sort -g "$work/lag.txt" | tail -1)
 
 began=$(date +%s%3N)
