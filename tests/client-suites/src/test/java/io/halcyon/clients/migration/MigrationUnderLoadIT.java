@@ -2,12 +2,9 @@ package io.halcyon.clients.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.halcyon.clients.Command;
 import io.halcyon.clients.LocalPostgres;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -25,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Migrates a PostgreSQL under pgbench's load, while servers and the command itself are killed.
 @Tag("environment")
 class MigrationUnderLoadIT {
-  private static final Path CLI = Path.of("..", "..", "tools", "cli", "target").toAbsolutePath();
   private static final String BALANCES =
       """
       select sum(abalance) from pgbench_accounts union all select sum(tbalance) from pgbench_tellers
@@ -39,32 +35,30 @@ class MigrationUnderLoadIT {
 
   @Test
   void everyAcknowledgedTransactionIsOnceOnBothSides(@TempDir Path data) throws Exception {
-    try (LocalPostgres postgres = LocalPostgres.start(data)) {
+    try (LocalPostgres postgres = LocalPostgres.start(data);
+        Servers servers = new Servers(directory)) {
       query(
           "postgresql://" + postgres.address() + "/postgres?user=halcyon", "create database shop");
       source = "postgresql://" + postgres.address() + "/shop?user=halcyon";
       succeed(List.of("pgbench", "-i", "-q", source));
       query(source, "delete from pgbench_accounts where aid > 10000");
       query(source, "alter table pgbench_history replica identity full, add id bigserial");
-      try {
-        cluster("start", "--nodes", "3", "--routers", "2");
-        target = "postgresql://" + String.join(",", routers()) + "/shop?user=halcyon";
-        migrateAndRollBack();
-      } finally {
-        cluster("stop");
-      }
+      servers.start("n1", "n2", "n3", "r1", "r2");
+      target = "postgresql://" + servers.routers() + "/shop?user=halcyon";
+      migrateAndRollBack(servers);
     }
   }
 
-  private void migrateAndRollBack() throws Exception {
+  private void migrateAndRollBack(Servers servers) throws Exception {
     List<String> acknowledged = new ArrayList<>();
     try (Load load = new Load(directory, 1, source)) {
       killAt("copying the rows", "start");
-      cluster("kill", "r1", "n2");
+      servers.kill("r1");
+      servers.kill("n2");
       succeed(migrate("start"));
-      // Whichever router runs the subscription, it is killed once.
-      cluster("restart", "r1", "n2");
-      cluster("kill", "r2");
+      // Only r2 can be running the subscription now.
+      servers.start("r1");
+      servers.kill("r2");
       assertThat(succeed(migrate("verify"))).contains("no differences");
       killAt("starting the stream", "cutover");
       succeed(migrate("cutover"));
@@ -109,45 +103,11 @@ class MigrationUnderLoadIT {
     assertThat(lines).anyMatch(line -> line.contains(step));
   }
 
-  private List<String> routers() throws IOException {
-    List<String> addresses = new ArrayList<>();
-    for (String line : cluster("status", "-o", "json").lines().toList()) {
-      JsonNode server = new ObjectMapper().readTree(line);
-      if (server.path("name").asText().startsWith("r")) {
-        addresses.add(server.path("postgres").asText());
-      }
-    }
-    return addresses;
-  }
-
-  private String cluster(String... arguments) throws IOException {
-    List<String> command = halcyon("cluster", arguments);
-    command.addAll(List.of("--data", directory.resolve("cluster").toString()));
-    return succeed(command);
-  }
-
   private List<String> migrate(String... arguments) throws IOException {
-    List<String> command = halcyon("migrate", arguments);
-    command.addAll(List.of("--source", source, "--target", target));
-    return command;
-  }
-
-  private static List<String> halcyon(String group, String... arguments) throws IOException {
-    String libraries = System.getProperty("halcyon.clients.classpath-file", "runtime.classpath");
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx1g",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                CLI.resolve("classes") + ":" + Files.readString(CLI.resolve(libraries)).strip(),
-                "io.halcyon.cli.Main",
-                group));
-    command.addAll(List.of(arguments));
-    return command;
+    List<String> words = new ArrayList<>(List.of("migrate"));
+    words.addAll(List.of(arguments));
+    words.addAll(List.of("--source", source, "--target", target));
+    return Servers.halcyon(words);
   }
 
   private String succeed(List<String> command) {
