@@ -24,8 +24,9 @@ final class ExtensionOperators {
     boolean prefix = types.size() == 1;
     boolean ofArrays = Lists.any(types, type -> type.isArray() || type.equals(Types.QUERY_INT));
     List<Operator> all =
-        (ofArrays && at.stored() ? Catalog.BUILT_IN : catalog)
-            .operators(name.schema(), name.symbol(), prefix);
+        ofArrays && at.stored()
+            ? Catalog.builtInOperators(name.schema(), name.symbol(), prefix)
+            : catalog.operators(name.schema(), name.symbol(), prefix);
     boolean ofNewTypes = Lists.any(types, type -> Extension.needsVersion17(type.oid()));
     return Lists.filter(
         all,

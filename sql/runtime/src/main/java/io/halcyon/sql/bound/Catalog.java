@@ -1,5 +1,6 @@
 package io.halcyon.sql.bound;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.bound.Policies.Command;
 import io.halcyon.sql.error.Position;
@@ -133,6 +134,14 @@ public interface Catalog {
   /// Returns the built-in candidate operators for a symbol.
   List<Operator> operators(List<String> schema, String symbol, boolean prefix);
 
+  /// Like {@link #operators}, but includes those of `intarray`, whether or not it is created.
+  static List<Operator> builtInOperators(List<String> schema, String symbol, boolean prefix) {
+    boolean builtIn = schema.isEmpty() || schema.equals(List.of("pg_catalog"));
+    List<Operator> all = Operators.named(symbol, prefix);
+    // Dumps qualify an extension's operators with its schema, which can have any name.
+    return builtIn ? all : Lists.filter(all, Extension::has);
+  }
+
   default CustomNames customNames() {
     return CustomNames.NONE;
   }
@@ -166,10 +175,9 @@ public interface Catalog {
 
         @Override
         public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {
-          boolean builtIn = schema.isEmpty() || schema.equals(List.of("pg_catalog"));
-          List<Operator> all = Operators.named(symbol, prefix);
-          // Dumps qualify an extension's operators with its schema, which can have any name.
-          return builtIn ? all : all.stream().filter(Extension::has).toList();
+          return Lists.filter(
+              builtInOperators(schema, symbol, prefix),
+              each -> Extension.of(each) != Extension.INTARRAY);
         }
 
         @Override

@@ -50,6 +50,16 @@ public record Comparison(
 
   private static final Map<Integer, Kind> BY_FUNCTION = new HashMap<>();
 
+  /// The operators of the general functions on arrays and of those of `intarray`.
+  private static final Map<String, String> ARRAY_TESTS =
+      Map.of(
+          "arrayoverlap", "&&",
+          "_int_overlap", "&&",
+          "arraycontains", "@>",
+          "_int_contains", "@>",
+          "arraycontained", "<@",
+          "_int_contained", "<@");
+
   static {
     note("=", Kind.EQUAL);
     note("<", Kind.LESS);
@@ -86,7 +96,6 @@ public record Comparison(
       case BoundExpression.QuantifiedArray(_, Function function, boolean all, var left, var array)
           when !all && BY_FUNCTION.get(function.id()) == Kind.EQUAL && isFixed(array) ->
           new Comparison(subject(left), Kind.IN, array, Types.elementOf(array.type()));
-      // On a row, it tests the fields.
       case BoundExpression.Call _, BoundExpression.QuantifiedArray _ -> {
         Ancestry test = Ancestry.of(condition);
         yield test != null && isFixed(test.ancestor()) && !isFixed(test.descendant())
@@ -94,6 +103,7 @@ public record Comparison(
                 subject(test.descendant()), Kind.DESCENDANT, test.ancestor(), Types.LTREE)
             : null;
       }
+      // On a row, it tests the fields.
       case BoundExpression.IsNull(_, var operand, boolean negated) when !operand.type().isRow() ->
           new Comparison(
               subject(operand), negated ? Kind.NOT_NULL : Kind.IS_NULL, null, operand.type());
@@ -184,9 +194,13 @@ public record Comparison(
   }
 
   /// Returns a key that is equal for equivalent predicates. In a comparison, 1.0 and 1.00 are
-  /// equivalent.
+  /// equivalent. So are an operator of `intarray` and the general one, wherever both have a result.
   public static Object meaning(BoundExpression condition) {
     BoundExpression plain = subject(condition);
+    if (plain instanceof BoundExpression.Call test
+        && ARRAY_TESTS.containsKey(test.function().implementation())) {
+      return List.of(ARRAY_TESTS.get(test.function().implementation()), test.arguments());
+    }
     return plain instanceof BoundExpression.Call call
             && BY_FUNCTION.containsKey(call.function().id())
             && call.arguments().getLast() instanceof BoundExpression.Constant constant

@@ -456,7 +456,7 @@ public final class CatalogView implements Catalog {
   public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {
     List<String> searched = schema.isEmpty() ? searchPath : schema;
     return Lists.filter(
-        Catalog.BUILT_IN.operators(schema, symbol, prefix),
+        Catalog.builtInOperators(schema, symbol, prefix),
         each ->
             Extension.of(each) != Extension.INTARRAY || isCreatedIn(Extension.INTARRAY, searched));
   }
