@@ -26,12 +26,14 @@ final class PredicateBinder {
   private static final OperatorName UNEQUAL = OperatorName.of("<>");
 
   private final ExpressionBinder expressions;
+  private final BindContext context;
   private final OperatorBinder operators;
   private final Coercion coercion;
   private final ExpansionLimit expansion;
 
   PredicateBinder(ExpressionBinder expressions, BindContext context) {
     this.expressions = expressions;
+    this.context = context;
     this.operators = context.operators;
     this.coercion = context.coercion;
     this.expansion = context.expansion;
@@ -117,6 +119,7 @@ final class PredicateBinder {
       case TRUE -> truth(is, true, "IS TRUE", "IS NOT TRUE");
       case FALSE -> truth(is, false, "IS FALSE", "IS NOT FALSE");
       case UNKNOWN -> truth(is, null, "IS UNKNOWN", "IS NOT UNKNOWN");
+      case DOCUMENT -> new XmlSyntax(context, expressions).isDocument(is);
       case NORMALIZED -> normalized(is, "NFC");
       case NFC_NORMALIZED -> normalized(is, "NFC");
       case NFD_NORMALIZED -> normalized(is, "NFD");

@@ -23,6 +23,8 @@ final class SpecialForms {
       case TRIM_BOTH, TRIM_BOTH_FROM -> "btrim";
       case TRIM_LEADING, TRIM_LEADING_FROM -> "ltrim";
       case TRIM_TRAILING, TRIM_TRAILING_FROM -> "rtrim";
+      case XMLPARSE_DOCUMENT, XMLPARSE_CONTENT -> "xmlparse";
+      case XMLSERIALIZE_DOCUMENT, XMLSERIALIZE_CONTENT -> "xmlserialize";
     };
   }
 }

@@ -391,6 +391,9 @@ final class ValueBinder {
       case LEAST -> extreme(call, false);
       case NULLIF -> nullIf(call);
       case GROUPING -> new AggregateBinder(expressions, context).grouping(call);
+      case XMLPARSE_DOCUMENT, XMLPARSE_CONTENT -> new XmlSyntax(context, expressions).parse(call);
+      case XMLSERIALIZE_DOCUMENT, XMLSERIALIZE_CONTENT ->
+          new XmlSyntax(context, expressions).serialize(call);
       case NORMALIZE_NFC -> normalize(call, "NFC");
       case NORMALIZE_NFD -> normalize(call, "NFD");
       case NORMALIZE_NFKC -> normalize(call, "NFKC");

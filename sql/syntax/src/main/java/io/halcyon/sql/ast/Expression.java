@@ -97,6 +97,7 @@ public sealed interface Expression {
     TRUE,
     FALSE,
     UNKNOWN,
+    DOCUMENT,
     NORMALIZED,
     NFC_NORMALIZED,
     NFD_NORMALIZED,

@@ -27,7 +27,11 @@ public enum SpecialForm {
   /// The characters to trim come first, then the string (`TRIM(BOTH c FROM s)`).
   TRIM_BOTH_FROM("TRIM(BOTH ", " FROM "),
   TRIM_LEADING_FROM("TRIM(LEADING ", " FROM "),
-  TRIM_TRAILING_FROM("TRIM(TRAILING ", " FROM ");
+  TRIM_TRAILING_FROM("TRIM(TRAILING ", " FROM "),
+  XMLPARSE_DOCUMENT("XMLPARSE(DOCUMENT "),
+  XMLPARSE_CONTENT("XMLPARSE(CONTENT "),
+  XMLSERIALIZE_DOCUMENT("XMLSERIALIZE(DOCUMENT ", " AS text"),
+  XMLSERIALIZE_CONTENT("XMLSERIALIZE(CONTENT ", " AS text");
 
   private final String opening;
   private final String first;

@@ -47,8 +47,8 @@ final class PredicateParser {
   }
 
   private IsTest test() {
-    if (cursor.at("document")) {
-      throw cursor.unsupported("IS DOCUMENT", cursor.position());
+    if (cursor.accept("document")) {
+      return IsTest.DOCUMENT;
     }
     String form = "";
     if (cursor.atAny("nfc", "nfd", "nfkc") || cursor.at("nfkd")) {

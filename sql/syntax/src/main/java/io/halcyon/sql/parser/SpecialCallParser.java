@@ -89,7 +89,7 @@ final class SpecialCallParser {
       }
       case "collation" -> cursor.expect("for");
       default -> {
-        if (word.startsWith("xml")) {
+        if (word.startsWith("xml") && !word.equals("xmlparse") && !word.equals("xmlserialize")) {
           throw cursor.unsupported(word.toUpperCase(Locale.ROOT), at);
         }
       }
@@ -140,8 +140,45 @@ final class SpecialCallParser {
         yield special(at, SpecialForm.POSITION, part, grammar.expressions.parseRestricted());
       }
       case "substring" -> substring(at);
+      case "xmlparse" -> xmlParse(at);
+      case "xmlserialize" -> xmlSerialize(at);
       default -> trim(at);
     };
+  }
+
+  /// As in PostgreSQL, the option for whitespace has no effect on the value.
+  private Expression xmlParse(Position at) {
+    SpecialForm form = document() ? SpecialForm.XMLPARSE_DOCUMENT : SpecialForm.XMLPARSE_CONTENT;
+    Expression text = grammar.expressions.parse();
+    if (cursor.accept("preserve") || cursor.accept("strip")) {
+      cursor.expect("whitespace");
+    }
+    return special(at, form, text);
+  }
+
+  /// A type with a length is refused, because a cast to it would cut the text silently.
+  private Expression xmlSerialize(Position at) {
+    SpecialForm form =
+        document() ? SpecialForm.XMLSERIALIZE_DOCUMENT : SpecialForm.XMLSERIALIZE_CONTENT;
+    Expression text = special(at, form, grammar.expressions.parse());
+    cursor.expect("as");
+    TypeName type = grammar.types.type();
+    String name = type.name().last();
+    if (!name.matches("text|varchar")
+        || !type.modifiers().isEmpty()
+        || !type.arrayBounds().isEmpty()) {
+      throw cursor.unsupported("XMLSERIALIZE as a type other than text or varchar", type.at());
+    }
+    return name.equals("text") ? text : new Expression.Cast(at, text, type);
+  }
+
+  /// Reads `DOCUMENT` or `CONTENT`, and returns whether it is the former.
+  private boolean document() {
+    boolean document = cursor.accept("document");
+    if (!document) {
+      cursor.expect("content");
+    }
+    return document;
   }
 
   private static Expression special(Position at, SpecialForm form, Expression... arguments) {

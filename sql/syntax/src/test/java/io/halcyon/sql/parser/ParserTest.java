@@ -116,7 +116,7 @@ class ParserTest {
 
   @Test
   void xmlIsRefusedWhereItStands() {
-    SyntaxError error = errorOf("select 1, xmlparse(document '<a/>')");
+    SyntaxError error = errorOf("select 1, xmlelement(name a)");
     assertThat(error.sqlState()).isEqualTo("0A000");
     assertThat(error.position()).isEqualTo(11);
   }

@@ -152,6 +152,7 @@ class ScalarTypesTest {
             "create table u (p point[])",
             "create domain d as macaddr",
             "create type c as (x xml)",
+            "create view v as select xmlparse(content money) is document from t",
             "alter table t add check (point(point, 0) <-> '(0,0)' < 1)",
             "alter table t add check (xml_is_well_formed_content(money))")) {
       assertThat(error(statement)).as(statement).contains("55000");
