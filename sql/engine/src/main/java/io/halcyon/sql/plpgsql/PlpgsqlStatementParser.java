@@ -118,13 +118,14 @@ record PlpgsqlStatementParser(PlpgsqlTokens tokens) {
       boolean slice = tokens.accept(":");
       String last = !slice ? first : tokens.is("]") ? null : tokens.upTo("]");
       subscripts.add(new Step.Subscript(slice, slice ? first : "1", last));
-      if (tokens.isAhead(1, ".")) {
-        throw SqlError.unsupported("assigning to a field of an element");
-      }
       tokens.expect("]");
     }
+    List<String> fields = tokens.accept(".") ? tokens.path() : List.of();
+    if (tokens.is("[")) {
+      throw SqlError.unsupported("assigning to an element within an element");
+    }
     tokens.expectAssignment();
-    return new Step.Assign(target, List.copyOf(subscripts), tokens.upTo(";"));
+    return new Step.Assign(target, List.copyOf(subscripts), fields, tokens.upTo(";"));
   }
 
   /// Parses a query, or `EXECUTE` with an expression, up to the token `end`.

@@ -72,10 +72,12 @@ public sealed interface Step {
   /// A condition with the statements to run if it holds.
   record Branch(String condition, List<LocatedStep> steps) {}
 
-  /// `variable[subscripts] := expression`.
+  /// `variable[subscripts].fields := expression`.
   ///
   /// @param subscripts empty to assign the whole variable
-  record Assign(List<String> target, List<Subscript> subscripts, String expression)
+  /// @param fields lead from the subscripted element to the part that is assigned
+  record Assign(
+      List<String> target, List<Subscript> subscripts, List<String> fields, String expression)
       implements Step {}
 
   /// `[upper]`, which among slices begins at 1, or `[lower:upper]`. An omitted bound is null.

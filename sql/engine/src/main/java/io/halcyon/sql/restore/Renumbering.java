@@ -171,7 +171,12 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
             old.attributes(),
             each ->
                 new CompositeDescriptor.Attribute(
-                    each.name(), id(each.type()), each.modifier(), each.nested())),
+                    each.name(),
+                    id(each.type()),
+                    each.modifier(),
+                    each.nested(),
+                    collation(each.collation()),
+                    each.comment())),
         old.comment(),
         old.dropped());
   }

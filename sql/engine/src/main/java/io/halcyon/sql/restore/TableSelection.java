@@ -324,7 +324,9 @@ final class TableSelection {
     }
     type.attributes().forEach(each -> type(each.type()));
     UserDefinedType existing = existingOrSelect(type);
-    if (existing != null) {
+    if (existing == null) {
+      selectReferencedBy(type, named(type.schema(), type.name()));
+    } else {
       replace(type, existing, hasSameFields(type.id(), existing.id()));
     }
   }

@@ -33,6 +33,8 @@ public record CollationDescriptor(
               .toList();
       case ViewDescriptor view -> List.copyOf(view.collations().values());
       case DomainDescriptor domain -> Stream.ofNullable(domain.collation()).toList();
+      case CompositeDescriptor type ->
+          type.attributes().stream().flatMap(each -> Stream.ofNullable(each.collation())).toList();
       case RangeDescriptor range -> Stream.ofNullable(range.collation()).toList();
       case DatabaseDescriptor database -> Stream.ofNullable(database.collation()).toList();
       default -> List.of();

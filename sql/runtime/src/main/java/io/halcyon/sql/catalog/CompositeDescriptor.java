@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
@@ -28,13 +29,27 @@ public record CompositeDescriptor(
     implements UserDefinedType {
   public static final int IDS = 3;
 
+  /// The distance from its id to that of its relation.
+  public static final int RELATION_OFFSET = 2;
+
   /// @param type OID
   /// @param nested whether the type is a domain or a composite type, or an array of one
+  /// @param collation null for that of its type, or else of the database
   public record Attribute(
       String name,
       int type,
       int modifier,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean nested) {}
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean nested,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String comment) {
+    public Attribute named(String newName) {
+      return new Attribute(newName, type, modifier, nested, collation, comment);
+    }
+
+    public Attribute commented(@Nullable String text) {
+      return new Attribute(name, type, modifier, nested, collation, text);
+    }
+  }
 
   public CompositeDescriptor {
     attributes = List.copyOf(attributes);
@@ -54,12 +69,18 @@ public record CompositeDescriptor(
     return new CompositeDescriptor(id, schema, name, newAttributes, comment, newDropped);
   }
 
+  /// Returns the comment of the attribute with a number; null if there is none.
+  public @Nullable String commentOf(int number) {
+    int place = numbers().indexOf(number);
+    return place < 0 ? null : attributes.get(place).comment();
+  }
+
   public int arrayId() {
     return id + 1;
   }
 
   public int relationId() {
-    return id + 2;
+    return id + RELATION_OFFSET;
   }
 
   /// Returns the composite type with a given relation id; null if there is none.
@@ -74,8 +95,9 @@ public record CompositeDescriptor(
     List<TypeDetails.Field> fields = new ArrayList<>();
     for (int number : numbers()) {
       Attribute each = attributes.get(fields.size());
-      fields.add(
-          new TypeDetails.Field(each.name(), types.apply(each.type()), each.modifier(), number));
+      SqlType declared = types.apply(each.type());
+      SqlType field = each.collation() == null ? declared : declared.collated(each.collation());
+      fields.add(new TypeDetails.Field(each.name(), field, each.modifier(), number));
     }
     return Types.compositeOf(id, name, arrayId(), fields);
   }

@@ -12,7 +12,7 @@ final class ContainerTypeUse {
       case CompositeDescriptor type ->
           !type.dropped().isEmpty()
               || type.attributes().isEmpty()
-              || Lists.any(type.attributes(), each -> RowTypes.relation(each.type()) != 0);
+              || Lists.any(type.attributes(), ContainerTypeUse::in);
       case DomainDescriptor domain -> RowTypes.relation(domain.type()) != 0;
       case TableDescriptor table ->
           Lists.any(table.columns(), each -> each.ownType() != null && each.ownType().isContainer())
@@ -21,6 +21,12 @@ final class ContainerTypeUse {
                   index -> Lists.any(index.parts(), part -> hasUnknownType(table, part)));
       default -> false;
     };
+  }
+
+  private static boolean in(CompositeDescriptor.Attribute attribute) {
+    return RowTypes.relation(attribute.type()) != 0
+        || attribute.collation() != null
+        || attribute.comment() != null;
   }
 
   /// Earlier releases take the user-defined type of an index expression from a column.

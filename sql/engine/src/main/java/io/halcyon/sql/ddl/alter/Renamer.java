@@ -7,6 +7,7 @@ import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -372,6 +373,11 @@ public final class Renamer {
   private void commentColumn(QualifiedName name, @Nullable String text) {
     List<String> parts = name.parts();
     QualifiedName of = new QualifiedName(name.at(), parts.subList(0, parts.size() - 1));
+    if (editor.view().find(of.parts()) == null
+        && editor.view().userType(of.parts()) instanceof CompositeDescriptor type) {
+      new CompositeTypeDdlExecutor(editor).comment(type, name.last(), text);
+      return;
+    }
     TableDescriptor table = ObjectLookup.tableOrMaterializedView(editor.view(), of);
     ColumnDescriptor column = table.column(name.last());
     if (column == null) {

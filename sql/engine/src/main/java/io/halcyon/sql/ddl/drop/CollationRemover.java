@@ -8,6 +8,7 @@ import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
@@ -15,6 +16,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.type.CollationDdlExecutor;
+import io.halcyon.sql.ddl.type.CompositeTypeDdlExecutor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
@@ -82,6 +84,15 @@ public record CollationRemover(CatalogEditor editor) {
           List.of(
               new Dependent(
                   view.described(), () -> new DropExecutor(editor).remove(view, true, Set.of())));
+      case CompositeDescriptor type ->
+          Lists.map(
+              Lists.filter(type.attributes(), each -> collation.matches(each.collation())),
+              each ->
+                  new Dependent(
+                      "column %s of composite type %s".formatted(each.name(), type.name()),
+                      () ->
+                          editor.put(
+                              new CompositeTypeDdlExecutor(editor).without(type, each.name()))));
       case UserDefinedType type when Lists.any(CollationDescriptor.in(type), collation::matches) ->
           List.of(
               new Dependent(

@@ -18,14 +18,17 @@ import io.halcyon.sql.catalog.TypeUsers;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ColumnCountLimits;
 import io.halcyon.sql.ddl.edit.ColumnRules;
+import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Executes `CREATE TYPE … AS (…)` and the attribute actions of `ALTER TYPE`.
@@ -55,9 +58,11 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
       switch (action) {
         case AlterAction.AddAttribute(_, var added, _) ->
             attributes.add(attribute(added.name(), added.type(), added.collation()));
-        case AlterAction.SetType set when set.collation() == null ->
-            attributes.set(
-                place(attributes, set.column(), type), attribute(set.column(), set.type(), null));
+        case AlterAction.SetType set -> {
+          int place = place(attributes, set.column(), type);
+          Attribute retyped = attribute(set.column(), set.type(), set.collation());
+          attributes.set(place, retyped.commented(attributes.get(place).comment()));
+        }
         case AlterAction.DropColumn drop
             when !Lists.any(attributes, each -> each.name().equals(drop.name())) ->
             editor.skipOrThrow(drop.ifExists(), missing(drop.name(), type));
@@ -81,12 +86,20 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
           "relation \"%s\" does not exist".formatted(TypeEditor.name(object).last()));
     }
     requireChangeable(type);
+    change(type, name, attribute -> attribute.named(newName));
+    return "ALTER TYPE";
+  }
+
+  /// Executes `COMMENT ON COLUMN` for an attribute.
+  public void comment(CompositeDescriptor type, String name, @Nullable String text) {
+    change(type, name, attribute -> attribute.commented(text));
+  }
+
+  private void change(CompositeDescriptor type, String name, UnaryOperator<Attribute> change) {
     List<Attribute> attributes = new ArrayList<>(type.attributes());
     int place = place(attributes, name, type);
-    Attribute old = attributes.get(place);
-    attributes.set(place, new Attribute(newName, old.type(), old.modifier(), old.nested()));
+    attributes.set(place, change.apply(attributes.get(place)));
     put(type.with(attributes, type.dropped()));
-    return "ALTER TYPE";
   }
 
   /// Returns the type without an attribute.
@@ -137,9 +150,13 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
   private Attribute attribute(String name, TypeName type, @Nullable QualifiedName collation) {
     TypeBinder types = new TypeBinder(editor.view());
     TypeBinder.Typed typed = types.bind(type);
-    if (!types.collated(typed.type(), collation).collatesLike(types.collated(typed.type(), null))) {
-      throw SqlError.unsupported("COLLATE on an attribute of a composite type", type.at())
-          .withHint("Use a domain that has the collation.");
+    SqlType collated = types.collated(typed.type(), collation);
+    Collation own = null;
+    if (!collated.collatesLike(types.collated(typed.type(), null))) {
+      own = new StoredCollations(editor.view(), editor.storage()).stored(collated).collation();
+      if (own == null) {
+        throw SqlError.unsupported("overriding a domain's collation with the default", type.at());
+      }
     }
     SqlType single = typed.type().isArray() ? Types.elementOf(typed.type()) : typed.type();
     if (!single.isComposite()) {
@@ -149,7 +166,9 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
         name,
         typed.type().declaredOid(),
         typed.modifier(),
-        single.isComposite() || typed.type().domain() != null);
+        single.isComposite() || typed.type().domain() != null,
+        own,
+        null);
   }
 
   private void put(CompositeDescriptor type) {

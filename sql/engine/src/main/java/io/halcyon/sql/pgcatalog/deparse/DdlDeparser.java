@@ -278,6 +278,10 @@ public final class DdlDeparser {
           .findFirst()
           .orElse(null);
     }
+    if (catalog.find(oid - CompositeDescriptor.RELATION_OFFSET)
+        instanceof CompositeDescriptor type) {
+      return type.commentOf(part);
+    }
     TableDescriptor table = tableOfIndex(oid, catalog);
     return table == null || part != 0
         ? null

@@ -121,6 +121,7 @@ final class InformationColumns {
                   .set("dtd_identifier", Integer.toString(number))
                   .set("is_derived_reference_attribute", "NO");
           DeclaredType.of(field.type(), catalog).set(rows, "attribute_", session);
+          PgCollations.describe(rows, field.type(), catalog, session);
           bounds(field.type(), field.modifier());
         }
       }

@@ -3,6 +3,7 @@ package io.halcyon.sql.pgcatalog.schema;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
@@ -90,6 +91,12 @@ final class PgServer {
         relation
             .triggers()
             .forEach(trigger -> comment(rows, trigger.id(), TRIGGERS, 0, trigger.comment()));
+      }
+      if (descriptor instanceof CompositeDescriptor type) {
+        for (int number : type.numbers()) {
+          comment(
+              rows, type.relationId(), ObjectClass.RELATION.oid(), number, type.commentOf(number));
+        }
       }
       if (descriptor instanceof TableDescriptor table) {
         for (ColumnDescriptor column : table.columns()) {

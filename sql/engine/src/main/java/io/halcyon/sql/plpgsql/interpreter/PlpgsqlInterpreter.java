@@ -269,7 +269,14 @@ public final class PlpgsqlInterpreter {
     if (arguments.size() > fields) {
       arguments.add(fields, (slice ? -1 : 1) * (arguments.size() - fields));
     }
-    arguments.addFirst(sqlExecutor.value(assign.expression(), slice ? type : part));
+    part = slice ? type : part;
+    for (String field : assign.fields()) {
+      int index =
+          PartAssignment.fieldIndex(part, field, assign.target().getLast(), new Position(0));
+      arguments.add(index);
+      part = part.fields().get(index).type().declaredAs(null);
+    }
+    arguments.addFirst(sqlExecutor.value(assign.expression(), part));
     arguments.addFirst(whole.value());
     sqlExecutor.assign(
         target,
