@@ -300,14 +300,18 @@ public final class BinaryFormats {
     @Nullable Object[] values = new @Nullable Object[fields.size()];
     for (int i = 0; i < values.length; i++) {
       TypeDetails.Field field = fields.get(i);
-      int oid = in.getInt();
-      if (oid != field.type().oid() && oid != field.type().declaredOid()) {
+      if (isOfOtherType(in.getInt(), field.type())) {
         throw malformed();
       }
       Object value = readPart(field.type(), in, encoding);
       values[i] = value == null ? null : FieldCoercion.get().applyModifier(field, value);
     }
     return Row.of(type, values);
+  }
+
+  /// The OID of a user-defined type may be that of a domain, or come from another server.
+  private static boolean isOfOtherType(int oid, SqlType wanted) {
+    return oid != wanted.oid() && Types.find(oid) != null;
   }
 
   /// Reads a length-prefixed element or field.
@@ -448,9 +452,7 @@ public final class BinaryFormats {
     SqlType element = Types.elementOf(type);
     int dimensions = in.getInt();
     var _ = in.getInt();
-    int oid = in.getInt();
-    // The OID of a user-defined type may be that of a domain, or come from another server.
-    boolean ofOtherType = oid != element.oid() && Types.find(oid) != null;
+    boolean ofOtherType = isOfOtherType(in.getInt(), element);
     if (dimensions < 0 || dimensions > SqlArray.DIMENSIONS_MAX || ofOtherType) {
       throw malformed();
     }
