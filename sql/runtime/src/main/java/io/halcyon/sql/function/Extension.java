@@ -44,6 +44,8 @@ public enum Extension {
   /// objects and those of user-defined objects.
   private static final int OIDS_FROM = 15_000;
 
+  private static final int OIDS_UNTIL = 16_384;
+
   /// The extensions themselves have high OIDs, because `pg_dump` skips objects with system OIDs.
   private static final int OWN_OIDS_FROM = 2_000_000_000;
 
@@ -107,7 +109,9 @@ public enum Extension {
   /// Returns the extension of a function; null for core and user-defined functions.
   public static @Nullable Extension of(Function function) {
     Map.Entry<Integer, Extension> first = BY_FIRST_FUNCTION.floorEntry(function.id());
-    return first == null || function.isOfUsers() ? null : first.getValue();
+    return first == null || function.isOfUsers() || function.id() >= OIDS_UNTIL
+        ? null
+        : first.getValue();
   }
 
   /// Returns the extension that provides all built-in functions with a name; null if there is none.

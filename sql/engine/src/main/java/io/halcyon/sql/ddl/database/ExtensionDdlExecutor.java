@@ -48,6 +48,9 @@ public record ExtensionDdlExecutor(CatalogEditor editor) {
     SchemaDescriptor into = place == null ? firstOnPath() : editor.snapshot().schema(place);
     if (into != null && mayRecord(extension, into)) {
       List<String> all = new ArrayList<>(into.extensions());
+      if (extension == Extension.EARTHDISTANCE && mayRecord(Extension.CUBE, into)) {
+        all.add(Extension.CUBE.sqlName());
+      }
       all.add(extension.sqlName());
       editor.transaction().edit().put(into.withExtensions(all));
     } else if (extension == Extension.INTARRAY

@@ -1,5 +1,6 @@
 package io.halcyon.sql.pgcatalog.deparse;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.ResolvedFunctions;
 import io.halcyon.sql.bind.RowExpressions;
@@ -57,6 +58,15 @@ public final class InstalledExtensions {
 
   /// Names of functions that may also precede a parenthesis as keywords or aliases.
   private static final Set<String> COMMON_NAMES = Set.of("index", "idx", "sort");
+
+  /// Spellings that only their operand types attribute to an extension: `%` may also be modulo.
+  private static final Map<Extension, List<String>> AMBIGUOUS =
+      Map.of(
+          Extension.PG_TRGM, List.of(" % ", ".%)", "<->"),
+          Extension.BTREE_GIST, List.of("<->"),
+          Extension.EARTHDISTANCE, List.of("<@>", "earth("),
+          Extension.CUBE, List.of("\"cube\"("),
+          Extension.INTARRAY, List.of("sort(", "idx("));
 
   private static final Map<CatalogSnapshot, InstalledExtensions> CACHE =
       Collections.synchronizedMap(new WeakHashMap<>());
@@ -180,10 +190,8 @@ public final class InstalledExtensions {
           // Other objects reference no type.
         }
       }
-      if (object instanceof Relation relation
-          && !used.contains(Extension.PG_TRGM)
-          && comparesTrigrams(relation)) {
-        used.add(Extension.PG_TRGM);
+      if (object instanceof Relation relation) {
+        inResolutions(relation);
       }
     }
 
@@ -219,7 +227,7 @@ public final class InstalledExtensions {
         if (Extension.hasView(name)) {
           used.add(Extension.PG_STAT_STATEMENTS);
         }
-        SqlType type = Types.find(name);
+        SqlType type = Types.findDeclared(name);
         Extension extension =
             type != null && Extension.has(type)
                 ? Extension.of(type)
@@ -228,7 +236,7 @@ public final class InstalledExtensions {
             type == null
                 ? COMMON_NAMES.contains(name)
                 : type.equals(Types.VECTOR) || Extension.needsVersion17(type.oid());
-        if (commonName && (type == null || !isCastTo(type, text, found))) {
+        if (commonName && (type == null || !isCastTo(name, text, found))) {
           continue;
         }
         if (extension != null && catalog.routines().named(name).isEmpty()) {
@@ -243,21 +251,26 @@ public final class InstalledExtensions {
 
     /// Only a cast counts as a use, because many columns and some user-defined types are named like
     /// `vector`.
-    private boolean isCastTo(SqlType type, String text, Matcher name) {
+    private boolean isCastTo(String type, String text, Matcher name) {
       boolean cast =
           text.startsWith("::", name.start() - "::".length())
               || (text.startsWith(" AS ", name.start() - " AS ".length())
                   && (name.group(3) != null || text.startsWith(")", name.end())));
       String schema = Objects.requireNonNullElse(name.group(1), SchemaDescriptor.PUBLIC_NAME);
-      return cast && !isUserDefinedType(List.of(schema, type.name()), catalog);
+      return cast && !isUserDefinedType(List.of(schema, type), catalog);
     }
 
-    /// Binds the stored SQL, because only the operand types distinguish the trigram operator `%`
-    /// from modulo.
-    private boolean comparesTrigrams(Relation relation) {
+    /// Binds the stored SQL that has {@link #AMBIGUOUS} spellings.
+    private void inResolutions(Relation relation) {
       CatalogView names = SystemTables.viewForStoredSql(catalog);
       for (String text : Dependencies.texts((Descriptor) relation)) {
-        if (!text.contains(" % ") && !text.contains(".%)") && !text.contains("<->")) {
+        List<Extension> possible =
+            Lists.filter(
+                AMBIGUOUS.keySet(),
+                each ->
+                    !used.contains(each)
+                        && Lists.any(AMBIGUOUS.getOrDefault(each, List.of()), text::contains));
+        if (possible.isEmpty()) {
           continue;
         }
         ResolvedFunctions found =
@@ -267,11 +280,8 @@ public final class InstalledExtensions {
                 : RowExpressions.ofPolicy(
                         names, SessionContext.FOR_TEXTS, catalog.described(relation))
                     .resolutions(new Parser(ParserConfig.DEFAULT).expression(text));
-        if (found.uses(Extension.PG_TRGM)) {
-          return true;
-        }
+        used.addAll(Lists.filter(possible, found::uses));
       }
-      return false;
     }
   }
 }

@@ -55,7 +55,8 @@ final class PgTypes {
             .set("typname", "earth")
             .set("typtype", "d")
             .set("typbasetype", Types.CUBE.oid())
-            .set("typarray", 0);
+            .set("typarray", DomainDescriptor.arrayOf(Types.EARTH.declaredOid()));
+    arrayOfDomain(rows, Types.EARTH.declaredOid(), "earth", earthSchema, SystemOids.OWNER, catalog);
     for (SystemTable table : SystemTables.all()) {
       long schema = SystemOids.schemaId(table.relation().schema(), catalog);
       withArray(rows, table.rowType(), schema, SystemOids.OWNER, table.relation().id());
@@ -113,13 +114,19 @@ final class PgTypes {
             .set("typdefaultbin", text)
             .set("typelem", 0)
             .set("typarray", type.isArray() ? 0 : DomainDescriptor.arrayOf(domain.id()));
-    SqlType array = catalog.findType(DomainDescriptor.arrayOf(domain.id()));
+    long owner = catalog.owner(domain.id()).id();
+    arrayOfDomain(rows, domain.id(), domain.name(), domain.schema(), owner, catalog);
+  }
+
+  private static void arrayOfDomain(
+      SystemRows rows, int domain, String name, long schema, long owner, CatalogSnapshot catalog) {
+    SqlType array = catalog.findType(DomainDescriptor.arrayOf(domain));
     if (array != null) {
-      type(rows, array, domain.schema(), catalog.owner(domain.id()).id());
+      type(rows, array, schema, owner);
       var _ =
           rows.set("oid", array.declaredOid())
-              .set("typname", "_" + domain.name())
-              .set("typelem", domain.id())
+              .set("typname", "_" + name)
+              .set("typelem", domain)
               .all(0, "typmodin", "typmodout");
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.sql.engine.SessionRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The indexes, limits and compatibility of `ltree`, `intarray`, `cube` and `btree_gist`.
@@ -24,6 +25,7 @@ class SearchExtensionsTest {
         "gin (tags gin__int_ops); tags @@ '7 & 107 | 9'",
         "gist (path, tags); path = 'n7.n107'",
         "gin ((array[cube(n)])); cube(7) = any (array[cube(n)])",
+        "btree (n) where tags && '{7}'; tags && '{7}' and n = 7",
         "gist (tags); tags @> '{7}'",
         "gin (n, tags); n in (7, 9)",
         "gist (span, n); n = 7 and span && '[1,500)'",
@@ -62,6 +64,36 @@ class SearchExtensionsTest {
         from generate_series(1, 600) i, text2ltree('n' || i % 100 || '.n' || i) p\
         """);
     sql.run("analyze t");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          1 <-> 2 | btree_gist
+          point(0, 0) <@> point(1, 1) | cube earthdistance
+          null::earth is null | cube earthdistance
+          cube(1.5)::text | cube
+          sort('{1}'::int[]) | intarray
+          """)
+  void aDumpListsAnExtensionThatIsUsedButNotCreated(String value, String extensions) {
+    sql.run("create view v as select " + value + " as x");
+
+    assertThat(sql.run("select extname from pg_extension where extname <> 'plpgsql'"))
+        .containsExactlyInAnyOrder(extensions.split(" "));
+  }
+
+  @Test
+  void theConstructorOfAUserDefinedRangeBelongsToNoExtension() {
+    sql.run(
+        """
+        create type span as range (subtype = int);
+        create view v as select span(1, 2) as s;
+        set search_path = ''\
+        """);
+
+    assertThat(sql.run("select pg_get_viewdef('public.v')").getFirst()).contains("public.span(");
   }
 
   @Test
