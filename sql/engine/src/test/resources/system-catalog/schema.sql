@@ -2,6 +2,7 @@
 create extension citext;
 create extension pg_trgm;
 create extension btree_gist;
+create extension ltree;
 create role app_staff;
 create role app_clerk login connection limit 5 valid until '2100-01-01 00:00+00' in role app_staff;
 alter role app_clerk set work_mem = '8MB';
@@ -69,6 +70,24 @@ create table visit_early partition of visit for values from (minvalue) to ('2020
 create table visit_other partition of visit default;
 create index visit_length on visit (length);
 
+create type hours as range (subtype = time, multirange_type_name = timetable);
+create type label as (gone int, words text collate german, size int);
+alter type label drop attribute gone;
+create table shop (
+  mask bit(4) primary key,
+  site place,
+  signs label[],
+  open hours,
+  week timetable,
+  spot point,
+  rent money default '1.50',
+  till macaddr,
+  menu xml,
+  trail ltree
+);
+create index shop_trail on shop using gist (trail, rent);
+create index shop_spot on shop using gist (spot);
+
 create view regular with (security_barrier = true) as
   select id, name, marks from customer where twice(id) > 2 with local check option;
 create view spending as select r.name, p.amount from regular r join purchase p on p.customer = r.id;
@@ -102,6 +121,7 @@ comment on column customer.name is 'app column';
 comment on index customer_name is 'app index';
 comment on view regular is 'app view';
 comment on type mood is 'app type';
+comment on column label.size is 'app attribute';
 comment on domain price is 'app domain';
 comment on function twice is 'app function';
 comment on constraint purchase_pkey on purchase is 'app constraint';

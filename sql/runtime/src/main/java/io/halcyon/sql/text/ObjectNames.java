@@ -91,7 +91,7 @@ final class ObjectNames {
     List<Integer> found = own(text, session).stream().map(FunctionDescriptor::id).toList();
     found =
         found.isEmpty()
-            ? SupportFunctions.orCallable(name).stream().map(Function::id).toList()
+            ? withoutDescriptor(text, name, session).stream().map(Function::id).toList()
             : found;
     if (found.size() == 1) {
       return (long) found.getFirst();
@@ -105,6 +105,16 @@ final class ObjectNames {
   private static List<FunctionDescriptor> own(String name, SessionContext session) {
     CatalogView seen = session.services().lastCatalogView();
     return seen == null ? List.of() : seen.visibleUserFunctions(QuotedName.parts(name.strip()));
+  }
+
+  /// Returns the constructors of the user-defined range type that is `written`, or else the
+  /// built-in functions called `name`.
+  private static List<Function> withoutDescriptor(
+      String written, String name, SessionContext session) {
+    CatalogView seen = session.services().lastCatalogView();
+    List<Function> constructors =
+        seen == null ? List.of() : seen.rangeConstructors(QuotedName.parts(written.strip()));
+    return constructors.isEmpty() ? SupportFunctions.orCallable(name) : constructors;
   }
 
   /// Resolves `name(types)` to the OID of a function.
@@ -128,7 +138,7 @@ final class ObjectNames {
         return (long) function.id();
       }
     }
-    for (Function function : SupportFunctions.orCallable(name)) {
+    for (Function function : withoutDescriptor(parts.group(1), name, session)) {
       if (function.arguments().stream().map(type -> (long) type.oid()).toList().equals(arguments)) {
         return (long) function.id();
       }

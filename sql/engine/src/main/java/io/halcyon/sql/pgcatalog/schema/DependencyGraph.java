@@ -52,6 +52,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
@@ -152,9 +153,10 @@ public final class DependencyGraph {
       case CompositeDescriptor type -> {
         add(RELATION.at(type.relationId()), TYPE.at(type.id()), INTERNAL);
         for (TypeDetails.Field field : catalog.type(type.id()).fields()) {
-          needs(
-              ObjectAddress.ofColumn(type.relationId(), field.number()),
-              TYPE.at(field.type().declaredOid()));
+          ObjectAddress column = ObjectAddress.ofColumn(type.relationId(), field.number());
+          needs(column, TYPE.at(field.type().declaredOid()));
+          collatedBy(
+              column, type.attributes().get(type.numbers().indexOf(field.number())).collation());
         }
       }
       case RangeDescriptor range -> range(range);
@@ -183,6 +185,7 @@ public final class DependencyGraph {
           if (extension == Extension.EARTHDISTANCE) {
             needs(own, EXTENSION.at(Extension.CUBE.oid()));
             add(TYPE.at(Types.EARTH.declaredOid()), own, MEMBER);
+            add(TYPE.at(DomainDescriptor.arrayOf(Types.EARTH.declaredOid())), own, MEMBER);
           }
           for (SqlType type :
               Lists.filter(
@@ -267,7 +270,11 @@ public final class DependencyGraph {
     collatedBy(own, range.collation());
     add(TYPE.at(range.multirangeId()), own, INTERNAL);
     for (Function constructor : range.constructors(catalog)) {
-      add(FUNCTION.at(constructor.id()), TYPE.at(constructor.result().oid()), INTERNAL);
+      ObjectAddress function = FUNCTION.at(constructor.id());
+      int result = constructor.result().oid();
+      add(function, TYPE.at(result), INTERNAL);
+      needs(function, SCHEMA.at(Objects.requireNonNull(catalog.definitionOf(result)).schema()));
+      constructor.arguments().forEach(argument -> needs(function, TYPE.at(argument.oid())));
     }
   }
 

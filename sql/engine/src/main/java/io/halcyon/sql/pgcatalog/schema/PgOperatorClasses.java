@@ -72,8 +72,8 @@ final class PgOperatorClasses {
         if (!Lists.any(
             all,
             each -> each.method() == method && each.type() == ordered.type() && each.isDefault())) {
-          addOfExtension(
-              all, method, (method == GIST ? "gist_" : "") + ordered.name(), ordered.type(), true);
+          String name = method == GIST ? gistName(ordered) : ordered.name();
+          addOfExtension(all, method, name, ordered.type(), true);
         }
       }
     }
@@ -106,6 +106,14 @@ final class PgOperatorClasses {
       }
     }
     return List.copyOf(all);
+  }
+
+  private static String gistName(Entry ordered) {
+    return GistClass.ALL.stream()
+        .filter(each -> each.isDefault() && each.input().oid() == ordered.type())
+        .map(GistClass::name)
+        .findFirst()
+        .orElse("gist_" + ordered.name());
   }
 
   private static void addOfExtension(
