@@ -27,9 +27,18 @@ import java.util.stream.IntStream;
 final class Grammar {
   /// All that there are.
   static final List<String> NAMES =
-      List.of("scopes", "effects", "overloads", "lists", "groups", "collations", "drops");
+      List.of(
+          "scopes",
+          "effects",
+          "overloads",
+          "lists",
+          "groups",
+          "collations",
+          "drops",
+          "types",
+          "containers");
 
-  private static final Pattern RULE = Pattern.compile("<([a-z-]+)(\\*?)>");
+  private static final Pattern RULE = Pattern.compile("<([a-z][a-z-]*)(\\*?)>");
   private static final int REPEATS_MAX = 400;
 
   private final Map<String, List<String>> rules = new HashMap<>();
