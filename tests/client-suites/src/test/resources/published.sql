@@ -1,4 +1,5 @@
 -- Publications, replica identities and the less common scalar types, for DumpIT.
+ALTER SCHEMA public OWNER TO halcyon;
 CREATE SCHEMA depot;
 CREATE TABLE depot.shelf (mask varbit PRIMARY KEY, rent money, reader macaddr, wide macaddr8, place point, label xml);
 CREATE INDEX ON depot.shelf USING gist (place);

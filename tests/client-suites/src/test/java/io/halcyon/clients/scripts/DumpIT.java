@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `pg_dump` and `pg_restore`, between clusters of their own: a dump is of a whole database.
+/// `pg_dump` and `pg_restore`, between two clusters, and between a cluster and PostgreSQL.
 @Tag("environment")
 class DumpIT {
   private static final Path SCHEMA = Path.of("src", "test", "resources", "dumped.sql");
@@ -41,6 +43,26 @@ class DumpIT {
 
   private static final String VIEWS =
       "table starred; table a_over; table of_renamed; table a_doubled; table grouped order by id";
+
+  @TempDir static Path files;
+  @TempDir static Path data;
+
+  // The tests with PostgreSQL share these servers, and make databases of their own.
+  private static EmbeddedCluster shared;
+  private static LocalPostgres postgres;
+
+  @BeforeAll
+  static void startServers() throws IOException {
+    shared = start();
+    postgres = LocalPostgres.start(data);
+  }
+
+  @AfterAll
+  static void stopServers() {
+    try (var _ = shared) {
+      postgres.close();
+    }
+  }
 
   @Test
   void whatIsRestoredIsWhatWasDumped(@TempDir Path directory) throws IOException {
@@ -103,159 +125,145 @@ class DumpIT {
   }
 
   @Test
-  void aDumpRestoresIntoPostgresqlAndMeansTheSameThere(@TempDir Path directory, @TempDir Path data)
-      throws IOException {
-    try (EmbeddedCluster cluster = start();
-        LocalPostgres postgres = LocalPostgres.start(data)) {
-      String source = cluster.routerPostgresAddress();
-      String target = postgres.address();
-      run(target, "createdb", "--maintenance-db=postgres", "halcyon");
-      script(source, SCHEMA.resolveSibling("leaving.sql"));
-      Path dump = Files.writeString(directory.resolve("leaving"), run(source, "pg_dump"));
-      script(target, dump);
-      run(source, "createdb", "back");
-      run(source, "psql", "-X", "--set=ON_ERROR_STOP=1", "--dbname=back", "--file=" + dump);
-      assertThat(unguarded(run(source, "pg_dump", "back")))
-          .isEqualTo(unguarded(Files.readString(dump)));
+  void aDumpRestoresIntoPostgresqlAndMeansTheSameThere() throws IOException {
+    Database source = ours("leaving");
+    Database target = theirs("leaving");
+    source.script(SCHEMA.resolveSibling("leaving.sql"));
+    Path dump = source.dump();
+    target.script(dump);
+    Database back = ours("back");
+    back.script(dump);
+    assertThat(unguarded(back.run("pg_dump"))).isEqualTo(unguarded(Files.readString(dump)));
 
-      Path questions = SCHEMA.resolveSibling("left.sql");
-      assertThat(script(target, questions))
-          .isEqualTo(script(source, questions))
-          .contains("btree_gin|public", "btree_gist|public", "pg_trgm|public", "uuid-ossp|ext");
+    Path questions = SCHEMA.resolveSibling("left.sql");
+    assertThat(target.script(questions))
+        .isEqualTo(source.script(questions))
+        .contains("btree_gin|public", "btree_gist|public", "pg_trgm|public", "uuid-ossp|ext");
 
-      run(source, "createdb", "other");
-      run(target, "createdb", "other");
-      run(source, "psql", "-X", "--set=ON_ERROR_STOP=1", "--dbname=other", "--file=" + SCHEMA);
-      run(target, "psql", "-X", "--command=create role dump_owner; create role \"dump reader\"");
-      String archive = directory.resolve("other").toString();
-      run(source, "pg_dump", "--format=custom", "--file=" + archive, "other");
-      run(target, "pg_restore", "--exit-on-error", "--dbname=other", archive);
-      assertThat(run(target, "psql", "-X", "--dbname=other", "--command=" + VIEWS))
-          .isEqualTo(run(source, "psql", "-X", "--dbname=other", "--command=" + VIEWS));
+    Database other = ours("other");
+    Database restored = theirs("other");
+    other.script(SCHEMA);
+    restored.psql("create role dump_owner; create role \"dump reader\"");
+    String archive = files.resolve("other").toString();
+    other.run("pg_dump", "--format=custom", "--file=" + archive);
+    restored.run("pg_restore", "--exit-on-error", "--dbname=other", archive);
+    assertThat(restored.psql(VIEWS)).isEqualTo(other.psql(VIEWS));
+  }
+
+  @Test
+  void aPartitionedSchemaComesFromPostgresqlAndGoesBack() throws IOException {
+    RoundTrip trip = roundTrip("partitioned");
+
+    trip.assertSameContents();
+    assertThat(trip.ours().psql("\\d+ event_new"))
+        .contains(
+            "Partition of: event FOR VALUES FROM (",
+            "Partition key: LIST (region)",
+            "Partitions: event_eu FOR VALUES IN ('eu', 'l''autre')");
+    trip.assertSameDump("--schema-only");
+  }
+
+  @Test
+  void aSchemaWithUserTypesAndExtensionsComesFromPostgresqlAndGoesBack() throws IOException {
+    RoundTrip trip = roundTrip("extended");
+
+    trip.assertSameContents();
+    for (String refused :
+        List.of(
+            "create table special_item () inherits (item)",
+            "create rule quiet as on insert to item do instead nothing",
+            "select lo_create(0)",
+            "create function native(int) returns int language c as 'library', 'symbol'",
+            "create extension postgis",
+            "create extension pgstattuple")) {
+      String said =
+          trip.ours()
+              .run("psql", "-X", "--command=" + refused, "--command=\\echo :LAST_ERROR_SQLSTATE");
+      assertThat(said.lines()).as(refused).last().isEqualTo("0A000");
     }
   }
 
   @Test
-  void aPartitionedSchemaComesFromPostgresqlAndGoesBack(@TempDir Path directory, @TempDir Path data)
-      throws IOException {
-    try (EmbeddedCluster cluster = start();
-        LocalPostgres postgres = LocalPostgres.start(data)) {
-      String ours = cluster.routerPostgresAddress();
-      String theirs = postgres.address();
-      Path contents = SCHEMA.resolveSibling("partitioned-contents.sql");
-      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
-      script(theirs, SCHEMA.resolveSibling("partitioned.sql"));
-      String expected = script(theirs, contents);
-      String definitions = run(theirs, "pg_dump", "--schema-only");
+  void publicationsAndScalarTypesComeFromPostgresqlAndGoBack() throws IOException {
+    RoundTrip trip = roundTrip("published");
 
-      script(ours, Files.writeString(directory.resolve("there"), run(theirs, "pg_dump")));
-      assertThat(script(ours, contents)).isEqualTo(expected);
-      assertThat(psql(cluster, "\\d+ event_new"))
-          .contains(
-              "Partition of: event FOR VALUES FROM (",
-              "Partition key: LIST (region)",
-              "Partitions: event_eu FOR VALUES IN ('eu', 'l''autre')");
-
-      run(theirs, "dropdb", "--maintenance-db=postgres", "halcyon");
-      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
-      script(theirs, Files.writeString(directory.resolve("back"), run(ours, "pg_dump")));
-      assertThat(script(theirs, contents)).isEqualTo(expected);
-      assertThat(unguarded(run(theirs, "pg_dump", "--schema-only")))
-          .isEqualTo(unguarded(definitions));
+    for (String command : List.of("\\dRp+", "\\d parcel", "\\d depot.shelf")) {
+      assertThat(trip.ours().psql(command)).isEqualTo(trip.original().psql(command));
     }
+    trip.assertSameDump("--format=plain");
   }
 
   @Test
-  void aSchemaWithUserTypesAndExtensionsComesFromPostgresqlAndGoesBack(
-      @TempDir Path directory, @TempDir Path data) throws IOException {
-    try (EmbeddedCluster cluster = start();
-        LocalPostgres postgres = LocalPostgres.start(data)) {
-      String ours = cluster.routerPostgresAddress();
-      String theirs = postgres.address();
-      Path contents = SCHEMA.resolveSibling("extended-contents.sql");
-      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
-      script(theirs, SCHEMA.resolveSibling("extended.sql"));
-      String expected = script(theirs, contents);
+  void operatorsCastsAndSearchConfigurationsComeFromPostgresqlAndGoBack() throws IOException {
+    roundTrip("custom-objects").assertSameContents();
+  }
 
-      script(ours, Files.writeString(directory.resolve("there"), run(theirs, "pg_dump")));
-      assertThat(script(ours, contents)).isEqualTo(expected);
+  /// A database of PostgreSQL, its restored dump in Halcyon, and that one's in PostgreSQL.
+  private record RoundTrip(Database original, Database ours, Database back) {
+    void assertSameContents() {
+      Path contents = SCHEMA.resolveSibling(original.name() + "-contents.sql");
+      String expected = original.script(contents);
+      assertThat(ours.script(contents)).as("in Halcyon").isEqualTo(expected);
+      assertThat(back.script(contents)).as("back in PostgreSQL").isEqualTo(expected);
+    }
 
-      run(theirs, "dropdb", "--maintenance-db=postgres", "halcyon");
-      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
-      script(theirs, Files.writeString(directory.resolve("back"), run(ours, "pg_dump")));
-      assertThat(script(theirs, contents)).isEqualTo(expected);
-
-      for (String refused :
-          List.of(
-              "create table special_item () inherits (item)",
-              "create rule quiet as on insert to item do instead nothing",
-              "select lo_create(0)",
-              "create function native(int) returns int language c as 'library', 'symbol'",
-              "create extension postgis",
-              "create extension pgstattuple")) {
-        assertThat(
-                run(
-                        ours,
-                        "psql",
-                        "-X",
-                        "--command=" + refused,
-                        "--command=\\echo :LAST_ERROR_SQLSTATE")
-                    .lines())
-            .as(refused)
-            .last()
-            .isEqualTo("0A000");
-      }
+    void assertSameDump(String option) {
+      assertThat(unguarded(back.run("pg_dump", option)))
+          .isEqualTo(unguarded(original.run("pg_dump", option)));
     }
   }
 
-  @Test
-  void publicationsAndScalarTypesComeFromPostgresqlAndGoBack(
-      @TempDir Path directory, @TempDir Path data) throws IOException {
-    try (EmbeddedCluster cluster = start();
-        LocalPostgres postgres = LocalPostgres.start(data)) {
-      String ours = cluster.routerPostgresAddress();
-      String theirs = postgres.address();
-      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
-      script(theirs, SCHEMA.resolveSibling("published.sql"));
-      String original = run(theirs, "pg_dump");
-
-      script(ours, Files.writeString(directory.resolve("there"), original));
-
-      for (String command : List.of("\\dRp+", "\\d parcel", "\\d depot.shelf")) {
-        assertThat(psql(cluster, command))
-            .isEqualTo(run(theirs, "psql", "-X", "--command=" + command));
-      }
-      run(theirs, "dropdb", "--maintenance-db=postgres", "halcyon");
-      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
-      script(theirs, Files.writeString(directory.resolve("back"), run(ours, "pg_dump")));
-      assertThat(unguarded(run(theirs, "pg_dump"))).isEqualTo(unguarded(original));
-    }
+  /// @param name of the file with the schema, without its extension
+  private static RoundTrip roundTrip(String name) throws IOException {
+    RoundTrip trip = new RoundTrip(theirs(name), ours(name), theirs(name + "-back"));
+    trip.original().script(SCHEMA.resolveSibling(name + ".sql"));
+    trip.ours().script(trip.original().dump());
+    trip.back().script(trip.ours().dump());
+    return trip;
   }
 
-  @Test
-  void operatorsCastsAndSearchConfigurationsComeFromPostgresqlAndGoBack(
-      @TempDir Path directory, @TempDir Path data) throws IOException {
-    try (EmbeddedCluster cluster = start();
-        LocalPostgres postgres = LocalPostgres.start(data)) {
-      String ours = cluster.routerPostgresAddress();
-      String theirs = postgres.address();
-      Path contents = SCHEMA.resolveSibling("custom-objects-contents.sql");
-      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
-      script(theirs, SCHEMA.resolveSibling("custom-objects.sql"));
-      String expected = script(theirs, contents);
-
-      script(ours, Files.writeString(directory.resolve("there"), run(theirs, "pg_dump")));
-      assertThat(script(ours, contents)).isEqualTo(expected);
-
-      run(theirs, "dropdb", "--maintenance-db=postgres", "halcyon");
-      run(theirs, "createdb", "--maintenance-db=postgres", "halcyon");
-      script(theirs, Files.writeString(directory.resolve("back"), run(ours, "pg_dump")));
-      assertThat(script(theirs, contents)).isEqualTo(expected);
-    }
+  private static Database ours(String name) {
+    return new Database(shared.routerPostgresAddress(), name).created();
   }
 
-  private static String script(String address, Path file) {
-    return run(address, "psql", "-X", "--no-align", "--set=ON_ERROR_STOP=1", "--file=" + file);
+  private static Database theirs(String name) {
+    return new Database(postgres.address(), name).created();
+  }
+
+  private record Database(String address, String name) {
+    Database created() {
+      run("createdb", "--maintenance-db=postgres", name);
+      return this;
+    }
+
+    Path dump() throws IOException {
+      return Files.writeString(Files.createTempFile(files, name, ".sql"), run("pg_dump"));
+    }
+
+    String script(Path file) {
+      return run("psql", "-X", "--no-align", "--set=ON_ERROR_STOP=1", "--file=" + file);
+    }
+
+    String psql(String statements) {
+      return run("psql", "-X", "--command=" + statements);
+    }
+
+    String run(String... command) {
+      int colon = address.lastIndexOf(':');
+      Map<String, String> environment =
+          Map.of(
+              "PGHOST",
+              address.substring(0, colon),
+              "PGPORT",
+              address.substring(colon + 1),
+              "PGUSER",
+              "halcyon",
+              "PGDATABASE",
+              name);
+      Command.Result result = Command.run(Path.of("."), environment, List.of(command));
+      assertThat(result.code()).as("%s says: %s", List.of(command), result.output()).isZero();
+      return result.output();
+    }
   }
 
   private static EmbeddedCluster start() throws IOException {
@@ -287,23 +295,6 @@ class DumpIT {
   }
 
   private static String run(EmbeddedCluster cluster, String... command) {
-    return run(cluster.routerPostgresAddress(), command);
-  }
-
-  private static String run(String address, String... command) {
-    int colon = address.lastIndexOf(':');
-    Map<String, String> environment =
-        Map.of(
-            "PGHOST",
-            address.substring(0, colon),
-            "PGPORT",
-            address.substring(colon + 1),
-            "PGUSER",
-            "halcyon",
-            "PGDATABASE",
-            "halcyon");
-    Command.Result result = Command.run(Path.of("."), environment, List.of(command));
-    assertThat(result.code()).as("%s says: %s", List.of(command), result.output()).isZero();
-    return result.output();
+    return new Database(cluster.routerPostgresAddress(), "halcyon").run(command);
   }
 }
