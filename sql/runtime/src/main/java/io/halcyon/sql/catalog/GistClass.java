@@ -37,6 +37,7 @@ public record GistClass(
     List<GistClass> all = new ArrayList<>();
     all.add(ordered("range_ops", Types.ANYRANGE, null));
     all.add(ordered("multirange_ops", Types.ANYMULTIRANGE, null));
+    all.add(new GistClass("inet_ops", Types.INET, false, null, OperatorClass.SCALAR, true));
     all.add(inverted("tsvector_ops", Types.TSVECTOR, true, null));
     all.add(inverted("gist_hstore_ops", Types.HSTORE, true, Extension.HSTORE));
     all.add(inverted("gist__int_ops", integers, true, Extension.INTARRAY));
@@ -87,7 +88,7 @@ public record GistClass(
   }
 
   public boolean accepts(SqlType type) {
-    return input.equals(inputFor(type));
+    return input.equals(inputFor(type)) || (input.equals(Types.INET) && type.equals(Types.CIDR));
   }
 
   private static SqlType inputFor(SqlType type) {

@@ -64,7 +64,7 @@ final class DeclaredClasses {
         as == IndexMethod.GIN && type.isNondeterministic(), "nondeterministic collations");
     Map<String, String> options = new HashMap<>();
     element.classOptions().forEach(option -> options.put(option.name(), OptionText.of(option)));
-    boolean implied = gist.isDefault() && gist.accepts(type) && options.isEmpty();
+    boolean implied = gist.equals(GistClass.find(null, type)) && options.isEmpty();
     return (as == IndexMethod.GIN ? part.inverted(gist.terms()) : part)
         .declaredAs(new DeclaredClass("gist", implied ? null : gist.name(), options, place));
   }

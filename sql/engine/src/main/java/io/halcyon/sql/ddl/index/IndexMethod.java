@@ -71,7 +71,9 @@ enum IndexMethod {
                                 .contains(typeOf(each, create, editor)))) {
               throw SqlError.unsupported(
                       "index method \"" + requested.sqlName() + "\"", create.at())
-                  .withHint("Supported access methods are btree, gin, hnsw and ivfflat.");
+                  .withHint(
+                      "Supported access methods are btree, gin, hnsw, ivfflat, and gist for most"
+                          + " scalars, ranges and the types of extensions.");
             }
             yield GIN;
           }
