@@ -163,8 +163,9 @@ public record CustomObjectEditor(CatalogEditor editor) {
     }
   }
 
-  /// @throws SqlError 42710 if another object of its kind has the same name and types
-  void requireFree(CustomObject object) {
+  /// @throws SqlError with the given state if another object of its kind has the same name and
+  ///   types
+  void requireFree(CustomObject object, String state) {
     CatalogSnapshot catalog = editor.snapshot();
     boolean taken =
         (object instanceof SearchDictionaryDescriptor
@@ -177,7 +178,7 @@ public record CustomObjectEditor(CatalogEditor editor) {
                         && other.systemTable().equals(object.systemTable())
                         && other.types().equals(object.types()));
     if (taken) {
-      throw new SqlError(SqlState.DUPLICATE_OBJECT, object.described(catalog) + " already exists");
+      throw new SqlError(state, object.described(catalog) + " already exists");
     }
   }
 
@@ -187,7 +188,7 @@ public record CustomObjectEditor(CatalogEditor editor) {
     editor.privilegeChecker().requireOwner(old.id());
     CustomObject moved =
         old.named(to == null ? old.namespace() : to.id(), newName == null ? old.name() : newName);
-    requireFree(moved);
+    requireFree(moved, SqlState.DUPLICATE_OBJECT);
     put(moved);
     return "ALTER " + object.kind().words();
   }

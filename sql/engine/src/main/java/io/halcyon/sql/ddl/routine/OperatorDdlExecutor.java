@@ -197,7 +197,7 @@ record OperatorDdlExecutor(CatalogEditor editor) {
               0,
               Hints.NONE,
               null);
-      new CustomObjectEditor(editor).requireFree(other);
+      new CustomObjectEditor(editor).requireFree(other, SqlState.DUPLICATE_OBJECT);
       new CustomObjectEditor(editor).put(other);
     } else if (other.id() == from.id()) {
       if (!commutator) {

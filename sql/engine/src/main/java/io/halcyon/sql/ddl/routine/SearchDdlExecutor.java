@@ -29,7 +29,8 @@ record SearchDdlExecutor(CatalogEditor editor) {
             ? dictionary(schema, name, create.options())
             : new SearchConfigurationDescriptor(
                 editor.newId(), schema, name, mappings(create.options()), null);
-    new CustomObjectEditor(editor).requireFree(created);
+    // PostgreSQL reports this state, and scripts catch it in place of IF NOT EXISTS.
+    new CustomObjectEditor(editor).requireFree(created, SqlState.UNIQUE_VIOLATION);
     editor.put(created);
     return "CREATE " + create.kind().words();
   }
