@@ -15,7 +15,8 @@ import java.util.concurrent.locks.ReentrantLock;
 final class SubscriptionWorkload implements Workload {
   private static final int SNAPSHOTS_PERCENT = 40;
 
-  private static final int SLOT_CHECKS_PERCENT = 3;
+  /// The share of snapshots that first replace a subscriber whose slot is lost.
+  private static final int SLOT_CHECKS_PERCENT = 10;
 
   /// How far the newest subscriber has come.
   private enum Stage {
@@ -81,15 +82,19 @@ final class SubscriptionWorkload implements Workload {
 
   @Override
   public OperationOutcome step(Client client) {
-    if (client.chance(SLOT_CHECKS_PERCENT)) {
-      return OperationOutcome.of(() -> keepSubscribed(ledger(client)));
-    }
-    return client.chance(SNAPSHOTS_PERCENT)
-        ? log.tell(
-            client,
-            actions ->
-                actions.add(SubscriberCheck.seen(ledger(client).subscriber(current).state())))
-        : append(client);
+    return client.chance(SNAPSHOTS_PERCENT) ? snapshot(client) : append(client);
+  }
+
+  private OperationOutcome snapshot(Client client) {
+    Ledger ledger = ledger(client);
+    return log.tell(
+        client,
+        actions -> {
+          if (client.chance(SLOT_CHECKS_PERCENT)) {
+            var _ = keepSubscribed(ledger);
+          }
+          actions.add(SubscriberCheck.seen(ledger.subscriber(current).state()));
+        });
   }
 
   private OperationOutcome append(Client client) {

@@ -3,7 +3,7 @@ package io.halcyon.verify.memory;
 import io.halcyon.checker.workloads.LedgerState;
 import io.halcyon.verify.database.Ledger;
 import io.halcyon.verify.database.Session;
-import io.halcyon.verify.database.Txn;
+import org.jspecify.annotations.Nullable;
 
 /// A ledger in one key, whose subscribers never lag. Each loses its slot after some transactions.
 record MemoryLedger(Session session) implements Ledger {
@@ -16,20 +16,19 @@ record MemoryLedger(Session session) implements Ledger {
   @Override
   public long append() {
     return session.transact(txn -> {
-      long next = head(txn) + 1;
+      long next = head(txn.get(HEAD)) + 1;
       txn.put(HEAD, Long.toString(next));
       return next;
     });
   }
 
-  private static long head(Txn txn) {
-    String head = txn.get(HEAD);
-    return head == null ? 0 : Long.parseLong(head);
+  private static long head(@Nullable String value) {
+    return value == null ? 0 : Long.parseLong(value);
   }
 
   @Override
   public LedgerState state() {
-    return session.transact(txn -> LedgerState.after(head(txn)));
+    return LedgerState.after(head(session.get(HEAD)));
   }
 
   @Override

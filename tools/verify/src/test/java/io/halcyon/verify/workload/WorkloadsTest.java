@@ -155,6 +155,7 @@ class WorkloadsTest {
         Arguments.of(WorkloadKind.BULK, Defect.STALE_READ),
         Arguments.of(WorkloadKind.BULK, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.STALE_READS, Defect.LOST_UPDATE),
+        Arguments.of(WorkloadKind.SUBSCRIPTION, Defect.STALE_READ),
         Arguments.of(WorkloadKind.JOBS, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.SCANS, Defect.STALE_READ));
   }
