@@ -28,12 +28,19 @@ final class ConfigOptions {
           "HALCYON_JAVA_OPTS",
           "HALCYON_CLASSPATH",
           "HALCYON_LOG_LEVEL",
+          "HALCYON_MIGRATE_SOURCE",
+          "HALCYON_MIGRATE_SOURCE_FROM_TARGET",
+          "HALCYON_MIGRATE_SOURCE_PASSWORD_FILE",
+          "HALCYON_MIGRATE_TARGET",
+          "HALCYON_MIGRATE_TARGET_FROM_SOURCE",
+          "HALCYON_MIGRATE_TARGET_PASSWORD_FILE",
           "HALCYON_PASSWORD",
           "HALCYON_QUIET",
           "HALCYON_TLS_CA",
           "HALCYON_TLS_CERT",
           "HALCYON_TLS_KEY",
-          "HALCYON_USER");
+          "HALCYON_USER",
+          "HALCYON_VERIFY_SOURCE");
 
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init") // set by picocli
