@@ -15,6 +15,8 @@ create index on orders (customer);
 alter table orders cluster on orders_customer_idx;
 create role shopkeeper;
 alter table orders owner to shopkeeper, enable row level security, force row level security;
+grant all on customers to shopkeeper;
+revoke truncate on customers from shopkeeper;
 create table "Odd one"."a ""log""" (line text, score float8);
 alter table "Odd one"."a ""log""" replica identity full;
 create table readings (sensor int, day date, primary key (sensor, day)) partition by range (day);

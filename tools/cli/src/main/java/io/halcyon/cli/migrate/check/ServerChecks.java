@@ -76,6 +76,15 @@ final class ServerChecks {
               "In Halcyon, let a role with CREATEROLE grant them."),
           new Rule(
               false,
+              """
+              select distinct 'role ' || coalesce(r.rolname, 'public')
+              from pg_class c, aclexplode(c.relacl) a left join pg_roles r on r.oid = a.grantee
+              where a.privilege_type = 'MAINTAIN' and a.grantee <> c.relowner
+              """,
+              "its privileges are copied without MAINTAIN, which Halcyon lacks",
+              "In Halcyon, analyze tables and refresh materialized views as their owner."),
+          new Rule(
+              false,
               "select 'max_slot_wal_keep_size'"
                   + " where current_setting('max_slot_wal_keep_size') <> '-1'",
               "the migration must begin again if its slot falls further behind than this",

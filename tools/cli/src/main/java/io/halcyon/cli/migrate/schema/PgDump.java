@@ -7,10 +7,12 @@ import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.sql.ScriptStatements;
+import io.halcyon.core.runtime.Lists;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -26,6 +28,9 @@ public record PgDump(String program) {
       Pattern.compile("-- Name: (.*); Type: ([A-Z ]+); Schema: (.*); Owner: .*");
   private static final Pattern OMITTED =
       Pattern.compile("SET default_.*|ALTER TABLE .* CLUSTER ON .*");
+  private static final Pattern PRIVILEGES =
+      Pattern.compile(
+          "(?:ALTER DEFAULT PRIVILEGES (?:\"[^\"]*\"|[^\"])*? )?(?:GRANT|REVOKE) ([A-Z,]+) ON ");
 
   /// Returns the objects in an order in which they can be created.
   ///
@@ -129,10 +134,26 @@ public record PgDump(String program) {
         }
       }
       if (!objects.isEmpty() && !OMITTED.matcher(statement.sql()).matches()) {
-        objects.getLast().statements().add(statement.sql());
+        withoutMaintain(statement.sql()).ifPresent(objects.getLast().statements()::add);
       }
     }
     objects.removeIf(object -> object.statements().isEmpty());
     return objects;
+  }
+
+  /// Removes the privilege that PostgreSQL has had since version 17, and Halcyon lacks.
+  private static Optional<String> withoutMaintain(String sql) {
+    Matcher list = PRIVILEGES.matcher(sql);
+    if (!list.lookingAt()) {
+      return Optional.of(sql);
+    }
+    List<String> others =
+        Lists.filter(List.of(list.group(1).split(",")), p -> !p.equals("MAINTAIN"));
+    return others.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            sql.substring(0, list.start(1))
+                + String.join(",", others)
+                + sql.substring(list.end(1)));
   }
 }
