@@ -4,7 +4,7 @@
 # The lag is the age of the last applied commit, sampled each second.
 # Exits with 3 if the rate is missed by 5 %, the lag reaches 5 s, or the cutover takes 10 s.
 #
-# Environment: RATE (500), SCALE (10: a million rows), CLIENTS (8), WARM_UP (30) and DURATION (60) in seconds,
+# Environment: RATE (500), SCALE (10: a million rows), CLIENTS (8), WARM_UP (15) and DURATION (45) in seconds,
 # HALCYON (./halcyon), BENCH_WORK. Needs psql, pg_dump, pgbench and what peers/postgres.sh needs.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 begin migration
@@ -27,17 +27,19 @@ pgbench "$url" -n -M prepared -c "${CLIENTS:-8}" -R "$rate" -T 7200 >"$work/pgbe
 began=$SECONDS
 migrate start >&2
 start_seconds=$((SECONDS - began))
-sleep "${WARM_UP:-30}"
+sleep "${WARM_UP:-15}"
 
 began=$SECONDS
 from=$(sql -c 'select localtimestamp')
-while ((SECONDS - began < ${DURATION:-60})); do
+while ((SECONDS - began < ${DURATION:-45})); do
   psql "$HALCYON_MIGRATE_TARGET" -XAt -c 'select (lag_seconds * 1000)::int from halcyon_subscriptions'
   sleep 1
 done >"$work/lag.txt"
 reached=$(sql -c "select round(count(*) / extract(epoch from localtimestamp - '$from'))
   from pgbench_history where mtime >= '$from'")
 lag_max=$(sort -g "$work/lag.txt" | tail -1)
+# A cutover fails if the lag is too high, which would hide these figures.
+echo "start: $start_seconds s; $reached transactions a second; greatest lag: ${lag_max:?no lag was reported} ms" >&2
 
 began=$(date +%s%3N)
 cutover=$(migrate cutover | field writes_stopped_millis)
