@@ -19,6 +19,7 @@ import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -72,11 +73,13 @@ class MigrateIT {
   }
 
   @Test
-  void theCheckListsEveryObstacleAndStartChangesNothing() {
+  void theCheckListsEveryObstacleAndChangesNothing() throws IOException {
     create(
         Version.NEWEST,
         "obstacles",
         """
+        set extension_control_path = %s; create extension postgis; reset extension_control_path;
+        create table places (id int primary key, outline geometry);
         create table parent (id int primary key); create table child () inherits (parent);
         create rule keep as on delete to parent do instead nothing; create extension pgstattuple;
         create function native(text) returns record as '$libdir/pgstattuple', 'pgstattuple' language c;
@@ -87,7 +90,8 @@ class MigrateIT {
         create table skewed_all partition of skewed default;
         insert into skewed select 1, generate_series(1, 2000);
         create table "To do" (done boolean, id int, primary key (done, id))
-        """);
+        """
+            .formatted(Sql.literal(mockPostgis().toString())));
 
     Run start = migrate("start");
 
@@ -95,6 +99,7 @@ class MigrateIT {
     assertThat(start.out())
         .contains("public.child: table: INHERITS", "public.child: it has no usable replica")
         .contains("public.parent keep: rule", "pgstattuple: extension", "public.native(text)")
+        .contains("postgis: extension", "public.places.outline: column of type public.geometry")
         .contains("large objects", "public.cache", "public.doubled: it has no usable replica")
         .contains("--shard-key public.skewed=kind,id", "--shard-key 'public.To do=done,id'");
     assertThat(query(Side.SOURCE, "select pubname from pg_publication")).isEmpty();
@@ -210,6 +215,15 @@ class MigrateIT {
     }
   }
 
+  /// Returns a directory from which PostgreSQL can install an extension with the name of PostGIS.
+  private static Path mockPostgis() throws IOException {
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Path files = Files.createDirectory(directory.resolve("extension"));
+    Files.writeString(files.resolve("postgis.control"), "default_version = '1'\n");
+    Files.writeString(files.resolve("postgis--1.sql"), "create domain geometry as bytea;\n");
+    return directory;
+  }
+
   private void interrupt(Side to, String step) {
     StepListener killer =
         new StepListener() {
@@ -288,7 +302,7 @@ class MigrateIT {
     words.addAll(arguments);
     words.addAll(List.of("--source", uri(Side.SOURCE)));
     words.addAll(List.of("--source-password-file", directory.resolve("password").toString()));
-    if (arguments.getFirst().equals("start")) {
+    if (List.of("check", "start").contains(arguments.getFirst())) {
       words.addAll(List.of("--pg-dump", postgres().program("pg_dump").toString()));
     }
     return Run.halcyon(words);
