@@ -263,6 +263,16 @@ class CollationsTest {
   }
 
   @Test
+  void compositeValuesAreEqualByTheCollationsOfTheirAttributes() {
+    sql.run(CASELESS + "; create type p as (w text collate ci); create table t (v p primary key)");
+    sql.run("insert into t values (row('Ab'))");
+
+    fails(sql, "insert into t values (row('aB'))", "23505");
+    assertThat(sql.run("select v from t where v = '(AB)'::p")).containsExactly("(Ab)");
+    assertThat(sql.run("select v from t union select '(ab)'::p")).hasSize(1);
+  }
+
+  @Test
   void whatWouldIgnoreACollationIsRefused() {
     sql.run(CASELESS + "; create table t (w text collate ci primary key)");
     for (String statement :
@@ -271,8 +281,7 @@ class CollationsTest {
             "select array_position('{a}', w) from t",
             "select width_bucket(w, '{a}'::text[]) from t",
             "create index on t using gin (w gin_trgm_ops)",
-            "create table u (w text references t)",
-            "create type p as (w text collate ci)")) {
+            "create table u (w text references t)")) {
       fails(sql, statement, "0A000");
     }
     fails(sql, "create collation bad (provider = icu, locale = '@colStrength=other')", "22023");
