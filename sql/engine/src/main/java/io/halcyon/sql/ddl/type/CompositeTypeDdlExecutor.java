@@ -152,9 +152,13 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
     TypeBinder.Typed typed = types.bind(type);
     SqlType collated = types.collated(typed.type(), collation);
     Collation own = null;
-    if (!collated.collatesLike(types.collated(typed.type(), null))) {
+    boolean reorders = !collated.collatesLike(types.collated(typed.type(), null));
+    // A dump needs the clause even if the order is the same here, but earlier formats lack it.
+    if (reorders
+        || (collation != null
+            && editor.storage().clusterVersion() >= CatalogVersionGate.LOGICAL_REPLICATION)) {
       own = new StoredCollations(editor.view(), editor.storage()).stored(collated).collation();
-      if (own == null) {
+      if (own == null && reorders) {
         throw SqlError.unsupported("overriding a domain's collation with the default", type.at());
       }
     }
