@@ -88,6 +88,15 @@ public final class RunningStatement implements AutoCloseable {
     }
   }
 
+  /// Takes the calling thread's statement out of the log and the latency metric, because it lasts
+  /// for as long as its client wants.
+  public static void markStream() {
+    RunningStatement statement = OF_THREAD.get();
+    if (statement != null) {
+      statement.log.forget(statement);
+    }
+  }
+
   /// Returns a timer for a lock wait of the calling thread's statement, if it has one.
   public static WaitTimer waitTimer(LockKind kind) {
     RunningStatement statement = OF_THREAD.get();

@@ -60,8 +60,14 @@ public final class StatementLog {
     return statement;
   }
 
-  void ended(RunningStatement statement, long nanos) {
+  void forget(RunningStatement statement) {
     running.remove(statement);
+  }
+
+  void ended(RunningStatement statement, long nanos) {
+    if (!running.remove(statement)) {
+      return;
+    }
     if (statement.executes()) {
       timed.accept(nanos);
     }

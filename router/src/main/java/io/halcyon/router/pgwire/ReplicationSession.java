@@ -1,6 +1,7 @@
 package io.halcyon.router.pgwire;
 
 import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.replication.ReplicationCommand;
 import io.halcyon.router.replication.ReplicationCommand.SnapshotAction;
 import io.halcyon.router.replication.ReplicationCommandParser;
@@ -163,6 +164,7 @@ final class ReplicationSession {
           SqlState.ACTIVE_SQL_TRANSACTION,
           "START_REPLICATION cannot run inside a transaction block");
     }
+    RunningStatement.markStream();
     CopyBoth stream = streams.get();
     lastStream = stream;
     try {

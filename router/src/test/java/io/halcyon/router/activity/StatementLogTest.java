@@ -6,6 +6,7 @@ import io.halcyon.core.testing.FakeClock;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.session.Identity;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,19 @@ class StatementLogTest {
     assertThat(log.slow().newestFirst().getFirst().what().nanos())
         .isEqualTo(
             Map.of(Phase.ROUTER, 1_000_000L, Phase.LOCK, 900_000_000L, Phase.WRITE, 99_000_000L));
+  }
+
+  @Test
+  void aStreamIsNeitherSlowNorTimed() {
+    List<Long> timed = new ArrayList<>();
+    StatementLog timing = new StatementLog(clock, Duration.ofSeconds(1), timed::add);
+    try (var _ = timing.begin(ANN, "START_REPLICATION")) {
+      RunningStatement.markStream();
+      clock.advanceMillis(60_000);
+      assertThat(timing.running()).isEmpty();
+    }
+    assertThat(timing.slow().newestFirst()).isEmpty();
+    assertThat(timed).isEmpty();
   }
 
   @Test
