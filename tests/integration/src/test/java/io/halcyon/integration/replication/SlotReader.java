@@ -108,8 +108,9 @@ final class SlotReader implements AutoCloseable {
     }
   }
 
+  /// Closes the socket without a last message, which fails if the router has disconnected.
   @Override
   public void close() throws SQLException {
-    session.close();
+    session.connection().abort(Runnable::run);
   }
 }
