@@ -54,7 +54,7 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
   private static final int NAME_CHARS_MAX = 63;
 
   /// Less than the lease of a slot that is being created.
-  private static final Duration CREATION_MAX = Duration.ofSeconds(45);
+  private static final Duration CLOSING_WAIT = Duration.ofSeconds(45);
 
   /// How long a slot with a live reader is awaited. A client that reconnects can be faster than the
   /// router that releases its slot.
@@ -175,9 +175,10 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
           watch.next(
               timestamp + 1,
               () -> {
-                if (clock.monotonicNanos() - begunNanos > CREATION_MAX.toNanos()) {
+                if (clock.monotonicNanos() - begunNanos > CLOSING_WAIT.toNanos()) {
                   throw new HalcyonException(
-                      new Failure.Unavailable("a new replication slot needs all shards"));
+                      new Failure.Unavailable(
+                          "setting the position of a replication slot needs all shards"));
                 }
               });
     }
@@ -235,8 +236,9 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
             "cannot advance replication slot to %s, minimum is %s"
                 .formatted(reached, held.confirmed()));
       }
-      held.confirm(reached);
       return translated(() -> {
+        awaitClosed(reached.timestamp(), clock.monotonicNanos());
+        held.confirm(reached);
         held.save();
         return reached;
       });

@@ -228,6 +228,19 @@ class ReplicationSlotsIT {
   }
 
   @Test
+  void advancingDoesNotSkipATransactionThatIsStillOpen() throws SQLException {
+    create("late");
+    try (PublisherSession writer = PublisherSession.open(url(second))) {
+      writer.run("begin", "insert into t values (32)");
+      sql.run("select pg_replication_slot_advance('late', pg_current_wal_lsn())");
+      writer.run("commit");
+    }
+    try (SlotReader reader = new SlotReader(url("halcyon"), "late", "p")) {
+      assertThat(reader.upTo(now())).containsExactly(List.of("I t N(32)"));
+    }
+  }
+
+  @Test
   void functionsPeekAtAndConsumeWholeTransactionsWithTheStreamsPositions() throws SQLException {
     create("polled");
     sql.run("insert into t values (50), (51)", "insert into t values (52)");
@@ -306,7 +319,8 @@ class ReplicationSlotsIT {
     assertThatThrownBy(() ->
             sql.run("select pg_logical_slot_peek_binary_changes('taken', null, null, 'binary')"))
         .hasMessageContaining("\"binary\" has no value");
-    assertThatThrownBy(() -> sql.run("select pg_logical_slot_get_binary_changes(null, null, null)"))
+    assertThatThrownBy(() ->
+            sql.run("select pg_logical_slot_get_binary_changes(null, null, null, 'binary', 'on')"))
         .hasMessageStartingWith("22004");
     assertThatThrownBy(() -> new SlotReader(url("halcyon"), "absent", "p"))
         .hasMessageContaining("slot \"absent\" does not exist");

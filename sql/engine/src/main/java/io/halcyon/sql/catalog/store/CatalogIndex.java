@@ -33,7 +33,7 @@ public enum CatalogIndex {
   SUBSCRIPTION_PROGRESS(31),
   SUBSCRIPTION_TABLES(32),
   SUBSCRIPTION_JOBS(33),
-  /// Contains no keys. A router deletes keys in it during warm-up, and watches it for a new slot.
+  /// Contains no keys. A router deletes keys in it during warm-up, and watches it for slots.
   SCRATCH(16),
   /// See `sql.table.scan.MovedRows`.
   MOVED_ROWS(17),
