@@ -86,7 +86,7 @@ public final class RecordedInputs {
     }
   }
 
-  /// Like {@link #preventReplay}, and the statement by itself is not run again either.
+  /// Like {@link #preventReplay}, and prevents the retry of an autocommit statement too.
   public void preventRetry(String reason) {
     preventReplay(reason);
     if (log != null) {
