@@ -28,7 +28,7 @@ class SubscriptionFailoverIT {
       "create table counter (id int primary key, n int); create table history (n int);"
           + " create table document (id int primary key, body text, version int)";
   private static final String STATE =
-      "select (select sum(n) from counter) || ' ' || (select count(*) from history)";
+      "select (select sum(n) from counter where id <= 7) || ' ' || (select count(*) from history)";
   private static final List<String> VIEWS =
       List.of(
           "pg_subscription",
@@ -54,6 +54,7 @@ class SubscriptionFailoverIT {
       subscribe(source, cluster);
       write(source);
       awaitState(cluster, "500 500");
+      assertThat(run(cluster, "select count(*) from counter")).isEqualTo("110000");
       followALargeTransactionBesideLocalWrites(source, cluster);
       skipAConflict(source, cluster);
       for (String view : VIEWS) {
@@ -63,22 +64,26 @@ class SubscriptionFailoverIT {
             .doesNotContain("secret");
       }
 
+      // Each loss finds the job running, with transactions to apply.
       write(source);
       cluster.stopRouter();
       cluster.startRouter();
+      awaitState(cluster, "1501 1500");
       write(source);
       cluster.node(1).kill();
+      awaitState(cluster, "2001 2000");
+      write(source);
       source.kill();
       source.restart();
       write(source);
-      awaitState(cluster, "2501 2500");
+      awaitState(cluster, "3001 3000");
 
       String end = source.query("postgres", "select pg_current_wal_lsn()").getFirst();
       String confirmed =
           "select confirmed_flush_lsn >= '%s' from pg_replication_slots".formatted(end);
       Eventually.holds(
           "the slot advances", () -> source.query("postgres", confirmed).equals(List.of("t")));
-      assertThat(run(cluster, STATE)).isEqualTo("2501 2500");
+      assertThat(run(cluster, STATE)).isEqualTo("3001 3000");
       var _ = run(cluster, "drop subscription s");
       assertThat(source.query("postgres", confirmed)).isEmpty();
       assertThat(log.texts())
