@@ -145,7 +145,7 @@ class RecordedFormatIT {
       ints = {
         ClusterVersions.OWNERS_PRIVILEGES,
         ClusterVersions.PLACEMENT,
-        ClusterVersions.INTENT_BATCHES
+        ClusterVersions.LOGICAL_REPLICATION
       })
   void dataOfAReleaseIsReadAndWritten(int level) throws IOException {
     readAndWrite(level);
@@ -165,7 +165,8 @@ class RecordedFormatIT {
         ClusterVersions.ROW_LOCK_MODES,
         ClusterVersions.FAULT_ISOLATION,
         ClusterVersions.SPLITS,
-        ClusterVersions.PARTITIONS
+        ClusterVersions.PARTITIONS,
+        ClusterVersions.INTENT_BATCHES
       })
   void dataOfAnotherVersionIsReadAndWritten(int level) throws IOException {
     readAndWrite(level);
@@ -245,9 +246,14 @@ class RecordedFormatIT {
         refusedUntilFinalized(sql, LevelFifteen.DEFINITIONS.toArray(String[]::new));
         LevelFifteen.historyIsRefused(cluster);
       }
-      if (level < ClusterVersions.INTENT_BATCHES) {
+      if (level < ClusterVersions.LOGICAL_REPLICATION) {
+        refusedUntilFinalized(sql, LevelSeventeen.DEFINITIONS.toArray(String[]::new));
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
+        LevelSeventeen.write(sql);
+      }
+      LevelSeventeen.read(sql);
+      if (level < ClusterVersions.INTENT_BATCHES) {
         LevelSixteen.write(sql);
       }
       LevelSixteen.read(sql);
@@ -583,6 +589,7 @@ class RecordedFormatIT {
     LevelFourteen.write(sql);
     writeLevelThirteen(cluster);
     LevelFifteen.write(cluster);
+    LevelSeventeen.write(sql);
     LevelSixteen.write(sql);
   }
 
