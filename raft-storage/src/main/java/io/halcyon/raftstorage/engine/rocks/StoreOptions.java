@@ -145,7 +145,7 @@ public final class StoreOptions implements AutoCloseable {
       ColumnFamily family, long writeBuffer, RocksResources resources) {
     boolean small = family.access() == ColumnFamily.Access.SMALL;
     long memtableBytes = resources.settings().shardWriteBufferBytes();
-    ColumnFamilyOptions options = compactedOnDeletion(family, byName(family));
+    ColumnFamilyOptions options = withFactories(family, byName(family));
     options
         .setWriteBufferSize(writeBuffer)
         // Small arena blocks: eight families of several shards share one memtable budget.
@@ -158,8 +158,7 @@ public final class StoreOptions implements AutoCloseable {
         .setLevelCompactionDynamicLevelBytes(true)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setTableFormatConfig(table(family, resources));
-    options.setCompactionFilterFactory(ThreadCompactionFilter.factory());
-    // With a filter, RocksDB would by default rewrite every file after 30 days.
+    // With a compaction filter, RocksDB would by default rewrite every file after 30 days.
     options.setPeriodicCompactionSeconds(0);
     if (family.access() == ColumnFamily.Access.POINT) {
       // Each write looks up its own request id, which is normally absent. The filter skips the
@@ -214,9 +213,9 @@ public final class StoreOptions implements AutoCloseable {
         "RocksDB does not know an option");
   }
 
-  /// Adds the family's rule for compacting files with many deletions. Its factory can be set on
-  /// {@link Options} only, from which family options are copied.
-  private ColumnFamilyOptions compactedOnDeletion(ColumnFamily family, ColumnFamilyOptions base) {
+  /// Adds the compaction filter, and the family's rule for compacting files with many deletions.
+  /// Their factories can be set on {@link Options} only, from which family options are copied.
+  private ColumnFamilyOptions withFactories(ColumnFamily family, ColumnFamilyOptions base) {
     TablePropertiesCollectorFactory factory =
         switch (family) {
           case NEWEST, EXPIRY, INTENTS ->
@@ -228,11 +227,11 @@ public final class StoreOptions implements AutoCloseable {
                   DELETION_WINDOW, 1, 0);
           case META, HISTORY, TXNS, OUTCOMES, REMEMBERED -> null;
         };
-    if (factory == null) {
-      return base;
-    }
     Options options = own(new Options(database, own(base)));
-    options.setTablePropertiesCollectorFactory(List.of(own(factory)));
+    ThreadCompactionFilter.install(options);
+    if (factory != null) {
+      options.setTablePropertiesCollectorFactory(List.of(own(factory)));
+    }
     return new ColumnFamilyOptions(options);
   }
 
