@@ -96,7 +96,7 @@ final class ServerProcess {
             .unstarted(() -> {
               log.atInfo().log("shutting down");
               if (!shutdown.run()) {
-                Runtime.getRuntime().halt(FAILED);
+                ImmediateExit.with(FAILED);
               }
               log.atInfo().log("bye");
               // A JVM that exits on a signal has a non-zero exit code, but this shutdown was
@@ -120,6 +120,7 @@ final class ServerProcess {
       }
       if (removed) {
         var _ = shutdown.run();
+        ImmediateExit.with(FAILED);
       }
       return FAILED;
     }
