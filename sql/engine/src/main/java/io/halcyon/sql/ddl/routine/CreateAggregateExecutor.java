@@ -5,7 +5,6 @@ import static io.halcyon.sql.ddl.routine.FunctionChecks.invalid;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.FunctionParameter;
 import io.halcyon.sql.ast.Option;
-import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.TypeBinder;
@@ -163,21 +162,7 @@ public final class CreateAggregateExecutor {
     if (given == null) {
       throw invalid("aggregate %s must be specified".formatted(option));
     }
-    return switch (given.value()) {
-      case Option.TypeValue(TypeName name) -> name;
-      case Option.Text(String name) ->
-          new TypeName(
-              given.at(),
-              false,
-              new QualifiedName(given.at(), List.of(name)),
-              false,
-              List.of(),
-              null,
-              List.of());
-      case null, default ->
-          throw new SqlError(
-              SqlState.SYNTAX_ERROR, "argument of %s must be a name".formatted(option), given.at());
-    };
+    return OptionText.name(given);
   }
 
   private @Nullable String text(String option) {

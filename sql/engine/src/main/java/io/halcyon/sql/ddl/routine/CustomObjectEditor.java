@@ -4,9 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
-import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.QualifiedName;
-import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.Descriptor;
@@ -19,7 +17,6 @@ import io.halcyon.sql.catalog.SearchDictionaryDescriptor;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.ddl.dependency.StoredMeaning;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
-import io.halcyon.sql.ddl.edit.OptionText;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
@@ -79,27 +76,6 @@ public record CustomObjectEditor(CatalogEditor editor) {
 
   static SqlError builtIn(String described) {
     return SqlError.unsupported("changing the built-in " + described);
-  }
-
-  /// Returns an option's value as the name of a type or another object.
-  static TypeName name(Option option) {
-    return switch (option.value()) {
-      case Option.TypeValue(TypeName name) -> name;
-      case Option.Text _, Option.Reserved _, Option.Word _ ->
-          new TypeName(
-              option.at(),
-              false,
-              new QualifiedName(option.at(), List.of(OptionText.of(option))),
-              false,
-              List.of(),
-              null,
-              List.of());
-      case null, default ->
-          throw new SqlError(
-              SqlState.SYNTAX_ERROR,
-              "argument of %s must be a name".formatted(option.name()),
-              option.at());
-    };
   }
 
   /// Returns the function that an operator or a cast is to call.

@@ -51,7 +51,7 @@ record OperatorDdlExecutor(CatalogEditor editor) {
     List<SqlType> types =
         Stream.of("leftarg", "rightarg")
             .flatMap(name -> Stream.ofNullable(options.get(name)))
-            .map(each -> type(CustomObjectEditor.name(each)))
+            .map(each -> type(OptionText.name(each)))
             .toList();
     if (types.isEmpty()) {
       throw invalid("operator argument types must be specified");
@@ -61,7 +61,7 @@ record OperatorDdlExecutor(CatalogEditor editor) {
           .withDetail("Postfix operators are not supported.");
     }
     CustomObjectEditor objects = new CustomObjectEditor(editor);
-    Function function = objects.function(CustomObjectEditor.name(named).name(), types);
+    Function function = objects.function(OptionText.name(named).name(), types);
     int left = types.size() == 1 ? 0 : types.getFirst().declaredOid();
     int right = types.getLast().declaredOid();
     String symbol = create.name().symbol();
@@ -124,7 +124,7 @@ record OperatorDdlExecutor(CatalogEditor editor) {
     if (option == null || option.value() == null || option.value() instanceof Option.Word) {
       return 0;
     }
-    String name = CustomObjectEditor.name(option).name().last();
+    String name = OptionText.name(option).name().last();
     return SupportFunctions.orCallable(name).stream()
         .filter(each -> each.arguments().size() == arguments && each.result().equals(Types.FLOAT8))
         .findAny()

@@ -44,7 +44,7 @@ record SearchDdlExecutor(CatalogEditor editor) {
             SqlState.SYNTAX_ERROR,
             "text search configuration parameter \"%s\" not recognized".formatted(each.name()));
       }
-      QualifiedName name = CustomObjectEditor.name(each).name();
+      QualifiedName name = OptionText.name(each).name();
       if (each.name().equals("copy")) {
         copied =
             new CustomObjectEditor(editor)
@@ -73,7 +73,7 @@ record SearchDdlExecutor(CatalogEditor editor) {
     List<Dictionary.Parameter> parameters = new ArrayList<>();
     for (Option each : options) {
       if (each.name().equals("template")) {
-        template = template(CustomObjectEditor.name(each).name());
+        template = template(OptionText.name(each).name());
       } else {
         parameters.add(new Dictionary.Parameter(each.name(), OptionText.of(each)));
       }

@@ -16,6 +16,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ColumnRules;
+import io.halcyon.sql.ddl.edit.OptionText;
 import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -94,29 +95,11 @@ public record RangeDdlExecutor(CatalogEditor editor) {
         throw new SqlError(
             SqlState.SYNTAX_ERROR, "type attribute \"%s\" not recognized".formatted(option.name()));
       }
-      if (options.put(option.name(), value(option)) != null) {
+      if (options.put(option.name(), OptionText.name(option)) != null) {
         throw new SqlError(SqlState.SYNTAX_ERROR, "conflicting or redundant options", option.at());
       }
     }
     return options;
-  }
-
-  private static TypeName value(Option option) {
-    return switch (option.value()) {
-      case Option.TypeValue(TypeName type) -> type;
-      case Option.Text(String text) ->
-          new TypeName(
-              option.at(),
-              false,
-              new QualifiedName(option.at(), List.of(text)),
-              false,
-              List.of(),
-              null,
-              List.of());
-      case null, default ->
-          throw new SqlError(
-              SqlState.SYNTAX_ERROR, "argument of %s must be a name".formatted(option.name()));
-    };
   }
 
   private SqlType subtype(@Nullable TypeName name, @Nullable TypeName collation) {
