@@ -1,5 +1,7 @@
 package io.halcyon.cli.migrate;
 
+import io.halcyon.cli.input.InvalidInputException;
+import io.halcyon.cli.input.TextInput;
 import io.halcyon.cli.migrate.database.Address;
 import io.halcyon.cli.migrate.database.Addresses;
 import io.halcyon.cli.migrate.database.Side;
@@ -9,6 +11,7 @@ import io.halcyon.cli.output.Terminal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -121,10 +124,14 @@ final class MigrationOptions {
     if (file.isEmpty()) {
       return address.withStoredPassword();
     }
-    try {
-      return address.withPassword(Files.readString(Path.of(file)).lines().findFirst().orElse(""));
+    String option = "--%s-password-file".formatted(address.side().key());
+    try (var text = new TextInput(Files.newInputStream(Path.of(file)))) {
+      return address.withPassword(Objects.requireNonNullElse(text.readLine(), ""));
+    } catch (InvalidInputException _) {
+      // Its message would show bytes of the password.
+      throw wrong("%s: %s is not a line of text in UTF-8".formatted(option, file));
     } catch (IOException e) {
-      throw wrong("--%s-password-file: cannot read %s".formatted(address.side().key(), file));
+      throw wrong("%s: cannot read %s".formatted(option, file));
     }
   }
 
