@@ -38,6 +38,8 @@ class ClusterChaosTest {
   private static final int NODES = 3;
   private static final int ROUTERS = 2;
   private static final int SHARDS = 3;
+  private static final int LAST_EVENTS = 4;
+  private static final int EVENT_CHARS_MAX = 160;
 
   /// So few that a node which was away often needs a checkpoint.
   private static final int LOG_ENTRIES = 20;
@@ -165,7 +167,9 @@ class ClusterChaosTest {
 
     RunFiles.write(report.verification(), Map.of(), report::addTo, directory);
     System.out.println(describe(report));
-    assertThat(report.problems()).as(describe(report) + directory).isEmpty();
+    assertThat(report.problems())
+        .as(describe(report) + lastEvents(directory) + directory)
+        .isEmpty();
     assertThat(report.replicas().summary()).startsWith("equal");
     if (brief.contains(NemesisKind.READ_ERROR) && seconds == 0) {
       assertThat(serverLogs(directory))
@@ -208,6 +212,24 @@ class ClusterChaosTest {
     for (int node = 1; node <= NODES; node++) {
       text.append(
           Files.readString(directory.resolve("n" + node + ".log"), StandardCharsets.ISO_8859_1));
+    }
+    return text.toString();
+  }
+
+  /// Returns the end of each node's log, because a build server may keep no files.
+  private static String lastEvents(Path directory) throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (int node = 1; node <= NODES; node++) {
+      String name = "n" + node + ".log";
+      // Without stack traces, but with the first line of a thread dump.
+      List<String> events =
+          Files.readAllLines(directory.resolve(name), StandardCharsets.ISO_8859_1).stream()
+              .filter(line -> line.matches("[0-9]{4}-.*"))
+              .map(line -> line.substring(0, Math.min(line.length(), EVENT_CHARS_MAX)))
+              .toList();
+      events
+          .subList(Math.max(0, events.size() - LAST_EVENTS), events.size())
+          .forEach(event -> text.append(name).append(": ").append(event).append('\n'));
     }
     return text.toString();
   }
