@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,42 +20,23 @@ import org.junit.jupiter.api.Test;
 class ManySeedsTest {
   private record Variant(String name, LongFunction<Optional<String>> violation) {}
 
-  private interface TxnRun {
-    TxnSimulation.Result run(long seed, Set<TxnMutation> mutations, boolean tracing);
-  }
-
   private static final List<Variant> VARIANTS =
-      List.of(
-          new Variant("single keys", seed -> Simulation.run(seed).violation()),
-          new Variant(
-              "aggregated floor", seed -> Simulation.run(seed, FloorMode.AGGREGATED).violation()),
-          new Variant(
-              "groups and ingestion",
-              seed -> {
-                var _ = new GroupSimulation(seed, null).run();
-                var _ = new IngestionSimulation(seed, IngestionSimulation.Mutant.NONE).run();
-                return Optional.empty();
-              }),
-          txn("transactions", TxnSimulation::run),
-          txn(
-              "moving",
-              (seed, mutations, tracing) -> TxnSimulation.run(seed, mutations, true, tracing)),
-          txn("abandoning", TxnSimulation::runAbandoning),
-          txn("spilling", TxnSimulation::runSpilling),
-          txn("batching", TxnSimulation::runBatching),
-          txn("inserting", TxnSimulation::runInserting),
-          txn("holding", TxnSimulation::runHolding),
-          txn("sequence", TxnSimulation::runSequence),
-          txn("locking", TxnSimulation::runLocking),
-          txn("locking keys", TxnSimulation::runLockingKeys),
-          txn("handing over", TxnSimulation::runHandingOver),
-          txn("reading in one round", TxnSimulation::runReadingInOneRound),
-          txn("slow disks", TxnSimulation::runWithSlowDisks),
-          txn("splitting", TxnSimulation::runSplitting),
-          txn("erasing", TxnSimulation::runErasing),
-          txn("reading at followers", TxnSimulation::runReadingAtFollowers),
-          txn("replaying", TxnSimulation::runReplaying),
-          txn("at a distance", TxnSimulation::runAtADistance));
+      Stream.concat(
+              Stream.of(
+                  new Variant("single keys", seed -> Simulation.run(seed).violation()),
+                  new Variant(
+                      "aggregated floor",
+                      seed -> Simulation.run(seed, FloorMode.AGGREGATED).violation()),
+                  new Variant(
+                      "groups and ingestion",
+                      seed -> {
+                        var _ = new GroupSimulation(seed, null).run();
+                        var _ =
+                            new IngestionSimulation(seed, IngestionSimulation.Mutant.NONE).run();
+                        return Optional.empty();
+                      })),
+              Stream.of(TxnScenario.values()).map(ManySeedsTest::variant))
+          .toList();
 
   @Test
   void everySeedIsSafeAndLive() {
@@ -89,7 +71,8 @@ class ManySeedsTest {
     return failure;
   }
 
-  private static Variant txn(String name, TxnRun run) {
-    return new Variant(name, seed -> run.run(seed, Set.of(), false).violation());
+  private static Variant variant(TxnScenario scenario) {
+    return new Variant(
+        scenario.name(), seed -> TxnSimulation.run(scenario, seed, Set.of(), false).violation());
   }
 }

@@ -1,10 +1,6 @@
 package io.halcyon.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.util.EnumSet;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -15,18 +11,16 @@ class ProtocolMutationTest {
 
   @ParameterizedTest
   @EnumSource(ProtocolMutation.class)
-  void everyClauseIsThereForAReason(ProtocolMutation mutation) {
-    Set<ProtocolMutation> mutations = EnumSet.of(mutation);
-    boolean caught =
-        LongStream.concat(
-                LongStream.of(detectingSeed(mutation)), LongStream.rangeClosed(1, SEEDS_MAX))
-            .mapToObj(seed -> Simulation.run(seed, mutations, false).violation())
-            .anyMatch(violation -> LivenessCheck.detects(violation, mutation.ofLiveness()));
-    assertThat(caught).as(mutation + " is caught").isTrue();
+  void everyMutationIsDetected(ProtocolMutation mutation) {
+    SimulationSeeds.assertDetected(
+        mutation,
+        detectingSeed(mutation),
+        SEEDS_MAX,
+        seed ->
+            LivenessCheck.detects(
+                Simulation.run(seed, Set.of(mutation), false).violation(), mutation.ofLiveness()));
   }
 
-  /// Returns a seed that is known to detect the mutation. The test searches other seeds only if a
-  /// change to the simulation has made this one miss.
   private static long detectingSeed(ProtocolMutation mutation) {
     return switch (mutation) {
       case LEASE_NOT_RECHECKED,

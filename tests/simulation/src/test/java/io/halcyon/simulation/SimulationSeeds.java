@@ -1,7 +1,11 @@
 package io.halcyon.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.halcyon.core.testing.Seeds;
 import io.halcyon.core.testing.Tier;
+import java.util.OptionalLong;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
 /// Chooses the seeds of a simulation: its regression seeds, and as many others as the {@link Tier}
@@ -17,13 +21,24 @@ final class SimulationSeeds {
     return Seeds.configured().many(known, count(generated)).toArray();
   }
 
-  /// Returns how many seeds to run, given the number for the full tier.
+  /// Returns how many seeds to run, given the number for the release tier.
   static int count(int inFull) {
     return Integer.getInteger("halcyon.simulation.seeds", Tier.configured().scale(inFull));
   }
 
-  /// Returns whether the full set of seeds runs. Assertions that rare events occurred require it.
-  static boolean areComplete() {
-    return Tier.configured() == Tier.ALL && Seeds.configured().replay().isEmpty();
+  /// Returns whether the run must reach the rare events, which takes more seeds than the quick
+  /// tiers have time for.
+  static boolean requireCoverage() {
+    return Tier.configured().compareTo(Tier.ALL) >= 0 && Seeds.configured().replay().isEmpty();
+  }
+
+  /// Asserts that a seed detects a mutant. Other seeds run only if a change to the simulation has
+  /// made the known one miss, and the test then prints its replacement.
+  static void assertDetected(Enum<?> mutant, long known, int seedsMax, LongPredicate detects) {
+    if (!detects.test(known)) {
+      OptionalLong found = LongStream.rangeClosed(1, seedsMax).filter(detects).findFirst();
+      assertThat(found).as("a seed that detects %s", mutant).isPresent();
+      System.out.printf("%s is now detected by seed %d%n", mutant, found.orElseThrow());
+    }
   }
 }

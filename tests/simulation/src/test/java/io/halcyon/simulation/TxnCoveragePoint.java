@@ -57,19 +57,16 @@ public enum TxnCoveragePoint {
   /// A move waited for a batch.
   MOVE_AWAITED_BATCH;
 
-  /// Returns whether only runs with intent batches can reach this point.
-  public boolean ofBatches() {
-    return compareTo(BATCH_PREPARED) >= 0;
-  }
-
-  /// Returns whether only runs with moving keys can reach this point.
-  public boolean ofMovement() {
-    return this == MOVED || this == MOVE_UNDONE;
-  }
-
-  /// Returns whether only runs with replays can reach this point.
-  public boolean ofReplay() {
-    return this == REPLAY_COMMITTED || this == REPLAY_DIVERGED;
+  /// Returns the scenario whose seeds must reach this point.
+  TxnScenario scenario() {
+    return switch (this) {
+      case LOCK_LOST -> TxnScenario.LOCK_MODES;
+      case REPLAY_COMMITTED, REPLAY_DIVERGED -> TxnScenario.REPLAYS;
+      case MOVED, MOVE_UNDONE -> TxnScenario.MOVES;
+      case BATCH_PREPARED, STILL_RESOLVING, BATCH_RESOLVED_BY_HALF, MOVE_AWAITED_BATCH ->
+          TxnScenario.BATCHES;
+      default -> TxnScenario.BASIC;
+    };
   }
 
   /// Returns the coverage point of a shard's response, if any.
