@@ -10,9 +10,11 @@ public enum Tier {
   /// `./halcyon test --fast`
   FAST(20),
   /// `./halcyon test`
-  DEFAULT(4),
+  DEFAULT(10),
   /// `./halcyon test --all`
-  ALL(1);
+  ALL(4),
+  /// `./halcyon test --release`
+  RELEASE(1);
 
   private final int divisor;
 
@@ -22,7 +24,7 @@ public enum Tier {
 
   /// Returns the tier that `-Dhalcyon.tier` names. Without it, as in an IDE, a test runs in full.
   public static Tier configured() {
-    return valueOf(System.getProperty("halcyon.tier", "all").toUpperCase(Locale.ROOT));
+    return valueOf(System.getProperty("halcyon.tier", "release").toUpperCase(Locale.ROOT));
   }
 
   /// Returns how many of `count` cases this tier runs, rounded up.

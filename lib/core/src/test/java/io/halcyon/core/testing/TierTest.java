@@ -10,16 +10,16 @@ class TierTest {
 
   @Test
   void theFullTierRunsEveryCase() {
-    assertThat(Tier.ALL.scale(1_001)).isEqualTo(1_001);
-    assertThat(Tier.ALL.sample(CASES)).isEqualTo(CASES);
+    assertThat(Tier.RELEASE.scale(1_001)).isEqualTo(1_001);
+    assertThat(Tier.RELEASE.sample(CASES)).isEqualTo(CASES);
   }
 
   @Test
   void lowerTiersRunAFractionButAtLeastOneCase() {
-    assertThat(Tier.DEFAULT.scale(100)).isEqualTo(25);
+    assertThat(Tier.ALL.scale(100)).isEqualTo(25);
     assertThat(Tier.FAST.scale(100)).isEqualTo(5);
     assertThat(Tier.FAST.scale(1)).isEqualTo(1);
-    assertThat(Tier.DEFAULT.sample(CASES)).containsExactly(0, 4, 8);
+    assertThat(Tier.ALL.sample(CASES)).containsExactly(0, 4, 8);
     assertThat(Tier.FAST.sample(CASES)).containsExactly(0);
   }
 }
