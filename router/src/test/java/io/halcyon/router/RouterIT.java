@@ -8,7 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.v1.AdminGrpc;
@@ -48,7 +48,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,14 +91,6 @@ class RouterIT {
 
   private PutRequest put(String key, String value) {
     return PutRequest.newBuilder().setKey(text(key)).setValue(text(value)).build();
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long deadline = SystemClock.INSTANCE.monotonicNanos() + 30_000_000_000L;
-    while (!condition.getAsBoolean()) {
-      assertThat(SystemClock.INSTANCE.monotonicNanos()).isLessThan(deadline);
-      Thread.onSpinWait();
-    }
   }
 
   @Test
@@ -233,7 +224,7 @@ class RouterIT {
     cluster.addShard(5);
     nodes.forEach(FakeNode::publish);
 
-    await(() -> router.view().current().epoch() == 2);
+    Eventually.holds("ring epoch 2", () -> router.view().current().epoch() == 2);
   }
 
   @Test
@@ -258,7 +249,7 @@ class RouterIT {
 
   @Test
   void reportsEveryNodesReplicasAndNamesTheOnesThatDoNotAnswer() {
-    await(() -> router.ready());
+    Eventually.holds("the router is ready", router::ready);
     nodes.get(2).close();
     AdminGrpc.AdminBlockingStub admin = AdminGrpc.newBlockingStub(channel);
 
@@ -277,7 +268,7 @@ class RouterIT {
 
   @Test
   void forwardsADrainToTheSystemShardsLeader() {
-    await(() -> router.ready());
+    Eventually.holds("the router is ready", router::ready);
     cluster.lead(0, 3);
     AdminGrpc.AdminBlockingStub admin = AdminGrpc.newBlockingStub(channel);
 
@@ -287,7 +278,7 @@ class RouterIT {
 
   @Test
   void anOrderWaitsForTheSystemShardsElection() {
-    await(() -> router.ready());
+    Eventually.holds("the router is ready", router::ready);
     cluster.ordersBeforeElection.set(7);
     AdminGrpc.AdminBlockingStub admin = AdminGrpc.newBlockingStub(channel);
 

@@ -17,7 +17,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.halcyon.chaos.run.ThisBuild;
-import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.testing.Eventually;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -32,8 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
@@ -125,17 +123,19 @@ final class Kubelet implements AutoCloseable {
               container.getStartupProbe(),
               container.getReadinessProbe(),
               container.getLivenessProbe())) {
-        await(() -> {
-          assertThat(started.isRunning()).as(this::log).isTrue();
-          return page(probe.getHttpGet().getPort().getStrVal(), probe.getHttpGet().getPath())
-              .isPresent();
-        });
+        await(
+            "a probe to succeed",
+            () -> {
+              assertThat(started.isRunning()).as(this::log).isTrue();
+              return page(probe.getHttpGet().getPort().getStrVal(), probe.getHttpGet().getPath())
+                  .isPresent();
+            });
       }
     }
 
     /// Waits for the container to exit and returns its exit code.
     long awaitEnd() {
-      await(() -> !started.isRunning());
+      await("the container to exit", () -> !started.isRunning());
       return Objects.requireNonNull(started.getCurrentContainerInfo().getState().getExitCodeLong());
     }
 
@@ -155,11 +155,11 @@ final class Kubelet implements AutoCloseable {
       return awaitEnd();
     }
 
-    private void await(BooleanSupplier condition) {
-      long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
-      while (!condition.getAsBoolean()) {
-        assertThat(SystemClock.INSTANCE.monotonicNanos()).as(Kubelet.this::logs).isLessThan(end);
-        LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
+    private void await(String what, Eventually.Condition<RuntimeException> condition) {
+      try {
+        Eventually.holds(what, PATIENCE, condition);
+      } catch (AssertionError e) {
+        throw new AssertionError(e.getMessage() + "\n" + logs(), e);
       }
     }
   }

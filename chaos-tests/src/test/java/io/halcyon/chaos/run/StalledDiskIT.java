@@ -6,12 +6,11 @@ import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
-import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.testing.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,12 +51,12 @@ class StalledDiskIT {
           cluster.machine(late).slowDisk(Duration.ofHours(1));
           cluster.start(late);
 
-          await(
-              "it to say that it is behind",
+          Eventually.holds(
+              "the node reports that it is catching up",
               () -> {
                 String reason = cluster.unready().get(late);
                 assertThat(reason).as("why it is not ready").isNotNull();
-                return Optional.ofNullable(reason).filter(said -> said.endsWith("is catching up"));
+                return reason != null && reason.endsWith("is catching up");
               });
           write(client, "meanwhile");
           assertThat(cluster.unready()).containsKey(late);
@@ -84,19 +83,11 @@ class StalledDiskIT {
   }
 
   private static ServerId leader(LocalCluster cluster, int shard) {
-    return await("a leader of s" + shard, () -> Optional.ofNullable(cluster.leaders().get(shard)));
-  }
-
-  /// Each look is a request to every node.
-  private static <T> T await(String what, Supplier<Optional<T>> look) {
-    long until = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
-    while (SystemClock.INSTANCE.monotonicNanos() < until) {
-      Optional<T> seen = look.get();
-      if (seen.isPresent()) {
-        return seen.get();
-      }
-    }
-    throw new AssertionError("waited in vain for " + what);
+    return Eventually.matches(
+            "a leader of s" + shard,
+            () -> Optional.ofNullable(cluster.leaders().get(shard)),
+            Optional::isPresent)
+        .orElseThrow();
   }
 
   private static void write(HalcyonClient client, String value) {

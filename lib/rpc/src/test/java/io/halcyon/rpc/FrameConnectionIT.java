@@ -1,7 +1,6 @@
 package io.halcyon.rpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import java.io.IOException;
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 
 /// Both ends of the batching stream over loopback.
 class FrameConnectionIT {
-
   private final EventLoops loops = EventLoops.start(2);
   private final List<AutoCloseable> opened = new ArrayList<>();
 
@@ -173,7 +172,7 @@ class FrameConnectionIT {
   @Test
   void anUnansweredOperationFailsAtItsDeadlineAsSent() throws Exception {
     FrameConnection connection = connection(server(FrameConnectionIT::silence));
-    awaitConnected(connection);
+    Eventually.holds("the connection", connection::connected);
     var slow = send(connection, 60_000, new byte[1]);
     Outcome outcome = send(connection, 30, new byte[1]).get(10, SECONDS);
     assertThat(outcome.failure()).isInstanceOf(Failure.DeadlineExceeded.class);
@@ -197,7 +196,7 @@ class FrameConnectionIT {
     assertThat(outcome.sent()).isTrue();
 
     server(FrameServerConfig.DEFAULT, port, FrameConnectionIT::echo);
-    awaitConnected(connection);
+    Eventually.holds("the connection", connection::connected);
     assertThat(send(connection, 10_000, new byte[] {5}).get(10, SECONDS).body()).containsExactly(5);
     assertThat(connection.stats().connects()).isEqualTo(2);
   }
@@ -324,7 +323,7 @@ class FrameConnectionIT {
   void aServerThatAnswersNothingButPingsIsNotGivenUp() throws Exception {
     EchoServer server = server(FrameConnectionIT::silence);
     FrameConnection connection = connection(server.address(), impatient(), HlcExchange.NONE);
-    awaitConnected(connection);
+    Eventually.holds("the connection", connection::connected);
     Outcome outcome = send(connection, 2_000, new byte[1]).get(10, SECONDS);
     assertThat(outcome.failure()).isInstanceOf(Failure.DeadlineExceeded.class);
     assertThat(connection.connected()).isTrue();
@@ -341,7 +340,7 @@ class FrameConnectionIT {
             serverLoops, FrameServerConfig.DEFAULT, 0, (request, responder) -> await(hang));
     opened.add(server);
     FrameConnection connection = connection(server.address(), impatient(), HlcExchange.NONE);
-    awaitConnected(connection);
+    Eventually.holds("the connection", connection::connected);
     Outcome outcome = send(connection, 60_000, new byte[1]).get(20, SECONDS);
     assertThat(outcome.failure())
         .isInstanceOfSatisfying(
@@ -387,7 +386,7 @@ class FrameConnectionIT {
   @Test
   void aClosedConnectionFailsEverythingAndClosesTwice() throws Exception {
     FrameConnection connection = connection(server(FrameConnectionIT::silence));
-    awaitConnected(connection);
+    Eventually.holds("the connection", connection::connected);
     var lost = send(connection, 60_000, new byte[1]);
     connection.close();
     connection.close();
@@ -418,24 +417,6 @@ class FrameConnectionIT {
         FrameConnection.open(address, PipelineService.KV, config, loops, clock);
     opened.add(connection);
     return connection;
-  }
-
-  private void awaitConnected(FrameConnection connection) throws Exception {
-    CountDownLatch connected = new CountDownLatch(1);
-    var polling =
-        loops
-            .next()
-            .scheduleWithFixedDelay(
-                () -> {
-                  if (connection.connected()) {
-                    connected.countDown();
-                  }
-                },
-                0,
-                5,
-                MILLISECONDS);
-    assertThat(connected.await(20, SECONDS)).isTrue();
-    polling.cancel(false);
   }
 
   private static void echo(OpRequest request, Responder responder) {

@@ -8,6 +8,7 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.transport.PeerIdentity;
@@ -27,7 +28,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -77,9 +77,7 @@ class AggregationServiceTest {
 
   private static void connect(Member from, NodeId to) {
     from.peers().open(to);
-    while (from.peers().connected(to).isEmpty() && !Thread.currentThread().isInterrupted()) {
-      LockSupport.parkNanos(1_000_000);
-    }
+    Eventually.holds("a connection to " + to, () -> !from.peers().connected(to).isEmpty());
   }
 
   private Member start(NodeId id) throws IOException {

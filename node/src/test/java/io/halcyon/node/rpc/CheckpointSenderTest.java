@@ -11,6 +11,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.BadSectors;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.placement.CheckpointThrottle;
 import io.halcyon.node.placement.PlacementConfig;
@@ -34,10 +35,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -196,20 +195,17 @@ class CheckpointSenderTest {
           return true;
         });
     Thread thread = Thread.ofPlatform().start(fetch);
-    until(() -> slow.progress(SHARD).filter(copy -> copy.getBytesCopied() > 3 * 11).isPresent());
+    Eventually.holds(
+        "a partial copy",
+        () -> slow.progress(SHARD).filter(copy -> copy.getBytesCopied() > 3 * 11).isPresent());
     assertThat(slow.progress(SHARD).orElseThrow().getBytes()).isEqualTo(BYTES + 3 * 11);
 
     thread.interrupt();
 
     assertThatThrownBy(fetch::get).hasCauseInstanceOf(IOException.class);
     assertThat(slow.progress(SHARD)).isEmpty();
-    until(() -> Files.notExists(directory.resolve("outgoing")));
-  }
-
-  private static void until(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      new CountDownLatch(1).await(5, TimeUnit.MILLISECONDS);
-    }
+    Eventually.holds(
+        "the checkpoint is deleted", () -> Files.notExists(directory.resolve("outgoing")));
   }
 
   @Test

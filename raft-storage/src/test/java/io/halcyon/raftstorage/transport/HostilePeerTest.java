@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.raftstorage.transport.TestPeers.Member;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -127,7 +128,7 @@ class HostilePeerTest {
     }
     PeerTransport other = peers.start(2, 1, new Member());
     other.open(new NodeId(1));
-    TestPeers.await("still serving", () -> other.connected(new NodeId(1)).isPresent());
+    Eventually.holds("still serving", () -> other.connected(new NodeId(1)).isPresent());
   }
 
   private static void sendMutated(PeerTransport transport, RandomGenerator random)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.raftstorage.transport.TestPeers.Member;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +104,7 @@ class PeerTransportTest {
           responder.ok(PeerMessage.of(body));
         });
     a.open(TWO);
-    TestPeers.await("connected", () -> a.connected(TWO).isPresent());
+    Eventually.holds("connected", () -> a.connected(TWO).isPresent());
     one.clock.set(5_000);
     a.request(TWO, ECHO, text("x"), SHORT).get(10, TimeUnit.SECONDS);
     assertThat(clockAtRequest.get(1, TimeUnit.SECONDS)).isGreaterThanOrEqualTo(5_000);
@@ -120,7 +121,7 @@ class PeerTransportTest {
     one.report = PeerMessage.of(new byte[] {1});
     two.report = PeerMessage.of(new byte[] {2});
     a.requestClock(TWO, 5_000);
-    TestPeers.await(
+    Eventually.holds(
         "reports", () -> one.reports.containsKey(5_000L) && two.reports.containsKey(5_000L));
     assertThat(one.reports.get(5_000L)).containsExactly(2);
     assertThat(two.reports.get(5_000L)).containsExactly(1);
@@ -133,11 +134,11 @@ class PeerTransportTest {
     var held = new CompletableFuture<PeerResponder>();
     b.serve(ECHO, (from, body, responder) -> held.complete(responder));
     a.open(TWO);
-    TestPeers.await("connected", () -> a.connected(TWO).isPresent());
+    Eventually.holds("connected", () -> a.connected(TWO).isPresent());
     one.clock.set(7_000);
     var reply = a.request(TWO, ECHO, text("x"), SHORT);
     a.requestClock(TWO, 7_000);
-    TestPeers.await("clock of two", () -> one.heardFrom(2) >= 7_000);
+    Eventually.holds("clock of two", () -> one.heardFrom(2) >= 7_000);
     assertThat(reply).isNotDone();
     held.get(10, TimeUnit.SECONDS).ok(text("late"));
     assertThat(reply.get(10, TimeUnit.SECONDS)).asString().isEqualTo("late");
@@ -151,7 +152,7 @@ class PeerTransportTest {
     a.request(TWO, ECHO, text("x"), SHORT).get(10, TimeUnit.SECONDS);
     one.clock.set(200);
     a.requestClock(TWO, 200);
-    TestPeers.await("answered", () -> one.heardFrom(2) == 200);
+    Eventually.holds("answered", () -> one.heardFrom(2) == 200);
     long before = a.counters().snapshot().framesSent();
     for (int i = 0; i < 10; i++) {
       a.requestClock(TWO, 200);
@@ -162,8 +163,8 @@ class PeerTransportTest {
         .isLessThanOrEqualTo(1);
     one.clock.set(9_000);
     a.requestClock(TWO, 9_000);
-    TestPeers.await("announced", () -> two.heardFrom(1) == 9_000);
-    TestPeers.await("answered", () -> one.heardFrom(2) == 9_000);
+    Eventually.holds("announced", () -> two.heardFrom(1) == 9_000);
+    Eventually.holds("answered", () -> one.heardFrom(2) == 9_000);
   }
 
   @Test
@@ -183,9 +184,9 @@ class PeerTransportTest {
     assertThatThrownBy(() -> a.request(TWO, ECHO, text("y"), SHORT).get(15, TimeUnit.SECONDS))
         .isInstanceOf(ExecutionException.class);
     assertThat(served.get()).isEqualTo(1);
-    TestPeers.await("counted", () -> b.counters().snapshot().clocksRefused() > 0);
+    Eventually.holds("counted", () -> b.counters().snapshot().clocksRefused() > 0);
     two.limit.set(Long.MAX_VALUE);
-    TestPeers.await("reconnected", () -> a.connected(TWO).isPresent());
+    Eventually.holds("reconnected", () -> a.connected(TWO).isPresent());
   }
 
   @Test
@@ -193,7 +194,7 @@ class PeerTransportTest {
     PeerTransport a = peers.start(1, 1, one);
     PeerTransport b = peers.start("other", 2, 1, two, TestPeers.CONFIG);
     a.open(TWO);
-    TestPeers.await("refused", () -> b.counters().snapshot().handshakesRefused() > 0);
+    Eventually.holds("refused", () -> b.counters().snapshot().handshakesRefused() > 0);
     assertThat(a.connected(TWO)).isEmpty();
     assertThat(two.heard).isEmpty();
   }
@@ -205,7 +206,7 @@ class PeerTransportTest {
     var three = new NodeId(3);
     peers.addresses.put(three, b.localAddress());
     a.open(three);
-    TestPeers.await("refused", () -> a.counters().snapshot().handshakesRefused() > 0);
+    Eventually.holds("refused", () -> a.counters().snapshot().handshakesRefused() > 0);
     assertThat(a.connected(three)).isEmpty();
   }
 
@@ -216,9 +217,9 @@ class PeerTransportTest {
     serveEcho(b);
     a.request(TWO, ECHO, text("x"), SHORT).get(10, TimeUnit.SECONDS);
     b.close();
-    TestPeers.await("noticed", () -> a.connected(TWO).isEmpty());
+    Eventually.holds("noticed", () -> a.connected(TWO).isEmpty());
     serveEcho(peers.start(2, 2, new Member()));
-    TestPeers.await(
+    Eventually.holds(
         "connected", () -> a.connected(TWO).equals(java.util.Optional.of(new Incarnation(TWO, 2))));
     a.request(TWO, ECHO, text("y"), SHORT).get(10, TimeUnit.SECONDS);
     assertThat(one.heard.keySet()).contains(new Incarnation(TWO, 2));
@@ -270,7 +271,7 @@ class PeerTransportTest {
     b.filter(filter);
     var lost = a.request(TWO, ECHO, text("y"), Duration.ofMillis(200));
     assertThatThrownBy(() -> lost.get(10, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
-    TestPeers.await("closed", () -> a.connected(TWO).isEmpty());
+    Eventually.holds("closed", () -> a.connected(TWO).isEmpty());
     cut.set(false);
     a.request(TWO, ECHO, text("z"), SHORT).get(10, TimeUnit.SECONDS);
   }
@@ -363,11 +364,11 @@ class PeerTransportTest {
           }
         });
     a.open(TWO);
-    TestPeers.await("connected", () -> a.connected(TWO).isPresent());
+    Eventually.holds("connected", () -> a.connected(TWO).isPresent());
     for (byte i = 0; i < 100; i++) {
       assertThat(a.oneWay(TWO, ECHO, PeerMessage.of(new byte[] {i}))).isTrue();
     }
-    TestPeers.await("all", () -> seen.size() == 100);
+    Eventually.holds("all", () -> seen.size() == 100);
     assertThat(seen).isSorted();
   }
 }

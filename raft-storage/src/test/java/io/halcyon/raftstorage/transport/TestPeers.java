@@ -12,8 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Transports on loopback that know each other's current address.
@@ -55,16 +53,6 @@ final class TestPeers implements AutoCloseable {
     addresses.put(self.node(), transport.localAddress());
     started.add(transport);
     return transport;
-  }
-
-  static void await(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError("not within 20 s: " + what);
-      }
-      LockSupport.parkNanos(2_000_000);
-    }
   }
 
   @Override

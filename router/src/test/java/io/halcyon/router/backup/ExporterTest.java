@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
 import io.halcyon.router.access.Caller;
@@ -43,9 +44,9 @@ class ExporterTest {
     int before = harness.cluster.asked(harness.cluster.leader(1));
     CompletableFuture<ExportResponse> page =
         CompletableFuture.supplyAsync(() -> exporter.page(page(epoch), Caller.ANONYMOUS));
-    while (harness.cluster.asked(harness.cluster.leader(1)) < before + 2) {
-      Thread.onSpinWait();
-    }
+    Eventually.holds(
+        "two requests to the leader",
+        () -> harness.cluster.asked(harness.cluster.leader(1)) >= before + 2);
     harness.cluster.knows(1, epoch);
     assertThat(page.get(30, TimeUnit.SECONDS).getRingMoved()).isFalse();
   }

@@ -3,6 +3,7 @@ package io.halcyon.router.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.v1.NodeRecord;
@@ -241,13 +242,7 @@ class DispatcherTest {
   }
 
   private void awaitApplied(int count) {
-    org.assertj.core.api.Assertions.assertThatCode(
-            () -> {
-              while (harness.cluster.applied() < count) {
-                Thread.onSpinWait();
-              }
-            })
-        .doesNotThrowAnyException();
+    Eventually.holds(count + " applied writes", () -> harness.cluster.applied() >= count);
   }
 
   @Test
@@ -337,9 +332,7 @@ class DispatcherTest {
             outcome),
         harness.cluster.shardOf(Harness.key("a")),
         harness.cluster.epoch());
-    while (harness.cluster.applied() == 0) {
-      Thread.onSpinWait();
-    }
+    Eventually.holds("an applied write", () -> harness.cluster.applied() != 0);
 
     harness.cluster.addShard(5);
     allNodes(Fault.NONE);

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchRequest;
 import io.halcyon.proto.v1.WatchResponse;
@@ -15,6 +16,7 @@ import io.halcyon.router.fake.Harness;
 import io.halcyon.rpc.memory.MessageReservation;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -72,14 +74,8 @@ class WatchTest {
     }
 
     Failure awaitEnd() {
-      long deadline = io.halcyon.core.hlc.SystemClock.INSTANCE.monotonicNanos() + 30_000_000_000L;
-      while (end == null) {
-        if (io.halcyon.core.hlc.SystemClock.INSTANCE.monotonicNanos() > deadline) {
-          throw new AssertionError("watch did not end");
-        }
-        Thread.onSpinWait();
-      }
-      return end;
+      Eventually.holds("the watch ends", () -> end != null);
+      return Objects.requireNonNull(end);
     }
   }
 

@@ -8,14 +8,12 @@ import io.halcyon.client.Scan;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlRow;
 import io.halcyon.client.TransactionContext;
-import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.testing.Eventually;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -120,14 +118,15 @@ public final class Traffic implements AutoCloseable {
   /// Waits for two more rounds per key.
   public void goesOn() throws Exception {
     long goal = done.get() + 2 * KEYS;
-    long end = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
-    while (done.get() < goal && SystemClock.INSTANCE.monotonicNanos() < end) {
-      if (rounds.isDone()) {
-        rounds.get();
-      }
-      new CountDownLatch(1).await(20, TimeUnit.MILLISECONDS);
-    }
-    assertThat(done.get()).isGreaterThanOrEqualTo(goal);
+    Eventually.holds(
+        goal + " rounds",
+        patience,
+        () -> {
+          if (done.get() < goal && rounds.isDone()) {
+            rounds.get();
+          }
+          return done.get() >= goal;
+        });
   }
 
   @Override

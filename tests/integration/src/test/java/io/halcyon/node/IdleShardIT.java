@@ -1,15 +1,12 @@
 package io.halcyon.node;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.halcyon.core.config.ConfigLoader;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /// A shard that no client uses for transactions serves key-value writes in plain mode (ADR-0012).
@@ -19,7 +16,6 @@ class IdleShardIT {
   private static final String ROUTER = "router: {sql: {catalog-lease: 18s}}";
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final Duration POLL = Duration.ofMillis(20);
 
   @Test
   void returnsToPlainModeAfterTheWarmUpOfARouter() throws IOException {
@@ -31,21 +27,14 @@ class IdleShardIT {
             .start()) {
       ActiveNode node = cluster.node(1).running().flatMap(Node::current).orElseThrow();
       cluster.router().startWarmUp();
-      await("participant mode", () -> hostsTransactions(node));
+      Eventually.holds("participant mode", () -> hostsTransactions(node));
       cluster.awaitReady(PATIENCE);
 
-      await("plain mode", () -> !hostsTransactions(node));
+      Eventually.holds("plain mode", () -> !hostsTransactions(node));
     }
   }
 
   private static boolean hostsTransactions(ActiveNode node) {
     return node.replicas().all().stream().anyMatch(Replica::hostsTransactions);
-  }
-
-  private static void await(String what, BooleanSupplier condition) {
-    for (long polls = PATIENCE.dividedBy(POLL); !condition.getAsBoolean(); polls--) {
-      assertThat(polls).as("waiting for " + what).isPositive();
-      LockSupport.parkNanos(POLL.toNanos());
-    }
   }
 }

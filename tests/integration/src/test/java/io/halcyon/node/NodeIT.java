@@ -10,6 +10,7 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.node.cluster.RingCodec;
@@ -46,7 +47,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -117,17 +117,8 @@ class NodeIT {
     return Objects.requireNonNull(nodes.get(number));
   }
 
-  private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-    CountDownLatch never = new CountDownLatch(1);
-    long tries = PATIENCE.toMillis() / 20;
-    while (!condition.getAsBoolean()) {
-      assertThat(tries--).as("waiting for " + what).isPositive();
-      assertThat(never.await(20, TimeUnit.MILLISECONDS)).isFalse();
-    }
-  }
-
-  private void awaitReady() throws InterruptedException {
-    await("every node", () -> nodes.values().stream().allMatch(Node::ready));
+  private void awaitReady() {
+    Eventually.holds("every node", () -> nodes.values().stream().allMatch(Node::ready));
   }
 
   private Liveness liveness(int seenBy, long node) {
@@ -222,13 +213,13 @@ class NodeIT {
     }
 
     close(3);
-    await("the others to notice", () -> liveness(1, 3) == Liveness.DOWN);
+    Eventually.holds("the others to notice", () -> liveness(1, 3) == Liveness.DOWN);
     long whileAway = put("key0", "changed");
     assertThat(get("key0")).isEqualTo("changed");
 
     start(3);
     awaitReady();
-    await("it to be active again", () -> liveness(1, 3) == Liveness.ACTIVE);
+    Eventually.holds("it to be active again", () -> liveness(1, 3) == Liveness.ACTIVE);
     assertThat(node(3).id()).contains(new NodeId(3));
     assertThat(put("key1", "again")).isGreaterThan(whileAway);
     assertThat(get("key0")).isEqualTo("changed");
@@ -241,7 +232,7 @@ class NodeIT {
         .containsExactlyElementsOf(open);
 
     Node fourth = start(4);
-    await("the fourth node", fourth::active);
+    Eventually.holds("the fourth node", fourth::active);
     assertThat(fourth.id()).contains(new NodeId(4));
     assertThat(fourth.view().current().getNodesList()).hasSize(4);
     assertThat(fourth.ready()).isTrue();
@@ -255,7 +246,7 @@ class NodeIT {
     firstOfThree();
     changeState(state ->
         state.toBuilder().setLevel(ClusterVersions.FAULT_ISOLATION - 1).clearGrantors().build());
-    await(
+    Eventually.holds(
         "the old version",
         () -> nodes.values().stream().noneMatch(node -> node.view().current().hasGrantors()));
     List.of(1, 2, 3).forEach(this::close);
@@ -290,8 +281,8 @@ class NodeIT {
     return previous;
   }
 
-  private void changeState(UnaryOperator<ClusterState> change) throws InterruptedException {
-    await(
+  private void changeState(UnaryOperator<ClusterState> change) {
+    Eventually.holds(
         "the system leader", () -> nodes.values().stream().anyMatch(node -> changes(node, change)));
   }
 
@@ -381,12 +372,12 @@ class NodeIT {
   /// node writes a file.
   private Path refuse(String file) throws InterruptedException {
     Path name = config(1).data().resolve(file + ".new");
-    await("the name to be free", () -> name.toFile().mkdirs());
+    Eventually.holds("the name to be free", () -> name.toFile().mkdirs());
     return name;
   }
 
-  private static void awaitUnready(Node node, String reason) throws InterruptedException {
-    await(reason, () -> node.unreadyReason().orElse("").contains(reason));
+  private static void awaitUnready(Node node, String reason) {
+    Eventually.holds(reason, () -> node.unreadyReason().orElse("").contains(reason));
   }
 
   @Test
@@ -420,7 +411,7 @@ class NodeIT {
 
     assertThat(active.repairs().outOfService()).containsOnlyKeys(shard);
     Files.delete(inTheWay);
-    await("the rebuild", () -> active.repairs().outOfService().isEmpty());
+    Eventually.holds("the rebuild", () -> active.repairs().outOfService().isEmpty());
     assertThat(config(1).data().resolve("damaged/" + shard)).isDirectory();
     awaitReady();
   }
@@ -446,13 +437,14 @@ class NodeIT {
       Failure failure =
           damaged ? new Failure.Corrupted(shard, "test") : RemovalFailures.possible(shard);
       active.repairs().onFailure(shard, failure);
-      await("the recovery to be abandoned", () -> active.repairs().inProgress().isEmpty());
+      Eventually.holds(
+          "the recovery to be abandoned", () -> active.repairs().inProgress().isEmpty());
       record.getMoveBuilder().setTo(1);
       node.view().offer(state.setVersion(state.getVersion() + 1).build());
     }
 
-    await("the replica to open", () -> prepares(active, shard));
-    await("the recovery to end", () -> active.repairs().inProgress().isEmpty());
+    Eventually.holds("the replica to open", () -> prepares(active, shard));
+    Eventually.holds("the recovery to end", () -> active.repairs().inProgress().isEmpty());
     assertThat(active.repairs().outOfService()).isEmpty();
     assertThat(Files.exists(config(1).data().resolve("damaged/" + shard))).isEqualTo(damaged);
     awaitReady();
@@ -487,11 +479,11 @@ class NodeIT {
     assertThat(config(1).data().resolve("stores/" + NEW)).doesNotExist();
 
     Files.delete(noState);
-    await("the log", () -> Files.exists(config(1).data().resolve("stores/" + NEW)));
+    Eventually.holds("the log", () -> Files.exists(config(1).data().resolve("stores/" + NEW)));
     active.reconciler().open(NEW, List.of());
     assertThat(node.replica(NEW.value())).isEmpty();
 
     Files.delete(noMark);
-    await("the replica", () -> node.replica(NEW.value()).isPresent());
+    Eventually.holds("the replica", () -> node.replica(NEW.value()).isPresent());
   }
 }

@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.engine.rocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
@@ -61,10 +62,11 @@ class LargeStoreTest {
       store.apply(1, 1, StoreFixture.entry(1, entry -> StoreFixture.put(entry, "z", 1, "v")));
       for (int table = 10; table < 50; table++) {
         write(store, table, 1_000);
-        while (store.property("rocksdb.compaction-pending") > 0
-            || store.property("rocksdb.num-running-compactions") > 0) {
-          Thread.onSpinWait();
-        }
+        Eventually.holds(
+            "the compactions end",
+            () ->
+                store.property("rocksdb.compaction-pending") == 0
+                    && store.property("rocksdb.num-running-compactions") == 0);
       }
 
       assertThat(environment.rocks().ticker(TickerType.COMPACT_WRITE_BYTES))

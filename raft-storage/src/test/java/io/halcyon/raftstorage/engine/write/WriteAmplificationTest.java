@@ -6,6 +6,7 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
@@ -24,10 +25,8 @@ import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Write;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -167,10 +166,11 @@ class WriteAmplificationTest {
 
   private void settle() {
     store.flush();
-    while (store.property("rocksdb.compaction-pending") > 0
-        || store.property("rocksdb.num-running-compactions") > 0) {
-      LockSupport.parkNanos(Duration.ofMillis(2).toNanos());
-    }
+    Eventually.holds(
+        "the compactions end",
+        () ->
+            store.property("rocksdb.compaction-pending") == 0
+                && store.property("rocksdb.num-running-compactions") == 0);
   }
 
   private long written() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
 import io.halcyon.client.SqlSession;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,33 +26,31 @@ class BlockedSessionsIT {
   }
 
   private static String await(EmbeddedCluster cluster, String command, String wanted) {
-    long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-    while (true) {
-      Run run =
-          Run.halcyon(List.of((command + " --router " + cluster.routerAddress()).split(" ", -1)));
-      if (run.out().contains(wanted)) {
-        return run.out();
-      }
-      assertThat(System.nanoTime() - end).as(run.toString()).isNegative();
-      assertThat(run.code()).as(run.toString()).isNotEqualTo(2);
-      LockSupport.parkNanos(200_000_000);
-    }
+    List<String> words = List.of((command + " --router " + cluster.routerAddress()).split(" ", -1));
+    return Eventually.matches(
+            wanted,
+            () -> Run.halcyon(words),
+            run -> {
+              if (run.out().contains(wanted)) {
+                return true;
+              }
+              assertThat(run.code()).as(run.toString()).isNotEqualTo(2);
+              return false;
+            })
+        .out();
   }
 
   /// Returns the console's overview once a pattern is found in it.
   private static String awaitConsole(EmbeddedCluster cluster, String pattern) throws IOException {
-    long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();
     URL overview = URI.create("http://" + cluster.routerHttpAddress() + "/cluster.json").toURL();
-    while (true) {
-      try (InputStream in = overview.openStream()) {
-        String json = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        if (Pattern.compile(pattern).matcher(json).find()) {
-          return json;
-        }
-        assertThat(System.nanoTime() - end).as(json).isNegative();
-      }
-      LockSupport.parkNanos(200_000_000);
-    }
+    return Eventually.matches(
+        pattern,
+        () -> {
+          try (InputStream in = overview.openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+          }
+        },
+        Pattern.compile(pattern).asPredicate());
   }
 
   @Test

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.cli.Run;
 import io.halcyon.client.Entry;
 import io.halcyon.client.Scan;
-import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.testing.BadSectors;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.node.repair.ScrubConfig;
 import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -24,8 +24,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -94,16 +92,8 @@ class DamagedReplicaIT {
     }
   }
 
-  private static void await(String what, BooleanSupplier condition) {
-    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(SystemClock.INSTANCE.monotonicNanos()).as(what).isLessThan(end);
-      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-    }
-  }
-
   private static void awaitMetric(EmbeddedNode node, String line) {
-    await(line, () -> http(node, "/metrics").contains(line));
+    Eventually.holds(line, () -> http(node, "/metrics").contains(line));
   }
 
   private static String name(EmbeddedNode node) {
@@ -191,9 +181,10 @@ class DamagedReplicaIT {
       StoreDirectory.deleteTree(store(node));
 
       node.start();
-      await("the reason", () -> http(node, "/readyz").contains("is damaged at byte"));
-      await("the finding", () -> halcyon(cluster, "doctor").out().contains("is damaged at byte"));
-      await(
+      Eventually.holds("the reason", () -> http(node, "/readyz").contains("is damaged at byte"));
+      Eventually.holds(
+          "the finding", () -> halcyon(cluster, "doctor").out().contains("is damaged at byte"));
+      Eventually.holds(
           "a failed scrub",
           () -> !http(node, "/metrics").contains("halcyon_scrub_failures_total 0"));
       assertThat(http(node, "/metrics"))

@@ -9,6 +9,7 @@ import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlOptions;
 import io.halcyon.client.SqlSession;
 import io.halcyon.client.TransactionOptions;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
@@ -21,7 +22,6 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -162,11 +162,8 @@ class DefaultIsolationIT {
                 .withContacts(List.of("127.0.0.1:" + cluster.ports().nodes().getFirst().rpc()))
                 .withListen(new ListenConfig("127.0.0.1", 0, 0, 0)))) {
       // The new router registers with a node in the background.
-      long until = System.nanoTime() + Duration.ofMinutes(2).toNanos();
-      String out;
-      do {
-        out = doctor();
-      } while (!out.contains("disagree") && System.nanoTime() - until < 0);
+      String out =
+          Eventually.matches("the finding", () -> doctor(), text -> text.contains("disagree"));
 
       assertThat(out)
           .contains(

@@ -6,15 +6,14 @@ import io.halcyon.cli.Run;
 import io.halcyon.client.SqlSession;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.HalcyonTest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -81,11 +80,8 @@ class EraseCommandIT {
       session.update("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)");
       session.update("BEGIN ISOLATION LEVEL REPEATABLE READ");
       int pid = session.query("SELECT pg_backend_pid() AS pid FROM t").getFirst().getInt("pid");
-      long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();
-      while (own.admin().cluster().getState().getHoldsCount() == 0) {
-        assertThat(System.nanoTime() - end).as("the wait for a hold").isNegative();
-        LockSupport.parkNanos(100_000_000);
-      }
+      Eventually.holds(
+          "a protected timestamp", () -> own.admin().cluster().getState().getHoldsCount() > 0);
       var at = new HlcTimestamp(own.admin().cluster().getState().getHolds(0).getTimestamp());
       Path backup = directory.resolve("slow");
       Run created =

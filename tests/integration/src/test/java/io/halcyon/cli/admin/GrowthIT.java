@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.node.sharding.ShardingConfig;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ShardRecord;
@@ -28,8 +29,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,8 +89,9 @@ class GrowthIT {
         cluster.addNode();
         cluster.client().withTimeout(PATIENCE).sql().update(FILL);
         // The child has its record from the begin of the split.
-        await(
+        Eventually.holds(
             "a split",
+            PATIENCE,
             () -> dataShards(cluster.node(2).running().orElseThrow().view().current()) > 1);
         cluster.node(2).kill();
         cluster.node(2).start();
@@ -114,16 +114,18 @@ class GrowthIT {
     }
 
     private void awaitEqualReplicas(String what, Predicate<ClusterState> reached) {
-      await(
+      Eventually.holds(
           what,
+          PATIENCE,
           () -> {
             ClusterState state = cluster.admin().cluster().getState();
             return reached.test(state)
                 && !state.hasSplit()
                 && state.getShardsList().stream().noneMatch(ShardRecord::hasMove);
           });
-      await(
+      Eventually.holds(
           "a complete comparison",
+          PATIENCE,
           () -> {
             Run comparison = admin(cluster, "compare-replicas");
             assertThat(comparison.out()).doesNotContain("different");
@@ -146,13 +148,5 @@ class GrowthIT {
     line.addAll(List.of(words));
     line.add("--router=" + cluster.routerAddress());
     return Run.halcyon(line);
-  }
-
-  private static void await(String what, BooleanSupplier condition) {
-    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(SystemClock.INSTANCE.monotonicNanos()).as(what).isLessThan(end);
-      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-    }
   }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.cli.Run;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -25,11 +25,10 @@ class IndexFindingsIT {
     }
 
     // A node that stalls leaves the use of indexes undetermined.
-    long until = System.nanoTime() + Duration.ofMinutes(2).toNanos();
-    String out;
-    do {
-      out = Run.halcyon(List.of("doctor", "--router=" + cluster.routerAddress())).out();
-    } while (!out.contains("unused") && System.nanoTime() - until < 0);
+    List<String> doctor = List.of("doctor", "--router=" + cluster.routerAddress());
+    String out =
+        Eventually.matches(
+            "the finding", () -> Run.halcyon(doctor).out(), text -> text.contains("unused"));
 
     assertThat(out)
         .contains(

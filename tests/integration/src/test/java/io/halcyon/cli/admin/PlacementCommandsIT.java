@@ -6,7 +6,7 @@ import io.halcyon.cli.Run;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.router.admin.PlacementRules;
 import io.halcyon.rpc.state.Placements;
@@ -20,8 +20,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -72,8 +70,9 @@ class PlacementCommandsIT {
   @Order(1)
   void aGroupStaysInItsRegionAndItsLossStopsNothingElse() throws Exception {
     PlacementRules rules = new PlacementRules(cluster.admin(), cluster.router().view());
-    await(
+    Eventually.holds(
         "a rule",
+        PATIENCE,
         () -> {
           try {
             return rules.define("europe", 0, Map.of("region", "eu"), "eu-2") == 1;
@@ -83,10 +82,11 @@ class PlacementCommandsIT {
           }
         });
     client.sql().update("CREATE TABLE free AS SELECT generate_series(1, 100) AS id");
-    await("a split", () -> admin("shard", "split", "s2").code() == 0);
+    Eventually.holds("a split", PATIENCE, () -> admin("shard", "split", "s2").code() == 0);
     long preferred = cluster.node(2).running().orElseThrow().id().orElseThrow().value();
-    await(
+    Eventually.holds(
         "leaders in the zone",
+        PATIENCE,
         () ->
             cluster.admin().cluster().getReplicasList().stream()
                     .filter(
@@ -96,8 +96,9 @@ class PlacementCommandsIT {
     assertThat(holders(3)).containsExactly(1, 2, 3).isEqualTo(holders(2));
     assertThat(admin("cluster").out()).contains("region=eu,zone=eu-2", "europe");
     assertThat(admin("node", "decommission", "n" + preferred).err()).contains("add a node first");
-    await(
+    Eventually.holds(
         "unpinned shards in all regions",
+        PATIENCE,
         () ->
             Placements.shards(state(), 0).stream()
                 .allMatch(shard ->
@@ -108,7 +109,7 @@ class PlacementCommandsIT {
     List<EmbeddedNode> region = cluster.nodes().subList(0, 3);
     region.forEach(EmbeddedNode::kill);
 
-    await("a report", () -> admin("placement").out().contains("(0 of 3)"));
+    Eventually.holds("a report", PATIENCE, () -> admin("placement").out().contains("(0 of 3)"));
     assertThat(admin("placement").code()).isOne();
     assertThat(Run.halcyon(List.of("doctor", "--router=" + cluster.routerAddress())).out())
         .contains("placement group 1");
@@ -138,8 +139,9 @@ class PlacementCommandsIT {
 
     // A node may get a shard back before it has deleted its removed replica.
     assertThat(admin("replication", "3", "--wait=0s").code()).isZero();
-    await(
+    Eventually.holds(
         "a removal",
+        PATIENCE,
         () -> state().getShards(0).hasMove() || state().getShards(0).getReplicasCount() < 5);
     replicate(5);
     replicate(1);
@@ -147,18 +149,21 @@ class PlacementCommandsIT {
 
     assertThat(admin("replication", "3").out())
         .isEqualToIgnoringNewLines("the replication factor is 3");
-    await(
+    Eventually.holds(
         "the shards' deletion",
+        PATIENCE,
         () -> state().getShardsCount() == 2 && holders(2).isEmpty() && holders(3).isEmpty());
     assertThat(admin("placement").out()).contains("no placement rules");
   }
 
   private void replicate(int factor) {
-    await(
+    Eventually.holds(
         "the command",
+        PATIENCE,
         () -> admin("replication", Integer.toString(factor), "--wait=0s").code() == 0);
-    await(
+    Eventually.holds(
         "factor " + factor,
+        PATIENCE,
         () -> {
           assertThat(client.increment("count", 1).value()).isEqualTo(++count);
           return state().getGrantors().getCurrentCount() == factor
@@ -187,13 +192,5 @@ class PlacementCommandsIT {
     line.addAll(List.of(words));
     line.add("--router=" + cluster.routerAddress());
     return Run.halcyon(line);
-  }
-
-  private static void await(String what, BooleanSupplier condition) {
-    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(SystemClock.INSTANCE.monotonicNanos()).as(what).isLessThan(end);
-      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-    }
   }
 }

@@ -9,6 +9,7 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.halcyon.cli.Run;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.internal.v1.MembershipGrpc;
 import io.halcyon.proto.internal.v1.RelayedAnswer;
 import io.halcyon.proto.internal.v1.RelayedQuestion;
@@ -23,7 +24,6 @@ import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -114,14 +114,7 @@ class UpgradeCommandIT {
   }
 
   private static String await(EmbeddedCluster cluster, String command, Predicate<String> wanted) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (true) {
-      Run run = run(cluster, command);
-      if (wanted.test(run.out())) {
-        return run.out();
-      }
-      assertThat(System.nanoTime() - end).as(run.toString()).isNegative();
-      LockSupport.parkNanos(100_000_000);
-    }
+    return Eventually.matches(command, () -> run(cluster, command), run -> wanted.test(run.out()))
+        .out();
   }
 }

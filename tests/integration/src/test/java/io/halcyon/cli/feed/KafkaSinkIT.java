@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.cli.HalcyonCommand;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
 import java.io.ByteArrayOutputStream;
@@ -78,7 +79,7 @@ class KafkaSinkIT {
     }
 
     void awaitMessage(String part) throws InterruptedException {
-      Awaiting.until(part, () -> said().contains(part) || exit.isDone());
+      Eventually.holds(part, () -> said().contains(part) || exit.isDone());
       assertThat(said()).contains(part);
     }
   }
@@ -134,9 +135,7 @@ class KafkaSinkIT {
       old.advance("one");
       old.write(Row.of("n", 2));
       // Two lines, and the marker of a commit between them.
-      while (kafka.end(first) < 3) {
-        Thread.onSpinWait();
-      }
+      Eventually.holds("three records", () -> kafka.end(first) >= 3);
       try (FeedSink next = open("fenced", FOLLOWS)) {
         assertThat(next.position()).isEqualTo("one");
         assertThatThrownBy(() -> old.advance("two")).isInstanceOf(IOException.class);
@@ -179,9 +178,7 @@ class KafkaSinkIT {
   void closingAbortsTheOpenTransaction() throws Exception {
     try (FeedSink sink = open("closed", FOLLOWS)) {
       sink.write(Row.of("n", 1));
-      while (kafka.end(new TopicPartition("closed", 0)) < 1) {
-        Thread.onSpinWait();
-      }
+      Eventually.holds("a record", () -> kafka.end(new TopicPartition("closed", 0)) >= 1);
     }
     assertThat(kafka.transaction("halcyon-feed-closed"))
         .isIn(TransactionState.PREPARE_ABORT, TransactionState.COMPLETE_ABORT);
@@ -239,9 +236,7 @@ class KafkaSinkIT {
     var positions = new TopicPartition("early.position", 0);
     long before = kafka.end(positions);
     Running early = Running.feed(cluster, "early", config);
-    while (kafka.end(positions) == before) {
-      Thread.onSpinWait();
-    }
+    Eventually.holds("a new position", () -> kafka.end(positions) != before);
 
     kafka.close();
     Running late;

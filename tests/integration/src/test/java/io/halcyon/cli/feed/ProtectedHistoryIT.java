@@ -6,6 +6,7 @@ import io.halcyon.client.FeedSpec;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.time.Duration;
@@ -24,10 +25,9 @@ class ProtectedHistoryIT {
     }
   }
 
-  private static void awaitProtection(EmbeddedCluster cluster, FeedBatch of)
-      throws InterruptedException {
+  private static void awaitProtection(EmbeddedCluster cluster, FeedBatch of) {
     HlcTimestamp at = of.resolved().orElseThrow();
-    Awaiting.until(
+    Eventually.holds(
         "a protected timestamp at or below " + at,
         () ->
             cluster.admin().cluster().getState().getHoldsList().stream()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.cli.Run;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlSession;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -178,16 +178,11 @@ final class PlantedProblemsIT {
 
   /// Waits until a command prints a pattern, and returns its group.
   private String await(List<String> command, String pattern) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (true) {
-      Run run = operate(command);
-      Matcher found = Pattern.compile(pattern).matcher(run.out());
-      if (found.find()) {
-        return found.group(1);
-      }
-      assertThat(System.nanoTime() - end).as(run.toString()).isNegative();
-      LockSupport.parkNanos(Duration.ofMillis(300).toNanos());
-    }
+    Pattern wanted = Pattern.compile(pattern);
+    Run run =
+        Eventually.matches(
+            pattern, () -> operate(command), last -> wanted.matcher(last.out()).find());
+    return wanted.matcher(run.out()).results().findFirst().orElseThrow().group(1);
   }
 
   private String sql(String statement) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
 import io.halcyon.client.Scan;
-import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.EmbeddedNode;
@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -104,12 +103,6 @@ class RecoverCommandIT {
   }
 
   private static void await(EmbeddedCluster cluster, Predicate<GetClusterResponse> condition) {
-    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
-    while (!condition.test(cluster.admin().cluster())) {
-      assertThat(SystemClock.INSTANCE.monotonicNanos())
-          .as(() -> cluster.admin().cluster().getState().getShardsList().toString())
-          .isLessThan(end);
-      LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
-    }
+    Eventually.matches("the cluster's status", () -> cluster.admin().cluster(), condition);
   }
 }

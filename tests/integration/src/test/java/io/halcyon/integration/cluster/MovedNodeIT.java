@@ -1,5 +1,6 @@
 package io.halcyon.integration.cluster;
 
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.node.NodeConfig;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -7,8 +8,6 @@ import io.halcyon.testkit.EmbeddedNode;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,10 +30,11 @@ class MovedNodeIT {
 
       // Wait until the moved node leads a data shard, which no other node then serves.
       long moved = first.running().orElseThrow().id().orElseThrow().value();
-      while (cluster.admin().cluster().getReplicasList().stream()
-          .noneMatch(replica -> replica.getShard() > 0 && leadsAt(replica, moved))) {
-        new CountDownLatch(1).await(100, TimeUnit.MILLISECONDS);
-      }
+      Eventually.holds(
+          "the moved node leads a data shard",
+          () ->
+              cluster.admin().cluster().getReplicasList().stream()
+                  .anyMatch(replica -> replica.getShard() > 0 && leadsAt(replica, moved)));
       for (int i = 0; i < 30; i++) {
         cluster.client().put("key" + i, "value");
       }

@@ -3,8 +3,8 @@ package io.halcyon.integration.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.Erasures;
-import io.halcyon.integration.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.FileSearch;
 import io.halcyon.testkit.Halcyon;

@@ -10,7 +10,7 @@ import io.halcyon.client.Watch;
 import io.halcyon.client.WatchEvent;
 import io.halcyon.client.WatchSpec;
 import io.halcyon.client.Write;
-import io.halcyon.integration.Eventually;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.Traffic;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.proto.v1.ChangeRingRequest;

@@ -13,7 +13,7 @@ import io.halcyon.client.Write;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.integration.Eventually;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.Pages;
 import io.halcyon.node.Node;
 import io.halcyon.node.NodeConfig;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.PrometheusText;
 import io.halcyon.node.repair.ScrubConfig;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -16,8 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,13 +122,11 @@ class CorruptionIT {
   /// Waits until a node has replaced its replicas of the given shards and serves again.
   private static void awaitRepaired(EmbeddedCluster cluster, int node, List<Integer> shards)
       throws Exception {
-    CountDownLatch never = new CountDownLatch(1);
     for (int shard : shards) {
-      long tries = PATIENCE.toMillis() / 250;
-      while (metric(cluster, node, "halcyon_replica_repairs_total", shard) < 1) {
-        assertThat(tries--).as("repair of shard %s on node %s", shard, node).isPositive();
-        assertThat(never.await(250, TimeUnit.MILLISECONDS)).isFalse();
-      }
+      Eventually.holds(
+          "the repair of shard " + shard + " on node " + node,
+          PATIENCE,
+          () -> metric(cluster, node, "halcyon_replica_repairs_total", shard) >= 1);
       assertThat(metric(cluster, node, "halcyon_replica_corruptions_total", shard))
           .isGreaterThanOrEqualTo(1);
     }
@@ -176,16 +173,14 @@ class CorruptionIT {
   /// returns that node. The node may also lead the system shard, whose leader stays where it was
   /// elected.
   private static int leader(EmbeddedCluster cluster) throws Exception {
-    CountDownLatch never = new CountDownLatch(1);
-    for (long tries = PATIENCE.toMillis() / 250; tries > 0; tries--) {
-      var view = cluster.node(1).running().orElseThrow().view();
-      int data = leader(cluster, 1);
-      if (data == view.shard(new ShardId(1)).orElseThrow().getReplicas(0).getNode()) {
-        return data;
-      }
-      assertThat(never.await(250, TimeUnit.MILLISECONDS)).isFalse();
-    }
-    throw new AssertionError("the data is not led by its preferred leader");
+    return Eventually.matches(
+        "the data shard's preferred leader",
+        PATIENCE,
+        () -> leader(cluster, 1),
+        data -> {
+          var view = cluster.node(1).running().orElseThrow().view();
+          return data == view.shard(new ShardId(1)).orElseThrow().getReplicas(0).getNode();
+        });
   }
 
   /// Returns the node that leads a shard, or 0 if there is no leader.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.PrometheusText;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
@@ -15,8 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -89,12 +88,8 @@ class DiskFailureIT {
   }
 
   private static void awaitFailed(EmbeddedCluster cluster, IntPredicate wanted) throws Exception {
-    CountDownLatch never = new CountDownLatch(1);
-    long tries = PATIENCE.toMillis() / 50;
-    while (!wanted.test(failed(cluster))) {
-      assertThat(tries--).as("tries left").isPositive();
-      assertThat(never.await(50, TimeUnit.MILLISECONDS)).isFalse();
-    }
+    Eventually.matches(
+        "the number of failed replicas", PATIENCE, () -> failed(cluster), wanted::test);
   }
 
   private static int failed(EmbeddedCluster cluster) throws Exception {

@@ -3,7 +3,7 @@ package io.halcyon.integration.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.HalcyonClient;
-import io.halcyon.integration.Eventually;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.Pages;
 import io.halcyon.node.liveness.LivenessConfig;
 import io.halcyon.proto.v1.ReplicaStatus;

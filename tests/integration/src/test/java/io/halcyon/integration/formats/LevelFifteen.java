@@ -8,7 +8,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.integration.Eventually;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.BackupRecord;
 import io.halcyon.proto.v1.ClusterState;

@@ -10,7 +10,7 @@ import io.halcyon.client.Transaction;
 import io.halcyon.client.TransactionOptions;
 import io.halcyon.client.Watch;
 import io.halcyon.client.WatchSpec;
-import io.halcyon.integration.Eventually;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;

@@ -12,6 +12,7 @@ import io.halcyon.client.SqlRow;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
@@ -114,12 +115,12 @@ class FeedSurvivalIT {
       cluster.awaitReady(PATIENCE);
       cluster.node(1).kill();
       long written = acknowledged.size();
-      long patience = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
-      while (acknowledged.size() < written + 50) {
-        assertThat(SystemClock.INSTANCE.monotonicNanos()).isLessThan(patience);
-        assertThat(writing.isDone()).isFalse();
-        new CountDownLatch(1).await(20, TimeUnit.MILLISECONDS);
-      }
+      Eventually.holds(
+          "50 more writes",
+          () -> {
+            assertThat(writing.isDone()).isFalse();
+            return acknowledged.size() >= written + 50;
+          });
       over.set(true);
       writing.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       end[0] = client.put("end", "x");

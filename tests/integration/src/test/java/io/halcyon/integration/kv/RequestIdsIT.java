@@ -10,7 +10,7 @@ import io.grpc.StatusException;
 import io.halcyon.client.Entry;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.integration.Eventually;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.BatchRequest;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ConditionalRequest;

@@ -9,7 +9,7 @@ import io.halcyon.client.SqlRow;
 import io.halcyon.client.SqlSession;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.integration.Eventually;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.Pages;
 import io.halcyon.integration.PrometheusText;
 import io.halcyon.proto.v1.TransferLeaderRequest;

@@ -2,16 +2,14 @@ package io.halcyon.integration.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.testing.Eventually;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
@@ -22,8 +20,6 @@ import org.openqa.selenium.chrome.ChromeOptions;
 
 /// The console in headless Chromium.
 final class ConsoleBrowser implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
-
   private final ChromeDriver driver = start();
 
   void open(String url, String authorization) {
@@ -55,17 +51,11 @@ final class ConsoleBrowser implements AutoCloseable {
 
   /// Returns the element's text, with runs of white space as one space, once it has a match.
   String awaitMatch(String id, String regex) {
-    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
-    while (true) {
-      String text = visibleText(id);
-      if (Pattern.compile(regex).matcher(text).find()) {
-        return text;
-      }
-      assertThat(SystemClock.INSTANCE.monotonicNanos())
-          .as(() ->
-              "%s in %s: %s; warnings: %s".formatted(regex, id, text, visibleText("warnings")))
-          .isLessThan(end);
-      LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+    try {
+      return Eventually.matches(
+          regex + " in " + id, () -> visibleText(id), Pattern.compile(regex).asPredicate());
+    } catch (AssertionError e) {
+      throw new AssertionError(e.getMessage() + "; warnings: " + visibleText("warnings"), e);
     }
   }
 

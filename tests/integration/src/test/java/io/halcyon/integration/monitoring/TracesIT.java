@@ -14,7 +14,7 @@ import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.KeyRange;
 import io.halcyon.client.SqlSession;
 import io.halcyon.core.config.ConfigLoader;
-import io.halcyon.integration.Eventually;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.KvGrpc;
 import io.halcyon.proto.v1.PutRequest;
 import io.halcyon.proto.v1.SqlExecute;

@@ -7,7 +7,7 @@ import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.integration.Eventually;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.sql.value.Lsn;
 import io.halcyon.testkit.EmbeddedCluster;

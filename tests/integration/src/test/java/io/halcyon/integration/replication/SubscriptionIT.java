@@ -3,7 +3,7 @@ package io.halcyon.integration.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.integration.Eventually;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.router.subscription.PostgresSource;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.EngineConfig;

@@ -2,6 +2,7 @@ package io.halcyon.integration.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.Eventually;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -10,8 +11,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /// A session of Halcyon or PostgreSQL whose answers are short texts.
 public final class JdbcSession implements AutoCloseable {
@@ -61,15 +60,19 @@ public final class JdbcSession implements AutoCloseable {
   }
 
   /// Starts statements, and returns when they wait for a row.
-  public CompletableFuture<String> startWaiting(String sql)
-      throws SQLException, InterruptedException {
+  public CompletableFuture<String> startWaiting(String sql) throws SQLException {
     String pid = run("SELECT pg_backend_pid()");
     CompletableFuture<String> answer = start(sql);
     try (JdbcSession observer = new JdbcSession(url)) {
-      while (observer.run("SELECT pg_blocking_pids(" + pid + ")").equals("{}")) {
-        assertThat(answer).as(sql).isNotDone();
-        assertThat(new CountDownLatch(1).await(10, TimeUnit.MILLISECONDS)).isFalse();
-      }
+      Eventually.holds(
+          sql + " to block",
+          () -> {
+            if (!observer.run("SELECT pg_blocking_pids(" + pid + ")").equals("{}")) {
+              return true;
+            }
+            assertThat(answer).as(sql).isNotDone();
+            return false;
+          });
     }
     return answer;
   }

@@ -9,16 +9,15 @@ import io.grpc.ManagedChannel;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.ListTransactionsRequest;
 import io.halcyon.proto.v1.TransactionsGrpc;
 import io.halcyon.testkit.SharedCluster;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -66,7 +65,7 @@ class ReadCommittedIT {
   }
 
   /// Returns when a statement waits for another transaction.
-  private static void awaitWaiting(Future<?> statement) throws InterruptedException {
+  private static void awaitWaiting(Future<?> statement) {
     ManagedChannel channel =
         Grpc.newChannelBuilder(CLUSTER.routerAddress(), InsecureChannelCredentials.create())
             .build();
@@ -74,11 +73,15 @@ class ReadCommittedIT {
       var stub = TransactionsGrpc.newBlockingStub(channel);
       ListTransactionsRequest waiting =
           ListTransactionsRequest.newBuilder().setOnlyBlockedOrBlocking(true).build();
-      for (int tries = 0; stub.listTransactions(waiting).getTransactionsCount() == 0; tries++) {
-        assertThat(statement).as("a statement that must wait").isNotDone();
-        assertThat(tries).as("looks for a transaction that waits").isLessThan(5_000);
-        assertThat(new CountDownLatch(1).await(10, TimeUnit.MILLISECONDS)).isFalse();
-      }
+      Eventually.holds(
+          "a transaction that waits",
+          () -> {
+            if (stub.listTransactions(waiting).getTransactionsCount() > 0) {
+              return true;
+            }
+            assertThat(statement).as("a statement that must wait").isNotDone();
+            return false;
+          });
     } finally {
       channel.shutdownNow();
     }

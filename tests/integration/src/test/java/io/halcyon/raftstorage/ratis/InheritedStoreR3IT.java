@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.log.RecordingListener;
@@ -44,7 +45,7 @@ class InheritedStoreR3IT {
       nodes.seed(VOTERS.getFirst(), shard, 100, new EntryReader(bytes, 0, bytes.length));
       nodes.open(VOTERS.getFirst(), shard, VOTERS, new RecordingListener());
 
-      RatisNodes.until("a commit after the checkpoint", () -> second.status().appliedIndex() > 100);
+      Eventually.holds("a commit after the checkpoint", () -> second.status().appliedIndex() > 100);
       assertThat(second.store().meta(NAME)).isEqualTo(NAME);
     }
   }

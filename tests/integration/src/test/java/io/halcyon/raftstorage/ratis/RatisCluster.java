@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.raftstorage.log.RecordingListener;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import io.halcyon.raftstorage.log.StoreDirectory;
@@ -74,7 +75,7 @@ final class RatisCluster implements TestCluster {
 
   @Override
   public void await(String what, BooleanSupplier condition) {
-    RatisNodes.until(what, condition);
+    Eventually.holds(what, condition::getAsBoolean);
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.raftstorage.log.RecordingListener;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +35,7 @@ class RatisDeathIT {
           .build()
           .start();
 
-      RatisNodes.until("the replica fails", () -> !listener.failures.isEmpty());
+      Eventually.holds("the replica fails", () -> !listener.failures.isEmpty());
       assertThat(listener.failures)
           .singleElement()
           .isEqualTo(

@@ -8,6 +8,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.BadSectors;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.raftstorage.engine.format.AppliedPosition;
 import io.halcyon.raftstorage.engine.rocks.ReadErrors;
 import io.halcyon.raftstorage.log.LogStatus.Role;
@@ -78,13 +79,13 @@ class RatisFailureIT {
 
   private ReplicatedLog open(ShardId shard, RecordingListener listener) {
     ReplicatedLog log = nodes.open(NODE, shard, ALONE, listener);
-    RatisNodes.until("leader of " + shard, () -> listener.ledTerm > 0);
+    Eventually.holds("leader of " + shard, () -> listener.ledTerm > 0);
     return log;
   }
 
   private static Outcome write(ReplicatedLog log, RecordingListener listener, String key) {
     var outcome = log.propose(TestEntries.put(listener.ledTerm, key, "v"));
-    RatisNodes.until("an outcome", outcome::isDone);
+    Eventually.holds("an outcome", outcome::isDone);
     return outcome.join();
   }
 
@@ -237,10 +238,10 @@ class RatisFailureIT {
     ReplicatedLog goodLog = open(good, goodListener);
     badListener.poison = "poison";
     assertThat(write(badLog, badListener, "poison")).isInstanceOf(Outcome.Unknown.class);
-    RatisNodes.until("the failure", () -> !badListener.failures.isEmpty());
+    Eventually.holds("the failure", () -> !badListener.failures.isEmpty());
     assertThat(badListener.failures).hasSize(1).first().isInstanceOf(Failure.Internal.class);
     assertThat(badListener.ledTerm).isZero();
-    RatisNodes.until("the stop", () -> badLog.status().role() == Role.STOPPED);
+    Eventually.holds("the stop", () -> badLog.status().role() == Role.STOPPED);
     assertThat(badLog.propose(TestEntries.put(1, "k", "v")).join())
         .isInstanceOf(Outcome.Rejected.class);
     assertThat(write(goodLog, goodListener, "k")).isInstanceOf(Outcome.Applied.class);
@@ -256,7 +257,7 @@ class RatisFailureIT {
     while (write(log, badListener, "k" + written) instanceof Outcome.Applied) {
       written++;
     }
-    RatisNodes.until("the failure", () -> !badListener.failures.isEmpty());
+    Eventually.holds("the failure", () -> !badListener.failures.isEmpty());
     assertThat(badListener.failures).hasSize(1).first().isInstanceOf(Failure.Unavailable.class);
     log.close();
     for (Path each : inTheWay) {
@@ -285,7 +286,7 @@ class RatisFailureIT {
   void aReplicaThatRatisClosesByItselfIsReported() throws IOException {
     open(bad, badListener);
     Objects.requireNonNull(nodes.host(NODE).division(bad)).close();
-    RatisNodes.until("the failure", () -> !badListener.failures.isEmpty());
+    Eventually.holds("the failure", () -> !badListener.failures.isEmpty());
     assertThat(badListener.failures).hasSize(1);
     assertThat(badListener.ledTerm).isZero();
   }
@@ -295,7 +296,7 @@ class RatisFailureIT {
     open(bad, badListener);
     open(good, goodListener);
     nodes.host(NODE).server().close();
-    RatisNodes.until(
+    Eventually.holds(
         "the failures", () -> !badListener.failures.isEmpty() && !goodListener.failures.isEmpty());
     nodes.stop(NODE);
   }
@@ -377,12 +378,12 @@ class RatisFailureIT {
     badListener.beforePoison =
         () -> {
           closer.start();
-          RatisNodes.until("a wait for this entry", RatisFailureIT::closeWaitsForApply);
+          Eventually.holds("a wait for this entry", RatisFailureIT::closeWaitsForApply);
         };
 
     var _ = log.propose(TestEntries.put(badListener.ledTerm, "poison", "v"));
 
-    RatisNodes.until("the close", () -> closer.getState() == Thread.State.TERMINATED);
+    Eventually.holds("the close", () -> closer.getState() == Thread.State.TERMINATED);
     assertThat(write(open(bad, goodListener), goodListener, "after"))
         .isInstanceOf(Outcome.Applied.class);
   }
@@ -412,7 +413,7 @@ class RatisFailureIT {
     assertThatThrownBy(() -> division.getRaftLog().persistMetadata(vote))
         .isInstanceOf(IOException.class);
 
-    RatisNodes.until("the failure", () -> !badListener.failures.isEmpty());
+    Eventually.holds("the failure", () -> !badListener.failures.isEmpty());
     assertThat(file).hasContent(before);
     log.close();
     for (Path draft : drafts) {
@@ -448,7 +449,7 @@ class RatisFailureIT {
     Files.writeString(file, "");
     var entries = Objects.requireNonNull(nodes.host(NODE).division(bad)).getRaftLog();
 
-    RatisNodes.until(
+    Eventually.holds(
         "a purge",
         () ->
             write(log, badListener, "k".repeat(1_000)) instanceof Outcome.Applied
@@ -467,12 +468,12 @@ class RatisFailureIT {
         List.of(
             nodes.open(all.get(1), bad, all, others.get(0)),
             nodes.open(all.get(2), bad, all, others.get(1)));
-    RatisNodes.until("a leader", () -> others.stream().anyMatch(other -> other.ledTerm > 0));
+    Eventually.holds("a leader", () -> others.stream().anyMatch(other -> other.ledTerm > 0));
     int leader = others.getFirst().ledTerm > 0 ? 0 : 1;
     Runnable write = () -> write(logs.get(leader), others.get(leader), "k".repeat(1_000));
     ReplicatedLog behind = nodes.open(NODE, bad, all, badListener);
     write.run();
-    RatisNodes.until("the entry", () -> !badListener.applied.isEmpty());
+    Eventually.holds("the entry", () -> !badListener.applied.isEmpty());
     long last = behind.status().progress().lastIndex();
     behind.close();
     Path file = openSegment(bad).resolveSibling("raft-meta.conf");
@@ -483,7 +484,7 @@ class RatisFailureIT {
     }
 
     behind = nodes.open(NODE, bad, List.of(), goodListener);
-    RatisNodes.until("the checkpoint", () -> goodListener.restored.get() > 1);
+    Eventually.holds("the checkpoint", () -> goodListener.restored.get() > 1);
     behind.close();
     logs.forEach(ReplicatedLog::close);
     // Ratis writes it with each notice of a checkpoint, also with the last; a full disk leaves
@@ -547,7 +548,7 @@ class RatisFailureIT {
 
     assertThat(machine.scrub(_ -> true)).isFalse();
 
-    RatisNodes.until("the failure", () -> !badListener.failures.isEmpty());
+    Eventually.holds("the failure", () -> !badListener.failures.isEmpty());
     assertThat(badListener.failures).singleElement().matches(ReadErrors::isReadError);
     assertThat(machine.scrub(_ -> true)).as("a stopped replica").isFalse();
   }
@@ -559,7 +560,7 @@ class RatisFailureIT {
     NodeId learner = new NodeId(2);
     try (var _ = nodes.open(learner, bad, List.of(), goodListener)) {
       log.changeMembers(ALONE, List.of(learner)).join();
-      RatisNodes.until(
+      Eventually.holds(
           "a learner that follows the log",
           () ->
               write(log, badListener, "k") instanceof Outcome.Applied
@@ -575,7 +576,7 @@ class RatisFailureIT {
 
     nodes.open(learner, bad, List.of(), new RecordingListener());
 
-    RatisNodes.until("the failure", () -> !badListener.failures.isEmpty());
+    Eventually.holds("the failure", () -> !badListener.failures.isEmpty());
     assertThat(badListener.failures).singleElement().matches(ReadErrors::isReadError);
   }
 }

@@ -32,8 +32,6 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// The Ratis hosts of several nodes in one process, on loopback. Many tests share them, each with
@@ -41,8 +39,6 @@ import java.util.stream.Stream;
 final class RatisNodes implements AutoCloseable {
   private static final AtomicInteger PORTS =
       new AtomicInteger(Randomness.unseeded().nextInt(5_000));
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /// Small files and frequent flushes, so that logs are purged within a few hundred entries.
   static final RaftConfig SMALL =
@@ -260,16 +256,6 @@ final class RatisNodes implements AutoCloseable {
     PeerTransport transport = transports.remove(node);
     if (transport != null) {
       transport.close();
-    }
-  }
-
-  static void until(String what, BooleanSupplier condition) {
-    long start = SystemClock.INSTANCE.monotonicNanos();
-    while (!condition.getAsBoolean()) {
-      if (SystemClock.INSTANCE.monotonicNanos() - start > PATIENCE.toNanos()) {
-        throw new AssertionError("waited in vain for " + what);
-      }
-      LockSupport.parkNanos(2_000_000);
     }
   }
 

@@ -7,6 +7,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.LeaseStore;
@@ -27,7 +28,6 @@ import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,7 +79,7 @@ class CatalogLeasesTest {
     EngineRunner sql = new EngineRunner(storage);
     sql.run("create table t (id int)");
     table = Integer.parseInt(sql.run("select 't'::regclass::oid").getFirst());
-    await(this::isLeased);
+    Eventually.holds("a lease", this::isLeased);
   }
 
   @AfterEach
@@ -99,12 +99,6 @@ class CatalogLeasesTest {
 
   private boolean isReturned() {
     return storage.readSnapshot(LeaseStore::leases).isEmpty();
-  }
-
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      LockWaitTimeout.sleep(Duration.ofMillis(2));
-    }
   }
 
   private void pass(long millis) {
@@ -150,18 +144,18 @@ class CatalogLeasesTest {
     long first = lease.until();
     slowdown = 10;
     pass(1_001);
-    await(() -> isLeased() && lease.until() > first);
+    Eventually.holds("a later expiry", () -> isLeased() && lease.until() > first);
     long stretched = lease.until();
     assertThat(HlcTimestamp.millisOf(stretched - first)).isGreaterThan(54_000);
 
     slowdown = 1;
     int before = acquisitions.get();
     pass(30_000);
-    await(() -> isLeased() && acquisitions.get() > before);
+    Eventually.holds("a renewal", () -> isLeased() && acquisitions.get() > before);
     int renewed = acquisitions.get();
     // The next renewal begins only after that one has ended.
     pass(11_000);
-    await(() -> isLeased() && acquisitions.get() > renewed);
+    Eventually.holds("a renewal", () -> isLeased() && acquisitions.get() > renewed);
 
     assertThat(lease.until()).isEqualTo(stretched);
   }
@@ -177,22 +171,22 @@ class CatalogLeasesTest {
         };
     pass(1_001);
 
-    await(() -> lease.until() > until);
+    Eventually.holds("a later expiry", () -> lease.until() > until);
   }
 
   @Test
   void anUnusedLeaseIsReturned() {
     pass(61_000);
 
-    await(this::isReturned);
+    Eventually.holds("the lease is returned", this::isReturned);
   }
 
   @Test
   void aLeaseThatIsMarkedIdleIsReturnedAndTheNextUseTakesAnother() {
     leases.markIdle();
 
-    await(this::isReturned);
-    await(this::isLeased);
+    Eventually.holds("the lease is returned", this::isReturned);
+    Eventually.holds("a lease", this::isLeased);
   }
 
   @Test
@@ -204,7 +198,7 @@ class CatalogLeasesTest {
         .isFalse();
 
     leases.releaseForDdl();
-    await(this::isReturned);
+    Eventually.holds("the lease is returned", this::isReturned);
 
     assertThat(sharedLocks.register(List.of(table))).as("has unlocked tables").isFalse();
     assertThat(open.hasValidLease()).isFalse();
@@ -226,11 +220,11 @@ class CatalogLeasesTest {
     asked.acquire();
 
     leases.releaseForDdl();
-    await(() -> !idle.hasValidLease());
+    Eventually.holds("the lease ends", () -> !idle.hasValidLease());
 
     assertThat(commit.join(Duration.ofMillis(200))).isFalse();
     assertThat(isReturned()).isFalse();
     answered.release();
-    await(this::isReturned);
+    Eventually.holds("the lease is returned", this::isReturned);
   }
 }

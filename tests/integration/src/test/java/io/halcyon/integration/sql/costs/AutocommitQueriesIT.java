@@ -7,13 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.halcyon.core.config.ConfigLoader;
+import io.halcyon.core.testing.Eventually;
+import io.halcyon.integration.Pages;
 import io.halcyon.router.txn.shard.RequestObserver;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.txn.participant.Request;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -26,7 +25,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -207,19 +205,14 @@ class AutocommitQueriesIT {
     }
   }
 
-  private static void awaitProtectedSnapshot() throws Exception {
-    URI metrics = URI.create("http://" + cluster.routerHttpAddress() + "/metrics");
-    for (int poll = 0; poll < 600; poll++) {
-      try (InputStream page = metrics.toURL().openStream()) {
-        if (new String(page.readAllBytes(), StandardCharsets.UTF_8)
-            .lines()
-            .anyMatch(line -> line.matches("halcyon_router_oldest_read_seconds\\S* [1-9].*"))) {
-          return;
-        }
-      }
-      var _ = new CountDownLatch(1).await(200, TimeUnit.MILLISECONDS);
-    }
-    throw new AssertionError("the router protects no snapshot");
+  private static void awaitProtectedSnapshot() {
+    Eventually.holds(
+        "the router protects a snapshot",
+        () ->
+            Pages.get(cluster.routerHttpAddress(), "/metrics")
+                .body()
+                .lines()
+                .anyMatch(line -> line.matches("halcyon_router_oldest_read_seconds\\S* [1-9].*")));
   }
 
   @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.integration.Eventually;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.node.sharding.ShardingConfig;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ReplicaLoad;

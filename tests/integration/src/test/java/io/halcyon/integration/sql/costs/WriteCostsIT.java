@@ -5,6 +5,7 @@ import static io.halcyon.integration.sql.Jdbc.rows;
 import static io.halcyon.integration.sql.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.sql.Connection;
@@ -79,12 +80,8 @@ class WriteCostsIT {
 
   /// An expired catalog lease or a new leader adds requests for a while.
   private static void awaitCost(Costs.Work work, Predicate<Costs.Cost> expected) throws Exception {
-    long deadline = System.nanoTime() + Duration.ofSeconds(40).toNanos();
-    Costs.Cost cost = costs.measure(work);
-    while (!expected.test(cost) && System.nanoTime() < deadline) {
-      cost = costs.measure(work);
-    }
-    assertThat(cost).matches(expected);
+    Eventually.matches(
+        "the expected cost", Duration.ofSeconds(40), () -> costs.measure(work), expected);
   }
 
   private void takes(int roundTrips, String isolation, Costs.Work work) throws Exception {

@@ -5,7 +5,7 @@ import static io.halcyon.integration.sql.Jdbc.rows;
 import static io.halcyon.integration.sql.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.integration.Eventually;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -13,6 +13,7 @@ import static io.halcyon.integration.sql.protocol.RawSession.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
@@ -221,9 +222,8 @@ class BatchesIT {
             }
           });
       String waiting = "select 1 from pg_stat_activity where wait_event_type = 'Lock'";
-      while (rows(watcher, waiting).isEmpty() && !updated.isDone()) {
-        Thread.onSpinWait();
-      }
+      Eventually.holds(
+          "the update blocks or ends", () -> !rows(watcher, waiting).isEmpty() || updated.isDone());
       run(holder, "commit");
 
       assertThat(updated.get()).isOne();

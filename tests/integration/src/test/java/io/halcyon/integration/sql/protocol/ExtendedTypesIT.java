@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.cli.HalcyonCommand;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.integration.Eventually;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.SharedCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

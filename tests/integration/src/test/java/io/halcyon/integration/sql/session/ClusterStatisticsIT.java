@@ -3,6 +3,7 @@ package io.halcyon.integration.sql.session;
 import static io.halcyon.integration.sql.Jdbc.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
@@ -16,7 +17,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -54,13 +54,7 @@ class ClusterStatisticsIT {
 
   /// A router that stalls is left out of an answer.
   private static void awaitRows(String sql, String... wanted) throws SQLException {
-    long until = System.nanoTime() + PATIENCE.toNanos();
-    List<String> seen = rows(near, sql);
-    while (!seen.equals(List.of(wanted)) && System.nanoTime() - until < 0) {
-      LockSupport.parkNanos(50_000_000);
-      seen = rows(near, sql);
-    }
-    assertThat(seen).containsExactly(wanted);
+    Eventually.isEqualTo(sql, () -> rows(near, sql), List.of(wanted));
   }
 
   private static String statement(String start, String columns) {

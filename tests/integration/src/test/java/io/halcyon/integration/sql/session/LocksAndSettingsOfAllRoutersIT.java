@@ -3,6 +3,7 @@ package io.halcyon.integration.sql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.sql.Jdbc;
 import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.integration.sql.LogLines;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,8 +32,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// `pg_locks`, the keys in conflicts, and `ALTER SYSTEM`, over two routers.
 @Timeout(300)
 class LocksAndSettingsOfAllRoutersIT {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
-
   /// Matches waiters to holders by PostgreSQL's columns alone.
   private static final String CHAINS =
       """
@@ -113,13 +111,7 @@ class LocksAndSettingsOfAllRoutersIT {
   }
 
   private static void await(JdbcSession session, String sql, String wanted) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    String seen = session.run(sql);
-    while (!seen.equals(wanted) && System.nanoTime() - end < 0) {
-      LockSupport.parkNanos(20_000_000);
-      seen = session.run(sql);
-    }
-    assertThat(seen).as(sql).isEqualTo(wanted);
+    Eventually.isEqualTo(sql, () -> session.run(sql), wanted);
   }
 
   @ParameterizedTest

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.client.SqlException;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
@@ -25,7 +26,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -277,10 +277,13 @@ class NotificationsIT {
       for (int node = 1; node <= 3; node++) {
         cluster.node(node).kill();
         int before = acknowledged.size();
-        while (acknowledged.size() < before + 20) {
-          assertThat(notifying.isDone()).isFalse();
-          pause();
-        }
+        Eventually.holds(
+            "20 more notifications",
+            PATIENCE,
+            () -> {
+              assertThat(notifying.isDone()).isFalse();
+              return acknowledged.size() >= before + 20;
+            });
         cluster.node(node).start();
         cluster.awaitReady(PATIENCE);
       }
@@ -302,13 +305,7 @@ class NotificationsIT {
             acknowledged.add(i);
           }
         });
-    while (!notified(-1)) {
-      pause();
-    }
-  }
-
-  private static void pause() {
-    LockSupport.parkNanos(20_000_000);
+    Eventually.holds("the last notification is sent", PATIENCE, () -> notified(-1));
   }
 
   private static boolean notified(int number) {

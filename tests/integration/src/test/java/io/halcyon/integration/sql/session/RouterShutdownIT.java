@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlSession;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.router.RouterConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
@@ -22,7 +23,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -101,9 +101,7 @@ class RouterShutdownIT {
         SqlSession busy = sql.open()) {
       var _ = busy.update("begin; insert into t values (-2, 1)");
       Future<?> stopping = threads.submit(cluster::stopRouter);
-      while (!idle.isClosed()) {
-        LockSupport.parkNanos(5_000_000);
-      }
+      Eventually.holds("the idle session is closed", idle::isClosed);
       assertThat(busy.update("update t set n = 2 where who = -2")).isOne();
       var _ = busy.update("commit");
       stopping.get();

@@ -12,6 +12,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.internal.v1.RelayedAnswer;
 import io.halcyon.proto.internal.v1.RouterName;
 import io.halcyon.proto.internal.v1.RoutersGrpc;
@@ -48,7 +49,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -140,7 +140,7 @@ class SessionsOfAllRoutersIT {
 
   /// Retries the connection, because recently closed sessions may still occupy their slots.
   private Connection farAway(String user) throws Exception {
-    await(() -> admitted(user), true);
+    Eventually.holds(user + " is admitted", () -> admitted(user));
     return connections.getLast();
   }
 
@@ -165,17 +165,7 @@ class SessionsOfAllRoutersIT {
   }
 
   private static void awaitRows(Connection asker, String sql, String... wanted) throws Exception {
-    await(() -> rows(asker, sql), List.of(wanted));
-  }
-
-  private static <T> void await(Callable<T> look, T wanted) throws Exception {
-    long until = System.nanoTime() + PATIENCE.toNanos();
-    T seen = look.call();
-    while (!wanted.equals(seen) && System.nanoTime() - until < 0) {
-      LockSupport.parkNanos(20_000_000);
-      seen = look.call();
-    }
-    assertThat(seen).isEqualTo(wanted);
+    Eventually.isEqualTo(sql, () -> rows(asker, sql), List.of(wanted));
   }
 
   private static String about(int pid, String columns) {
@@ -353,7 +343,7 @@ class SessionsOfAllRoutersIT {
           .hasCauseInstanceOf(SqlException.class)
           .hasMessageContaining("canceling");
       var _ = session.update("set idle_in_transaction_session_timeout = 1; begin");
-      await(session::isClosed, true);
+      Eventually.holds("the session is closed", session::isClosed);
     }
   }
 
@@ -456,11 +446,11 @@ class SessionsOfAllRoutersIT {
     // Matches the local port, state 01 (established) and timer 02 (keepalive).
     String probed =
         ".*:%04X \\S+ 01 \\S+ 02:.*".formatted(URI.create("//" + far.postgresAddress()).getPort());
-    await(
+    Eventually.holds(
+        "a socket with a keepalive timer",
         () ->
             (Files.readString(tables.getFirst()) + Files.readString(tables.getLast()))
                 .lines()
-                .anyMatch(line -> line.matches(probed)),
-        true);
+                .anyMatch(line -> line.matches(probed)));
   }
 }

@@ -9,6 +9,7 @@ import io.halcyon.client.FeedEvent;
 import io.halcyon.client.FeedSpec;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.config.ConfigLoader;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.MoveVnode;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -24,11 +25,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -97,9 +95,9 @@ class LargeTransactionsIT {
   @AfterEach
   void nothingIsLeft() throws Exception {
     sql.close();
-    await("intents are resolved", () -> intents() == 0);
+    Eventually.holds("intents are resolved", () -> intents() == 0);
     URL metrics = URI.create("http://" + cluster.routerHttpAddress() + "/metrics").toURL();
-    await(
+    Eventually.holds(
         "temporary files are closed",
         () -> {
           try (InputStream page = metrics.openStream()) {
@@ -114,13 +112,6 @@ class LargeTransactionsIT {
     return cluster.admin().cluster().getReplicasList().stream()
         .mapToLong(replica -> replica.getIntents())
         .sum();
-  }
-
-  private static void await(String what, Callable<Boolean> condition) throws Exception {
-    for (int polls = 0; !condition.call(); polls++) {
-      assertThat(polls).as(what).isLessThan(2_400);
-      assertThat(new CountDownLatch(1).await(50, TimeUnit.MILLISECONDS)).isFalse();
-    }
   }
 
   @ParameterizedTest
@@ -216,7 +207,7 @@ class LargeTransactionsIT {
 
   /// Starts an update of all rows, and returns when its commit has intents and waits for `holder`.
   private Future<?> halfPrepared(Connection holder) throws Exception {
-    await("the table is filled", () -> intents() == 0);
+    Eventually.holds("the table is filled", () -> intents() == 0);
     run(holder, "BEGIN", "SELECT FROM t WHERE id = 4000 FOR UPDATE");
     run(sql, "SET default_transaction_isolation = serializable");
     FutureTask<Boolean> update =
@@ -225,7 +216,7 @@ class LargeTransactionsIT {
           return true;
         });
     Thread.ofVirtual().start(update);
-    await("intents are written", () -> intents() > 5_000);
+    Eventually.holds("intents are written", () -> intents() > 5_000);
     return update;
   }
 
@@ -260,7 +251,7 @@ class LargeTransactionsIT {
       cluster.node(1).start();
       run(holder, "ROLLBACK");
       update.get();
-      await(
+      Eventually.holds(
           "tokens have moved after the batches were resolved",
           () -> cluster.admin().cluster().getState().getRing().getShards(0) == to);
 

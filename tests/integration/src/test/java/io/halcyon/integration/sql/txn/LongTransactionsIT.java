@@ -15,6 +15,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
@@ -31,9 +32,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,14 +62,6 @@ class LongTransactionsIT {
 
   private static ClusterState state(EmbeddedCluster cluster) {
     return cluster.admin().cluster().getState();
-  }
-
-  private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(SystemClock.INSTANCE.monotonicNanos()).as(what).isLessThan(end);
-      new CountDownLatch(1).await(100, TimeUnit.MILLISECONDS);
-    }
   }
 
   private static boolean readable(HalcyonClient client, HlcTimestamp at) {
@@ -109,14 +99,14 @@ class LongTransactionsIT {
       run(loader, "begin", "create table loaded as select generate_series(1, 6000) as i");
       run(locker, "begin", "select * from locked for update");
       HlcTimestamp after = client.put("k", "w");
-      await("a hold", () -> state(cluster).getHoldsCount() == 1);
+      Eventually.holds("a hold", () -> state(cluster).getHoldsCount() == 1);
 
       run(writer, "update t set n = 2", "delete from t where id > 2000", "drop table gone");
       change(cluster, ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance()));
-      await("collection", () -> !readable(client, before));
+      Eventually.holds("collection", () -> !readable(client, before));
       // Without the hold, every node would have passed the snapshot by then.
       long passed = after.millis() + (2 * WINDOW_SECONDS + 1) * 1_000;
-      await("the window", () -> SystemClock.INSTANCE.millis() > passed);
+      Eventually.holds("the window", () -> SystemClock.INSTANCE.millis() > passed);
       cluster.node(1).kill();
       cluster.node(1).start();
       cluster.awaitReady(PATIENCE);
@@ -137,7 +127,7 @@ class LongTransactionsIT {
       run(locker, "rollback");
       run(loader, "insert into loaded values (0)", "commit");
       assertThat(rows(writer, "select count(*) from loaded")).containsExactly("6001");
-      await("the end of the hold", () -> state(cluster).getHoldsCount() == 0);
+      Eventually.holds("the end of the hold", () -> state(cluster).getHoldsCount() == 0);
     }
   }
 
@@ -179,7 +169,7 @@ class LongTransactionsIT {
   private static void change(EmbeddedCluster cluster, ChangeRingRequest.Builder request)
       throws InterruptedException {
     long version = cluster.admin().changeRing(request.build(), PATIENCE).getStateVersion();
-    await(
+    Eventually.holds(
         "the ring",
         () -> {
           ClusterState now = state(cluster);
@@ -196,12 +186,13 @@ class LongTransactionsIT {
       HlcTimestamp newer = client.put("c", "3");
 
       Scan scan = Scan.all().pageSize(1).options(ReadOptions.at(newer));
-      await(
+      Eventually.holds(
           "the scan's hold",
           () -> !client.scanPage(scan, new byte[0]).entries().isEmpty() && holds(cluster, newer));
 
       try (Feed feed = client.feed(FeedSpec.keys("").after(older))) {
-        await("the feed's hold", () -> feed.poll(Duration.ZERO).isEmpty() && holds(cluster, older));
+        Eventually.holds(
+            "the feed's hold", () -> feed.poll(Duration.ZERO).isEmpty() && holds(cluster, older));
       }
     }
   }

@@ -3,6 +3,7 @@ package io.halcyon.raftstorage.ratis.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.raftstorage.transport.LinkFilter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,7 +31,7 @@ class DurableAppendGuardIT {
     group = cluster.group(0);
     cluster.write(group, "first");
     for (NodeId node : cluster.members.keySet()) {
-      RaftRpcCluster.await(node + " has it", () -> cluster.values(node, group).contains("first"));
+      Eventually.holds(node + " has it", () -> cluster.values(node, group).contains("first"));
     }
   }
 
@@ -57,13 +58,13 @@ class DurableAppendGuardIT {
     for (int i = 0; i < 20; i++) {
       var _ = cluster.submit(deposed, group, "doubtful" + i);
     }
-    RaftRpcCluster.await("they are synced", () -> log.getFlushIndex() + 1 == log.getNextIndex());
+    Eventually.holds("they are synced", () -> log.getFlushIndex() + 1 == log.getNextIndex());
     stall(deposed);
     var _ = cluster.submit(deposed, group, "in the way of the cut");
-    RaftRpcCluster.await(
+    Eventually.holds(
         "another leader", () -> cluster.leader(group).filter(n -> !n.equals(deposed)).isPresent());
     cluster.filter(LinkFilter.ALL);
-    RaftRpcCluster.await("it follows", () -> log.getLastEntryTermIndex().getTerm() == term());
+    Eventually.holds("it follows", () -> log.getLastEntryTermIndex().getTerm() == term());
 
     assertNoMajorityWith(deposed);
   }
@@ -96,7 +97,7 @@ class DurableAppendGuardIT {
     RaftRpcCounters counters = cluster.member(leader).counters;
     long enough = counters.resets.sum() + 3;
     CompletableFuture<RaftClientReply> reply = cluster.submit(leader, group, "on one disk");
-    RaftRpcCluster.await(
+    Eventually.holds(
         "an answer, or resends", () -> reply.isDone() || counters.resets.sum() > enough);
 
     // A leader that has stepped down on a busy machine also responds, with a failure.

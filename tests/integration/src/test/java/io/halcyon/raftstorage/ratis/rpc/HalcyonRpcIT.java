@@ -3,6 +3,7 @@ package io.halcyon.raftstorage.ratis.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ class HalcyonRpcIT {
   private static void awaitEverywhere(
       RaftRpcCluster cluster, RaftGroupId group, List<String> expected) {
     for (NodeId node : cluster.members.keySet()) {
-      RaftRpcCluster.await(
+      Eventually.holds(
           node + " has " + expected.size() + " values",
           () -> new HashSet<>(cluster.values(node, group)).containsAll(expected));
     }
@@ -147,7 +148,7 @@ class HalcyonRpcIT {
       NodeId old = cluster.awaitLeader(group);
       cluster.filter((from, to) -> !from.equals(old) && !to.equals(old));
       var doubtful = cluster.submit(old, group, "doubtful");
-      RaftRpcCluster.await(
+      Eventually.holds(
           "another leader", () -> cluster.leader(group).filter(n -> !n.equals(old)).isPresent());
       for (String value : numbered("during", 20)) {
         cluster.write(group, value);
@@ -157,7 +158,7 @@ class HalcyonRpcIT {
       awaitEverywhere(cluster, group, numbered("during", 20));
       awaitEverywhere(cluster, group, List.of("before", "after"));
       assertSameOrder(cluster, group);
-      RaftRpcCluster.await("the cut off write is decided", doubtful::isDone);
+      Eventually.holds("the cut off write is decided", doubtful::isDone);
     }
   }
 

@@ -3,6 +3,7 @@ package io.halcyon.raftstorage.ratis.rpc;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.raftstorage.transport.LinkFilter;
 import io.halcyon.raftstorage.transport.PeerIdentity;
 import io.halcyon.raftstorage.transport.PeerListener;
@@ -28,7 +29,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
@@ -267,7 +267,7 @@ final class RaftRpcCluster implements AutoCloseable {
   }
 
   NodeId awaitLeader(RaftGroupId group) {
-    await("a leader of " + group, () -> leader(group).isPresent());
+    Eventually.holds("a leader of " + group, () -> leader(group).isPresent());
     return leader(group).orElseThrow();
   }
 
@@ -309,16 +309,6 @@ final class RaftRpcCluster implements AutoCloseable {
 
   static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  static void await(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + Duration.ofSeconds(40).toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError("not within 40 s: " + what);
-      }
-      LockSupport.parkNanos(5_000_000);
-    }
   }
 
   @Override
