@@ -4,6 +4,8 @@ import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
@@ -74,7 +76,12 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
 
   /// Returns the JDBC URL of the class's database. Further options follow after `&`.
   public String jdbcUrl(String user) {
-    return "jdbc:postgresql://%s/%s?user=%s".formatted(routerPostgresAddress(), database, user);
+    return Jdbc.databaseUrl(routerPostgresAddress(), database, "user=" + user);
+  }
+
+  /// Connects to the class's database, with options as in [Jdbc].
+  public Connection connect(String... options) throws SQLException {
+    return Jdbc.connectToDatabase(routerPostgresAddress(), database, options);
   }
 
   public String routerAddress() {

@@ -2,6 +2,7 @@ package io.halcyon.clients.applications;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -15,7 +16,7 @@ import java.util.Set;
 /// @param address host and port
 record Database(String address, String user, String name) {
   String jdbcUrl() {
-    return "jdbc:postgresql://%s/%s?user=%s".formatted(address, name, user);
+    return Jdbc.databaseUrl(address, name, "user=" + user);
   }
 
   /// Sets the isolation level of the sessions that connect from now on.
@@ -57,9 +58,8 @@ record Database(String address, String user, String name) {
   }
 
   void execute(String sql) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(jdbcUrl());
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
+    try (Connection connection = DriverManager.getConnection(jdbcUrl())) {
+      Jdbc.run(connection, sql);
     }
   }
 }

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.clients.Command;
 import io.halcyon.clients.LocalPostgres;
+import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -117,17 +116,8 @@ class MigrationUnderLoadIT {
   }
 
   private static List<String> query(String uri, String sql) throws SQLException {
-    List<String> values = new ArrayList<>();
-    try (Connection connection = DriverManager.getConnection("jdbc:" + uri);
-        Statement statement = connection.createStatement()) {
-      if (statement.execute(sql)) {
-        try (ResultSet rows = statement.getResultSet()) {
-          while (rows.next()) {
-            values.add(rows.getString(1));
-          }
-        }
-      }
+    try (Connection connection = DriverManager.getConnection("jdbc:" + uri)) {
+      return Jdbc.firstColumn(connection, sql);
     }
-    return values;
   }
 }

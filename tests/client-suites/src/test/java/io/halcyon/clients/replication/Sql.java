@@ -1,27 +1,20 @@
 package io.halcyon.clients.replication;
 
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Runs SQL on a server, and waits for its answers to change.
 record Sql(String url) {
   /// Runs each text as a transaction, and returns the first column of the last one's rows.
   List<String> run(String... texts) {
-    List<String> rows = new ArrayList<>();
-    try (Connection connection = DriverManager.getConnection(url);
-        Statement statement = connection.createStatement()) {
+    List<String> rows = List.of();
+    try (Connection connection = DriverManager.getConnection(url)) {
       for (String text : texts) {
-        rows.clear();
-        ResultSet result = statement.execute(text) ? statement.getResultSet() : null;
-        while (result != null && result.next()) {
-          rows.add(String.valueOf(result.getString(1)));
-        }
+        rows = Jdbc.firstColumn(connection, text);
       }
     } catch (SQLException e) {
       throw new IllegalStateException(e);

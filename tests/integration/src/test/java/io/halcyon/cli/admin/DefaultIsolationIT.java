@@ -17,9 +17,9 @@ import io.halcyon.router.RouterConfig;
 import io.halcyon.router.sql.DefaultIsolation;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.WithDefaultIsolation;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -46,8 +46,7 @@ class DefaultIsolationIT {
   }
 
   private String url(String database, String user) {
-    return "jdbc:postgresql://%s/%s?user=%s"
-        .formatted(cluster.routerPostgresAddress(), database, user);
+    return Jdbc.databaseUrl(cluster.routerPostgresAddress(), database, "user=" + user);
   }
 
   private static void assertLevel(String url, String level, String source) throws SQLException {
@@ -131,7 +130,7 @@ class DefaultIsolationIT {
     assertThat(doctor()).doesNotContain("40001");
 
     try (SqlSession grpc = sql.open();
-        Connection connection = DriverManager.getConnection(url("halcyon", "test"));
+        Connection connection = Jdbc.connect(cluster);
         Statement jdbc = connection.createStatement()) {
       for (int i = 0; i < 5; i++) {
         String begin = i % 2 == 0 ? "serializable" : "repeatable read";

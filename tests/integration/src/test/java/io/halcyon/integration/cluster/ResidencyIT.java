@@ -8,13 +8,11 @@ import io.halcyon.integration.Erasures;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.FileSearch;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -47,9 +45,7 @@ class ResidencyIT {
             .shards(1)
             .nodeSettings(config -> config.withLabels(Map.of("region", regions.next())))
             .start();
-    connection =
-        DriverManager.getConnection(
-            "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
+    connection = Jdbc.connect(cluster);
     run("create tablespace eu with (labels = 'region=eu'); create table log (entry text)");
     awaitOutside("the-first-entry");
   }
@@ -62,16 +58,9 @@ class ResidencyIT {
 
   /// Runs statements one by one, and returns the first column of the last.
   private static String run(String statements) throws SQLException {
-    List<String> cells = new ArrayList<>();
+    List<String> cells = List.of();
     for (String sql : statements.split(";", -1)) {
-      try (Statement statement = connection.createStatement()) {
-        cells.clear();
-        if (statement.execute(sql)) {
-          for (ResultSet rows = statement.getResultSet(); rows.next(); ) {
-            cells.add(rows.getString(1));
-          }
-        }
-      }
+      cells = Jdbc.firstColumn(connection, sql);
     }
     return String.join("\n", cells);
   }

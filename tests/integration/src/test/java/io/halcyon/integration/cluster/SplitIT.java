@@ -24,6 +24,7 @@ import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.EmbeddedNode;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,7 +125,7 @@ class SplitIT {
   @Test
   @Tag("slow")
   void rowLocksHoldInBothHalves() throws SQLException {
-    String url = "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=halcyon";
+    String url = Jdbc.url(cluster, "user=halcyon");
     client.sql().update("CREATE TABLE held (id int PRIMARY KEY, n int)");
     client.sql().update("INSERT INTO held SELECT g, 0 FROM generate_series(1, " + ROWS + ") g");
     try (Connection holder = DriverManager.getConnection(url);

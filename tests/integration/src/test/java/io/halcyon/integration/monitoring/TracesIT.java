@@ -24,9 +24,9 @@ import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.rpc.trace.TraceHeader;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -92,11 +92,6 @@ class TracesIT {
 
   private static String comment(String trace) {
     return "/*route='%2F" + SECRET + "',traceparent='" + trace + "'*/";
-  }
-
-  private static Connection connect() throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
   }
 
   /// Waits for a span by the pattern of its path from the caller.
@@ -183,7 +178,7 @@ class TracesIT {
   void aCommentedStatementShowsItsLockWaitAndItsCommit() throws Exception {
     String trace = newTrace();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor();
-        Connection waiter = connect();
+        Connection waiter = Jdbc.connect(cluster);
         SqlSession holder = cluster.client().sql().open()) {
       holder.update("BEGIN");
       holder.query("SELECT v FROM notes WHERE k = 'a' FOR UPDATE");
@@ -215,7 +210,7 @@ class TracesIT {
   void passwordsAndErrorMessagesStayOut() throws SQLException {
     String role = newTrace();
     String error = newTrace();
-    try (Connection connection = connect();
+    try (Connection connection = Jdbc.connect(cluster);
         var statement = connection.createStatement()) {
       statement.execute(comment(role) + " CREATE ROLE ann PASSWORD '" + SECRET + "'");
       assertThatThrownBy(() ->

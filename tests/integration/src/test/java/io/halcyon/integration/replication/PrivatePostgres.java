@@ -3,12 +3,12 @@ package io.halcyon.integration.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.rpc.FreePorts;
+import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -103,17 +103,13 @@ public final class PrivatePostgres implements AutoCloseable {
   }
 
   public Connection connect(String database) throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://127.0.0.1:%d/%s?user=postgres".formatted(port, database));
+    return Jdbc.connectToDatabase("127.0.0.1:" + port, database, "user=postgres");
   }
 
   /// Runs each text in autocommit mode.
   public void execute(String database, String... texts) {
-    try (Connection connection = connect(database);
-        Statement statement = connection.createStatement()) {
-      for (String sql : texts) {
-        statement.execute(sql);
-      }
+    try (Connection connection = connect(database)) {
+      Jdbc.run(connection, texts);
     } catch (SQLException e) {
       throw new IllegalStateException(e);
     }

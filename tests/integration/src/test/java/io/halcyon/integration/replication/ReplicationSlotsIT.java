@@ -11,6 +11,7 @@ import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -57,11 +58,11 @@ class ReplicationSlotsIT {
   }
 
   private static String url(String user) {
-    return "jdbc:postgresql://%s/halcyon?user=%s".formatted(cluster.routerPostgresAddress(), user);
+    return Jdbc.url(cluster, "user=" + user);
   }
 
   private static String url(Router router) {
-    return "jdbc:postgresql://%s/halcyon?user=halcyon".formatted(router.postgresAddress());
+    return Jdbc.url(router.postgresAddress(), "user=halcyon");
   }
 
   private static void create(String slot) {

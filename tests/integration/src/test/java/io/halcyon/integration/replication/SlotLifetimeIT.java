@@ -8,6 +8,7 @@ import io.halcyon.node.ForcedClusterVersion;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -84,6 +85,6 @@ class SlotLifetimeIT {
   }
 
   private static String url(EmbeddedCluster cluster) {
-    return "jdbc:postgresql://%s/halcyon?user=halcyon".formatted(cluster.routerPostgresAddress());
+    return Jdbc.url(cluster, "user=halcyon");
   }
 }

@@ -12,6 +12,7 @@ import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.sql.value.Lsn;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -106,7 +107,7 @@ class StreamFailoverIT {
   }
 
   private static String url(EmbeddedCluster cluster) {
-    return "jdbc:postgresql://%s/halcyon?user=halcyon".formatted(cluster.routerPostgresAddress());
+    return Jdbc.url(cluster, "user=halcyon");
   }
 
   private static int leaderOfFirstShard(EmbeddedCluster cluster) {

@@ -7,10 +7,10 @@ import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.sql.LogLines;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -163,8 +163,7 @@ class SubscriptionFailoverIT {
 
   /// Returns the first value; the empty string if there is none.
   private static String run(EmbeddedCluster cluster, String sql) {
-    String url = "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=halcyon";
-    try (Connection connection = DriverManager.getConnection(url);
+    try (Connection connection = Jdbc.connect(cluster, "user=halcyon");
         Statement statement = connection.createStatement()) {
       return statement.execute(sql) && statement.getResultSet().next()
           ? Objects.requireNonNullElse(statement.getResultSet().getString(1), "")

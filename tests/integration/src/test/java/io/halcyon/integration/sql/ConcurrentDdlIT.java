@@ -1,13 +1,12 @@
 package io.halcyon.integration.sql;
 
-import static io.halcyon.integration.sql.Jdbc.failsWith;
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.failsWith;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,12 +27,8 @@ class ConcurrentDdlIT {
 
   @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
 
-  private static Connection connect() throws SQLException {
-    return DriverManager.getConnection(CLUSTER.jdbcUrl("test"));
-  }
-
   private static long count(String from) throws SQLException {
-    try (Connection connection = connect()) {
+    try (Connection connection = CLUSTER.connect()) {
       return Long.parseLong(rows(connection, "select count(*) from " + from).getFirst());
     }
   }
@@ -48,7 +43,7 @@ class ConcurrentDdlIT {
         String number = Integer.toString(client);
         clients.add(
             threads.submit(() -> {
-              try (Connection connection = connect()) {
+              try (Connection connection = CLUSTER.connect()) {
                 for (String statement : statements) {
                   run(connection, statement.replace("#", number));
                   steps.arriveAndAwaitAdvance();
@@ -98,8 +93,8 @@ class ConcurrentDdlIT {
 
   @Test
   void aBlockThatChangesTheSchemaKeepsTheRowsThatItHasGoneBy() throws Exception {
-    try (Connection block = connect();
-        Connection other = connect()) {
+    try (Connection block = CLUSTER.connect();
+        Connection other = CLUSTER.connect()) {
       run(other, "create table parent (id int primary key); insert into parent values (1)");
       run(block, "begin; create table child (id int references parent)");
       run(block, "insert into child values (1)");

@@ -1,7 +1,7 @@
 package io.halcyon.integration.sql;
 
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -6,6 +6,7 @@ import io.halcyon.core.testing.Tier;
 import io.halcyon.integration.sql.InterleavedSessions.Answered;
 import io.halcyon.integration.sql.InterleavedSessions.Outcome;
 import io.halcyon.integration.sql.InterleavedSessions.Step;
+import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.SharedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ class InterleavingsIT {
     if (port != null) {
       postgres =
           new InterleavedSessions(
-              "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres");
+              Jdbc.databaseUrl("127.0.0.1:" + port, "postgres", "user=postgres"));
     }
     if (Boolean.getBoolean("halcyon.differential.record")) {
       StringBuilder outcomes = new StringBuilder();

@@ -3,13 +3,12 @@ package io.halcyon.integration.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// A session of Halcyon or PostgreSQL whose answers are short texts.
@@ -44,15 +43,7 @@ public final class JdbcSession implements AutoCloseable {
   }
 
   private static String text(ResultSet rows) throws SQLException {
-    List<String> lines = new ArrayList<>();
-    while (rows.next()) {
-      List<String> values = new ArrayList<>();
-      for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
-        values.add(rows.getString(i));
-      }
-      lines.add(String.join("|", values));
-    }
-    return String.join(" ", lines);
+    return String.join(" ", Jdbc.rows(rows, "|"));
   }
 
   public CompletableFuture<String> start(String sql) {

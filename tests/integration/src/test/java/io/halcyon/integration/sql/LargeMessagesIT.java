@@ -2,9 +2,9 @@ package io.halcyon.integration.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.Set;
@@ -22,10 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LargeMessagesIT {
   @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
 
-  private static Connection connect() throws SQLException {
-    return DriverManager.getConnection(CLUSTER.jdbcUrl("test"));
-  }
-
   /// Leaders read all intents of a range at once, and could not send them; nor were those of long
   /// keys ever resolved.
   @ParameterizedTest
@@ -35,8 +31,8 @@ class LargeMessagesIT {
         "g || repeat('k', 8000), '' FROM generate_series(1, 2000) g"
       })
   void whoScansBesideALargeCommitSeesAllOfItOrNothing(String rows) throws Exception {
-    try (Connection writer = connect();
-        Connection reader = connect();
+    try (Connection writer = CLUSTER.connect();
+        Connection reader = CLUSTER.connect();
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Jdbc.run(
           writer,
@@ -63,7 +59,7 @@ class LargeMessagesIT {
 
   @Test
   void whatIsTooLargeToBeSentToShardsIsEvaluatedByTheRouter() throws SQLException {
-    try (Connection connection = connect()) {
+    try (Connection connection = CLUSTER.connect()) {
       Jdbc.run(
           connection, "CREATE TABLE few AS SELECT g::text AS t FROM generate_series(1, 6000) g");
       String large = "repeat('x', 5000000)";
@@ -80,8 +76,8 @@ class LargeMessagesIT {
   @ParameterizedTest
   @ValueSource(strings = {"id = 1", "n = 1", "length(v) > 0"})
   void whoHasWaitedForALargeRowGoesOnFromItsNewValues(String condition) throws Exception {
-    try (Connection first = connect();
-        Connection second = connect();
+    try (Connection first = CLUSTER.connect();
+        Connection second = CLUSTER.connect();
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Jdbc.run(
           first,

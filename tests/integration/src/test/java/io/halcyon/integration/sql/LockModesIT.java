@@ -2,6 +2,7 @@ package io.halcyon.integration.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ class LockModesIT {
     url =
         postgres == null
             ? CLUSTER.jdbcUrl("test")
-            : "jdbc:postgresql://127.0.0.1:" + postgres + "/postgres?user=postgres";
+            : Jdbc.databaseUrl("127.0.0.1:" + postgres, "postgres", "user=postgres");
     one = new JdbcSession(url);
     two = new JdbcSession(url);
     one.ok(

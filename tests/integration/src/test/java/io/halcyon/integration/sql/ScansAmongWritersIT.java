@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -58,7 +57,7 @@ class ScansAmongWritersIT {
   }
 
   private static Connection connect(String schema) throws SQLException {
-    Connection connection = DriverManager.getConnection(CLUSTER.jdbcUrl("test"));
+    Connection connection = CLUSTER.connect();
     run(connection, "set search_path = " + schema);
     return connection;
   }

@@ -14,7 +14,6 @@ import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -39,11 +38,6 @@ import org.postgresql.util.PSQLException;
 
 class SqlIT {
   @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
-
-  private static Connection connect(String options) throws SQLException {
-    String address = CLUSTER.jdbcUrl("test") + options;
-    return DriverManager.getConnection(address);
-  }
 
   @Tag("long")
   @ParameterizedTest
@@ -71,7 +65,7 @@ class SqlIT {
       script = RecordedScript.parse(reader.lines().toList());
     }
     List<String> differences = new ArrayList<>();
-    try (Connection connection = connect("&preferQueryMode=" + queryMode)) {
+    try (Connection connection = CLUSTER.connect("preferQueryMode=" + queryMode)) {
       for (RecordedScript.Entry entry : script.entries()) {
         List<String> answer = RecordedScript.ask(connection, entry.sql());
         if (!answer.equals(entry.answer())) {
@@ -84,7 +78,7 @@ class SqlIT {
 
   @Test
   void psqlDescribesATableThatIsReferredTo() throws Exception {
-    try (Connection connection = connect("&preferQueryMode=simple");
+    try (Connection connection = CLUSTER.connect("preferQueryMode=simple");
         Statement statement = connection.createStatement()) {
       statement.execute("create table described (id int primary key)");
       statement.execute("create table describing (id int primary key references described)");
@@ -120,7 +114,7 @@ class SqlIT {
 
   @Test
   void aViolatedExpressionIndexSaysWhatWasDuplicated() throws Exception {
-    try (Connection connection = connect("");
+    try (Connection connection = CLUSTER.connect();
         Statement statement = connection.createStatement()) {
       statement.execute("create table mails (id int primary key, email text)");
       statement.execute("create unique index mails_lower on mails (lower(email))");
@@ -140,7 +134,7 @@ class SqlIT {
   @ParameterizedTest
   @ValueSource(strings = {"simple", "extended"})
   void explainShowsWhatRanAndWhatWasCounted(String queryMode) throws Exception {
-    try (Connection connection = connect("&preferQueryMode=" + queryMode);
+    try (Connection connection = CLUSTER.connect("preferQueryMode=" + queryMode);
         Statement statement = connection.createStatement()) {
       statement.execute("create table explained (id int primary key, v int)");
       statement.execute("insert into explained select i, i from generate_series(1, 10) i");
@@ -178,7 +172,7 @@ class SqlIT {
 
   @Test
   void aParameterDeclaredAsAnArrayOfADomainIsDescribedAsOne() throws Exception {
-    try (Connection connection = connect("&prepareThreshold=-1");
+    try (Connection connection = CLUSTER.connect("prepareThreshold=-1");
         Statement statement = connection.createStatement()) {
       statement.execute("create domain score as int check (value > 0)");
       statement.execute("create table scored (id int primary key, scores score[])");
@@ -198,7 +192,7 @@ class SqlIT {
 
   @Test
   void parametersAndResultsTravelInBinaryAndAreWhatTheyWere() throws Exception {
-    try (Connection connection = connect("&binaryTransfer=true&prepareThreshold=-1");
+    try (Connection connection = CLUSTER.connect("binaryTransfer=true", "prepareThreshold=-1");
         Statement statement = connection.createStatement()) {
       statement.execute(
           "create table kinds (id int primary key, b boolean, l bigint, d double precision,"
@@ -246,7 +240,7 @@ class SqlIT {
   @Test
   void concurrentTransfersKeepTheSum() throws Exception {
     int accounts = 4;
-    try (Connection connection = connect("");
+    try (Connection connection = CLUSTER.connect();
         Statement statement = connection.createStatement()) {
       statement.execute("create table account (id int primary key, balance int not null)");
       statement.execute("insert into account select i, 100 from generate_series(1, 4) i");
@@ -271,7 +265,7 @@ class SqlIT {
   /// Returns how many transfers were made; those that lose are not made.
   private static int transfers(int from, int accounts) throws SQLException {
     int done = 0;
-    try (Connection connection = connect("");
+    try (Connection connection = CLUSTER.connect();
         Statement statement = connection.createStatement()) {
       connection.setAutoCommit(false);
       for (int i = 0; i < 10; i++) {
@@ -293,7 +287,7 @@ class SqlIT {
 
   @Test
   void binaryCopyIsPostgresqlsAndRefusesWhatIsDamaged() throws Exception {
-    try (Connection connection = connect("");
+    try (Connection connection = CLUSTER.connect();
         Statement statement = connection.createStatement()) {
       statement.execute("create type hue as enum ('red')");
       statement.execute("create table packed (id int, h hue, t text)");
@@ -335,7 +329,7 @@ class SqlIT {
 
   @Test
   void copyTakesInWhatItGivesOut() throws Exception {
-    try (Connection connection = connect("");
+    try (Connection connection = CLUSTER.connect();
         Statement statement = connection.createStatement()) {
       statement.execute("create table copied (id int primary key, t text, n numeric)");
       var copy = connection.unwrap(PGConnection.class).getCopyAPI();
@@ -373,7 +367,7 @@ class SqlIT {
 
   @Test
   void cursorsGiveAFewRowsAtATime() throws Exception {
-    try (Connection connection = connect("");
+    try (Connection connection = CLUSTER.connect();
         Statement statement = connection.createStatement()) {
       connection.setAutoCommit(false);
       statement.setFetchSize(10);
@@ -390,11 +384,11 @@ class SqlIT {
 
   @Test
   void statementsEndAtTheirTimeout() throws Exception {
-    try (Connection connection = connect("");
+    try (Connection connection = CLUSTER.connect();
         Statement statement = connection.createStatement()) {
       statement.execute("create table waited (id int primary key, v int)");
       statement.execute("insert into waited values (1, 1)");
-      try (Connection other = connect("");
+      try (Connection other = CLUSTER.connect();
           Statement holding = other.createStatement()) {
         other.setAutoCommit(false);
         String lock = "select * from waited where id = 1 for update";
@@ -423,8 +417,8 @@ class SqlIT {
 
   @Test
   void schemaChangesAreSeenByAllAndGoWithTheirTransaction() throws Exception {
-    try (Connection one = connect("");
-        Connection two = connect("");
+    try (Connection one = CLUSTER.connect();
+        Connection two = CLUSTER.connect();
         Statement first = one.createStatement()) {
       one.setAutoCommit(false);
       first.execute("create table changing (id int primary key)");

@@ -1,16 +1,13 @@
 package io.halcyon.integration.sql;
 
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.StringJoiner;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -64,7 +61,7 @@ class TransactionsDuringDdlIT {
   }
 
   private static Connection connect(String schema) throws SQLException {
-    Connection connection = DriverManager.getConnection(CLUSTER.jdbcUrl("test"));
+    Connection connection = CLUSTER.connect();
     run(connection, "set search_path = " + schema);
     return connection;
   }
@@ -79,18 +76,7 @@ class TransactionsDuringDdlIT {
 
   /// Returns the rows, with blanks between values and commas between rows.
   private static String ask(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(sql)) {
-      StringJoiner all = new StringJoiner(", ");
-      while (rows.next()) {
-        StringJoiner row = new StringJoiner(" ");
-        for (int column = 1; column <= rows.getMetaData().getColumnCount(); column++) {
-          row.add(rows.getString(column));
-        }
-        all.merge(row);
-      }
-      return all.toString();
-    }
+    return String.join(", ", Jdbc.rows(connection, sql, " "));
   }
 
   private static void assertFails(String state, ThrowingCallable call) {

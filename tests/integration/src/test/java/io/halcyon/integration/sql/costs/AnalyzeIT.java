@@ -1,13 +1,12 @@
 package io.halcyon.integration.sql.costs;
 
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +31,7 @@ class AnalyzeIT {
 
   @Test
   void aLargeTableIsEstimatedRightAfterItsCommitAndASmallOneIsCounted() throws SQLException {
-    try (Connection sql = DriverManager.getConnection(CLUSTER.jdbcUrl("test"))) {
+    try (Connection sql = CLUSTER.connect()) {
       run(
           sql,
           "CREATE TABLE t (name text, line int, id int, day int, kind int, PRIMARY KEY (name, line))");

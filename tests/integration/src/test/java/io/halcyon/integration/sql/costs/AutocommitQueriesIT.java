@@ -1,8 +1,8 @@
 package io.halcyon.integration.sql.costs;
 
-import static io.halcyon.integration.sql.Jdbc.failsWith;
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.failsWith;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -12,9 +12,9 @@ import io.halcyon.integration.Pages;
 import io.halcyon.router.txn.shard.RequestObserver;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import io.halcyon.txn.participant.Request;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -52,7 +52,7 @@ class AutocommitQueriesIT {
                     .value())
             .readyWithin(Duration.ofMinutes(2))
             .start();
-    owner = connect("");
+    owner = Jdbc.connect(cluster);
     run(
         owner,
         """
@@ -71,11 +71,6 @@ class AutocommitQueriesIT {
   static void stop() throws SQLException {
     owner.close();
     cluster.close();
-  }
-
-  private static Connection connect(String options) throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test" + options);
   }
 
   /// Only a coordinator names its transaction in a read.
@@ -107,10 +102,10 @@ class AutocommitQueriesIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"&prepareThreshold=1", "&preferQueryMode=simple"})
+  @ValueSource(strings = {"prepareThreshold=1", "preferQueryMode=simple"})
   void privilegesAndRowSecurityApply(String protocol) throws Exception {
     run(owner, "grant select on notes to alice");
-    try (Connection alice = connect(protocol);
+    try (Connection alice = Jdbc.connect(cluster, protocol);
         Costs costs = Costs.of(cluster);
         PreparedStatement query =
             alice.prepareStatement("select author from notes where topic = 7")) {
@@ -131,7 +126,7 @@ class AutocommitQueriesIT {
 
   @Test
   void aCancelEndsAQueryThatWaitsForAShard() throws Exception {
-    try (Connection session = connect("");
+    try (Connection session = Jdbc.connect(cluster);
         ExecutorService thread = Executors.newSingleThreadExecutor()) {
       CountDownLatch sent = new CountDownLatch(1);
       beforeNextRead(() -> {
@@ -152,7 +147,7 @@ class AutocommitQueriesIT {
 
   @Test
   void aCoordinatorContinuesAtTheSameSnapshot() throws Exception {
-    try (Connection session = connect("")) {
+    try (Connection session = Jdbc.connect(cluster)) {
       AtomicBoolean first = new AtomicBoolean(true);
       cluster
           .router()
@@ -224,7 +219,7 @@ class AutocommitQueriesIT {
         create function logged() returns int language sql as 'insert into calls values (1) returning n';
         create view v as select n from counters where id = 1
         """);
-    try (Connection session = connect("")) {
+    try (Connection session = Jdbc.connect(cluster)) {
       run(session, "prepare q as table v", "prepare w (int) as insert into calls values ($1)");
       assertThat(rows(session, "execute q")).containsExactly("0");
       run(owner, "create or replace view v as select logged() as n");

@@ -1,7 +1,7 @@
 package io.halcyon.integration.sql.costs;
 
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.ShardId;
@@ -15,6 +15,7 @@ import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.router.txn.shard.RequestObserver;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.participant.ShardState;
@@ -22,7 +23,6 @@ import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -65,9 +65,7 @@ class LargeWriteCostsIT {
         Halcyon.cluster(1).shards(shards).readyWithin(Duration.ofMinutes(5)).start()) {
       Cost update;
       Cost delete;
-      try (Connection sql =
-          DriverManager.getConnection(
-              "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test")) {
+      try (Connection sql = Jdbc.connect(cluster)) {
         run(
             sql,
             "CREATE TABLE t (id bigint PRIMARY KEY, k bigint NOT NULL, note text)",

@@ -9,14 +9,11 @@ import io.halcyon.router.RouterConfig;
 import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,31 +40,13 @@ class ManyRowsIT {
     cluster.close();
   }
 
-  private static Connection connect() throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
-  }
-
   private static List<String> ask(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      List<String> rows = new ArrayList<>();
-      if (statement.execute(sql)) {
-        ResultSet result = statement.getResultSet();
-        while (result.next()) {
-          StringBuilder row = new StringBuilder();
-          for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
-            row.append(i == 1 ? "" : ",").append(result.getString(i));
-          }
-          rows.add(row.toString());
-        }
-      }
-      return rows;
-    }
+    return Jdbc.rowsIfAny(connection, sql, ",");
   }
 
   @Test
   void rowsThatAreTooLargeToBeReadTogetherAreReadInParts() throws SQLException {
-    try (Connection connection = connect()) {
+    try (Connection connection = Jdbc.connect(cluster)) {
       ask(connection, "create table large (id int primary key, k int, t text)");
       ask(connection, "create index on large (k)");
       ask(connection, "insert into large select i, 0, '' from generate_series(1, 700) i");
@@ -147,7 +126,7 @@ class ManyRowsIT {
   @ParameterizedTest
   @ValueSource(ints = {Connection.TRANSACTION_SERIALIZABLE, Connection.TRANSACTION_READ_COMMITTED})
   void theStepsOfAMigrationSeeWhatEarlierOnesHaveLoaded(int isolation) throws Exception {
-    try (Connection connection = connect()) {
+    try (Connection connection = Jdbc.connect(cluster)) {
       connection.setTransactionIsolation(isolation);
       ask(
           connection,
@@ -161,8 +140,8 @@ class ManyRowsIT {
   /// Shards skip its own writes; the whole range counts as read.
   @Test
   void aTransactionThatHasWrittenSumsUpALongTableAndLosesToAChangeOfIt() throws Exception {
-    try (Connection connection = connect();
-        Connection other = connect()) {
+    try (Connection connection = Jdbc.connect(cluster);
+        Connection other = Jdbc.connect(cluster)) {
       load(connection, "summed", () -> {});
       connection.commit();
       ask(connection, "delete from summed where id in (7000, 20000)");
@@ -185,8 +164,8 @@ class ManyRowsIT {
   @Test
   void aLoadInThePlaceOfAnEmptyTableLosesNoRowOfOthers() throws Exception {
     int many = 101_500;
-    try (Connection connection = connect();
-        Connection other = connect()) {
+    try (Connection connection = Jdbc.connect(cluster);
+        Connection other = Jdbc.connect(cluster)) {
       ask(connection, "create table dumped (id int primary key, part int, n int)");
       connection.setAutoCommit(false);
       copy(connection, "dumped", new Rows(many, () -> {}));
@@ -204,7 +183,7 @@ class ManyRowsIT {
 
   @Test
   void tablesAndIndexesTellTheirSize() throws Exception {
-    try (Connection connection = connect()) {
+    try (Connection connection = Jdbc.connect(cluster)) {
       ask(connection, "create table sized (id int primary key, noise text)");
       // Two megabytes, which compress to half.
       ask(
@@ -235,8 +214,8 @@ class ManyRowsIT {
 
   @Test
   void aTableIsThereWithItsRowsOrNotAtAll() throws Exception {
-    try (Connection connection = connect();
-        Connection other = connect()) {
+    try (Connection connection = Jdbc.connect(cluster);
+        Connection other = Jdbc.connect(cluster)) {
       load(connection, "loaded", () -> {});
       assertThat(ask(connection, "select count(*), sum(n) from loaded"))
           .containsExactly("30000,14985000");
@@ -259,7 +238,7 @@ class ManyRowsIT {
 
   @Test
   void aRouterWithLittleMemoryGoesOnOnDisk() throws Exception {
-    try (Connection connection = connect()) {
+    try (Connection connection = Jdbc.connect(cluster)) {
       load(connection, "wide", () -> {});
       connection.commit();
     }
@@ -280,9 +259,7 @@ class ManyRowsIT {
                     usual.jobLease(),
                     usual.statistics()));
     try (Router small = Router.start(config);
-        Connection connection =
-            DriverManager.getConnection(
-                "jdbc:postgresql://" + small.postgresAddress() + "/halcyon?user=test")) {
+        Connection connection = Jdbc.connect(small.postgresAddress())) {
       String sorted = "select n, id from wide order by n, id";
       assertThat(ask(connection, sorted)).hasSize(ROWS).startsWith("0,1000", "0,2000", "0,3000");
       assertThat(ask(connection, "explain analyze " + sorted))
@@ -298,7 +275,7 @@ class ManyRowsIT {
 
   @Test
   void whatIsLoadedWhileANodeIsKilledIsThereOnce() throws Exception {
-    try (Connection connection = connect()) {
+    try (Connection connection = Jdbc.connect(cluster)) {
       load(connection, "survivor", () -> cluster.node(2).kill());
       connection.commit();
       connection.setAutoCommit(true);

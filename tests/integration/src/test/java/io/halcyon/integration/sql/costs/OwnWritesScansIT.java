@@ -1,15 +1,15 @@
 package io.halcyon.integration.sql.costs;
 
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -70,9 +70,7 @@ class OwnWritesScansIT {
             .routerSettings(
                 config -> ConfigLoader.of("router", config).file("test", SETTINGS).load().value())
             .start();
-    sql =
-        DriverManager.getConnection(
-            "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
+    sql = Jdbc.connect(cluster);
     String t = "(id int PRIMARY KEY, kind int, n int, note text)";
     String u = "(id int, line int, n int, PRIMARY KEY (id, line))";
     run(sql, "CREATE TABLE t " + t + "; CREATE TABLE u " + u + "; CREATE INDEX ON t (kind)");

@@ -1,14 +1,14 @@
 package io.halcyon.integration.sql.costs;
 
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import io.halcyon.txn.participant.Request;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -41,9 +41,7 @@ class ReadCostsIT {
   static void start(int shards) throws Exception {
     cluster = Halcyon.cluster(1).shards(shards).readyWithin(Duration.ofMinutes(2)).start();
     costs = Costs.of(cluster);
-    sql =
-        DriverManager.getConnection(
-            "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
+    sql = Jdbc.connect(cluster);
     run(
         sql,
         """

@@ -7,14 +7,10 @@ import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.SplitShard;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,7 +27,7 @@ class ShardJoinIT {
   @BeforeAll
   static void start() throws Exception {
     cluster = Halcyon.cluster(1).shards(3).start();
-    try (Connection connection = connect()) {
+    try (Connection connection = Jdbc.connect(cluster)) {
       ask(
           connection,
           """
@@ -52,29 +48,13 @@ class ShardJoinIT {
     cluster.close();
   }
 
-  private static Connection connect() throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
-  }
-
   private static String ask(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      List<String> cells = new ArrayList<>();
-      if (statement.execute(sql)) {
-        ResultSet rows = statement.getResultSet();
-        while (rows.next()) {
-          for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
-            cells.add(rows.getString(i));
-          }
-        }
-      }
-      return String.join("\n", cells);
-    }
+    return String.join("\n", Jdbc.rowsIfAny(connection, sql, "\n"));
   }
 
   @Test
   void shardsJoinAllRowsAndReturnOnlyGroups() throws SQLException {
-    try (Connection connection = connect()) {
+    try (Connection connection = Jdbc.connect(cluster)) {
       assertThat(ask(connection, "explain analyze " + BALANCE))
           .containsPattern("Shard Fragment.* rows=0 loops=1")
           .containsPattern("Broadcast Left Join.* rows=12000 loops=1")
@@ -86,8 +66,8 @@ class ShardJoinIT {
 
   @Test
   void theColocatedRangeIsInTheReadSet() throws SQLException {
-    try (Connection reader = connect();
-        Connection writer = connect()) {
+    try (Connection reader = Jdbc.connect(cluster);
+        Connection writer = Jdbc.connect(cluster)) {
       ask(reader, "begin isolation level serializable");
       assertThat(ask(reader, "explain analyze " + BALANCE)).contains("Colocated");
       ask(
@@ -104,7 +84,7 @@ class ShardJoinIT {
   void bothInputsShowOneSnapshotDuringCommitsAndASplit() throws Exception {
     FutureTask<Boolean> changes =
         new FutureTask<>(() -> {
-          try (Connection writer = connect()) {
+          try (Connection writer = Jdbc.connect(cluster)) {
             for (int i = 0; i < 20; i++) {
               ask(
                   writer,
@@ -122,7 +102,7 @@ class ShardJoinIT {
           return true;
         });
     Thread.ofVirtual().start(changes);
-    try (Connection reader = connect()) {
+    try (Connection reader = Jdbc.connect(cluster)) {
       while (!changes.isDone() || (changes.get() && !hasSplit())) {
         assertThat(ask(reader, BALANCE)).isEqualTo("12000\n0");
       }

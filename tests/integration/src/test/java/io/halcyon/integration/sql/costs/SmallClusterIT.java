@@ -1,7 +1,7 @@
 package io.halcyon.integration.sql.costs;
 
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
@@ -15,10 +15,10 @@ import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.ShardingDecision.Cause;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
@@ -56,9 +56,7 @@ class SmallClusterIT {
                 .nodeSettings(node -> node.withSharding(EAGER))
                 .readyWithin(Duration.ofMinutes(5))
                 .start();
-        Connection sql =
-            DriverManager.getConnection(
-                "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test")) {
+        Connection sql = Jdbc.connect(cluster)) {
       bulkWorkIsNoLoad(cluster, sql);
       anAddedNodeLeavesOneShard(cluster, sql);
       scansAreLoad(cluster);

@@ -1,15 +1,15 @@
 package io.halcyon.integration.sql.costs;
 
-import static io.halcyon.integration.sql.Jdbc.failsWith;
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.failsWith;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -38,7 +38,7 @@ class WriteCostsIT {
   static void start() throws Exception {
     cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
     costs = Costs.of(cluster);
-    try (Connection setup = connect()) {
+    try (Connection setup = Jdbc.connect(cluster)) {
       run(
           setup,
           """
@@ -63,14 +63,9 @@ class WriteCostsIT {
     cluster.close();
   }
 
-  private static Connection connect() throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
-  }
-
   @BeforeEach
   void open() throws SQLException {
-    sql = connect();
+    sql = Jdbc.connect(cluster);
   }
 
   @AfterEach
@@ -132,7 +127,7 @@ class WriteCostsIT {
   @Test
   void anIncrementWaitsForAShareLockButNotForAKeyShareLock() throws SQLException {
     String update = "update counter set n = n + 1 where id = 2 returning n";
-    try (Connection holder = connect()) {
+    try (Connection holder = Jdbc.connect(cluster)) {
       run(
           holder,
           "begin isolation level read committed",
@@ -262,7 +257,7 @@ class WriteCostsIT {
   void aBatchKeepsNoLockOnARowThatItDoesNotChange() throws SQLException {
     run(sql, "begin");
     assertThat(batch("update account set n = 0 where id = ? and version < 0")).containsOnly(0);
-    try (Connection other = connect()) {
+    try (Connection other = Jdbc.connect(cluster)) {
       assertThat(rows(other, "select id from account where id <= 100 for update")).hasSize(BATCH);
     }
   }

@@ -11,8 +11,8 @@ import io.halcyon.client.SqlOptions;
 import io.halcyon.client.SqlSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -39,9 +39,7 @@ class DatabasesIT {
   }
 
   private Connection connect(String database) throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://%s/%s?user=halcyon"
-            .formatted(cluster.routerPostgresAddress(), database));
+    return Jdbc.connectToDatabase(cluster.routerPostgresAddress(), database, "user=halcyon");
   }
 
   private static String ask(Connection connection, String sql) throws SQLException {

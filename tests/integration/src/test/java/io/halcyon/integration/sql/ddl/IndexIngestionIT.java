@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.net.URI;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -74,7 +74,7 @@ class IndexIngestionIT {
   }
 
   private static boolean write(EmbeddedCluster cluster, AtomicBoolean over) throws SQLException {
-    try (Connection connection = connect(cluster);
+    try (Connection connection = Jdbc.connect(cluster);
         Statement statement = connection.createStatement()) {
       for (int v = 1; !over.get(); v = v % 10_000 + 1) {
         statement.execute("update t set s = reverse(s) where v = " + v);
@@ -110,15 +110,9 @@ class IndexIngestionIT {
     }
   }
 
-  private static Connection connect(EmbeddedCluster cluster) throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
-  }
-
   private static void run(EmbeddedCluster cluster, String sql) throws SQLException {
-    try (Connection connection = connect(cluster);
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
+    try (Connection connection = Jdbc.connect(cluster)) {
+      Jdbc.run(connection, sql);
     }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.testkit.Jdbc;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +23,7 @@ class PartitionsIT {
   private final JdbcSession two;
 
   PartitionsIT(EmbeddedCluster cluster) throws SQLException {
-    String url = "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=halcyon";
+    String url = Jdbc.url(cluster, "user=halcyon");
     one = new JdbcSession(url);
     two = new JdbcSession(url);
   }

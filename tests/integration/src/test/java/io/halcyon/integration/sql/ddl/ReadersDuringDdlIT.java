@@ -1,8 +1,8 @@
 package io.halcyon.integration.sql.ddl;
 
-import static io.halcyon.integration.sql.Jdbc.failsWith;
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.failsWith;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.router.ListenConfig;
@@ -10,8 +10,8 @@ import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -75,8 +75,7 @@ class ReadersDuringDdlIT {
   }
 
   private static Connection connect(String address) throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://%s/halcyon?user=test&currentSchema=s%d".formatted(address, schemas));
+    return Jdbc.connect(address, "currentSchema=s" + schemas);
   }
 
   /// Reads what the reader will write, so that it cannot commit at its snapshot, before the DDL.

@@ -1,14 +1,13 @@
 package io.halcyon.integration.sql.ddl;
 
-import static io.halcyon.integration.sql.Jdbc.failsWith;
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.failsWith;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -56,7 +55,7 @@ class RelatedDdlIT {
   }
 
   private Connection open() throws SQLException {
-    return DriverManager.getConnection(CLUSTER.jdbcUrl("test") + "&currentSchema=" + name);
+    return CLUSTER.connect("currentSchema=" + name);
   }
 
   @AfterEach

@@ -1,6 +1,6 @@
 package io.halcyon.integration.sql.ddl;
 
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,11 +9,9 @@ import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -57,27 +55,15 @@ class SchemaChangeIT {
   }
 
   private static Connection first() throws SQLException {
-    return connect(cluster.routerPostgresAddress());
+    return Jdbc.connect(cluster);
   }
 
   private static Connection second() throws SQLException {
-    return connect(second.postgresAddress());
-  }
-
-  private static Connection connect(String address) throws SQLException {
-    return DriverManager.getConnection("jdbc:postgresql://" + address + "/halcyon?user=test");
+    return Jdbc.connect(second.postgresAddress());
   }
 
   private static String ask(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(sql)) {
-      assertThat(rows.next()).isTrue();
-      List<String> values = new ArrayList<>();
-      for (int column = 1; column <= rows.getMetaData().getColumnCount(); column++) {
-        values.add(rows.getString(column));
-      }
-      return String.join(" ", values);
-    }
+    return Jdbc.rows(connection, sql, " ").getFirst();
   }
 
   /// Runs queries until both routers have had time to acquire catalog leases.

@@ -1,6 +1,6 @@
 package io.halcyon.integration.sql.ddl;
 
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,8 +10,8 @@ import io.halcyon.router.RouterConfig;
 import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -109,8 +109,7 @@ class SchemaJobsIT {
   }
 
   private Connection connect(String address) throws SQLException {
-    Connection connection =
-        DriverManager.getConnection("jdbc:postgresql://" + address + "/halcyon?user=test");
+    Connection connection = Jdbc.connect(address);
     run(connection, "set search_path = " + schema);
     return connection;
   }

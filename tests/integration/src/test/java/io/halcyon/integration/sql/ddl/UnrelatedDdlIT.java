@@ -1,12 +1,12 @@
 package io.halcyon.integration.sql.ddl;
 
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,16 +95,14 @@ class UnrelatedDdlIT {
 
   private Connection connect(String database, String user) throws SQLException {
     Connection connection =
-        DriverManager.getConnection(
-            "jdbc:postgresql://%s/%s?user=%s"
-                .formatted(CLUSTER.routerPostgresAddress(), database, user));
+        Jdbc.connectToDatabase(CLUSTER.routerPostgresAddress(), database, "user=" + user);
     connections.add(connection);
     run(connection, "set lock_timeout = '20s'");
     return connection;
   }
 
   private static void administer(String... statements) throws SQLException {
-    try (Connection admin = DriverManager.getConnection(CLUSTER.jdbcUrl("test"))) {
+    try (Connection admin = CLUSTER.connect()) {
       run(admin, statements);
     }
   }
@@ -124,7 +122,7 @@ class UnrelatedDdlIT {
       connection.close();
     }
     administer("drop database udi_one with (force)", "drop database udi_two with (force)");
-    try (Connection admin = DriverManager.getConnection(CLUSTER.jdbcUrl("test"))) {
+    try (Connection admin = CLUSTER.connect()) {
       List<String> roles = rows(admin, "select rolname from pg_roles where rolname like 'udi\\_%'");
       run(admin, "drop role " + String.join(", ", roles));
     }

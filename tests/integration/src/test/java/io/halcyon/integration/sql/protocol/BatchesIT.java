@@ -1,7 +1,5 @@
 package io.halcyon.integration.sql.protocol;
 
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
 import static io.halcyon.integration.sql.protocol.RawSession.FLUSH;
 import static io.halcyon.integration.sql.protocol.RawSession.SYNC;
 import static io.halcyon.integration.sql.protocol.RawSession.bind;
@@ -10,15 +8,17 @@ import static io.halcyon.integration.sql.protocol.RawSession.execute;
 import static io.halcyon.integration.sql.protocol.RawSession.message;
 import static io.halcyon.integration.sql.protocol.RawSession.parse;
 import static io.halcyon.integration.sql.protocol.RawSession.query;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -82,11 +82,6 @@ class BatchesIT {
     cluster.close();
   }
 
-  private static Connection connect() throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
-  }
-
   @Test
   void aBatchIsAnsweredAsItsStatementsAreOneByOne() throws IOException {
     RandomGenerator random = Randomness.seeded(67);
@@ -138,7 +133,7 @@ class BatchesIT {
   @Test
   void aBatchOfJdbcIsMadeTogetherAndTellsItsKeys() throws SQLException {
     int rows = 500;
-    try (Connection connection = connect()) {
+    try (Connection connection = Jdbc.connect(cluster)) {
       run(connection, "create table event (id serial primary key, n int, at timestamptz)");
       try (PreparedStatement insert =
           connection.prepareStatement(
@@ -193,8 +188,8 @@ class BatchesIT {
 
   @Test
   void anInsertIntoATableWithoutAKeyTakesTheSnapshot() throws SQLException {
-    try (Connection first = connect();
-        Connection second = connect()) {
+    try (Connection first = Jdbc.connect(cluster);
+        Connection second = Jdbc.connect(cluster)) {
       run(first, "create table log (line text)");
       run(first, "begin isolation level repeatable read", "insert into log values ('own')");
       run(second, "insert into log values ('later')");
@@ -206,9 +201,9 @@ class BatchesIT {
   /// pgjdbc's `executeUpdate` asks for one row at most.
   @Test
   void anUpdateOfJdbcThatLosesIsRunAgain() throws Exception {
-    try (Connection holder = connect();
-        Connection loser = connect();
-        Connection watcher = connect();
+    try (Connection holder = Jdbc.connect(cluster);
+        Connection loser = Jdbc.connect(cluster);
+        Connection watcher = Jdbc.connect(cluster);
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       run(
           holder,

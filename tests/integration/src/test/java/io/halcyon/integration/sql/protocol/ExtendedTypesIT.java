@@ -1,7 +1,7 @@
 package io.halcyon.integration.sql.protocol;
 
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,13 +9,13 @@ import io.halcyon.cli.HalcyonCommand;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.SharedCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -92,7 +92,7 @@ class ExtendedTypesIT {
 
   @BeforeAll
   static void createTypes() throws SQLException {
-    sql = DriverManager.getConnection(CLUSTER.jdbcUrl("halcyon"));
+    sql = CLUSTER.connect("user=halcyon");
     run(sql, TYPES);
   }
 
@@ -295,8 +295,7 @@ class ExtendedTypesIT {
   }
 
   private static Connection connect(String database) throws SQLException {
-    return DriverManager.getConnection(
-        CLUSTER.jdbcUrl("halcyon").replace(CLUSTER.database(), database));
+    return Jdbc.connectToDatabase(CLUSTER.routerPostgresAddress(), database, "user=halcyon");
   }
 
   /// Runs the command, which must succeed, and returns its lines.

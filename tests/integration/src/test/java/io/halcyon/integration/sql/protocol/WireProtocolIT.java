@@ -1,6 +1,5 @@
 package io.halcyon.integration.sql.protocol;
 
-import static io.halcyon.integration.sql.Jdbc.run;
 import static io.halcyon.integration.sql.protocol.RawSession.FLUSH;
 import static io.halcyon.integration.sql.protocol.RawSession.SYNC;
 import static io.halcyon.integration.sql.protocol.RawSession.bind;
@@ -9,16 +8,17 @@ import static io.halcyon.integration.sql.protocol.RawSession.execute;
 import static io.halcyon.integration.sql.protocol.RawSession.message;
 import static io.halcyon.integration.sql.protocol.RawSession.parse;
 import static io.halcyon.integration.sql.protocol.RawSession.query;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -62,10 +62,7 @@ class WireProtocolIT {
   }
 
   private static Connection connect() throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://"
-            + cluster.routerPostgresAddress()
-            + "/halcyon?user=test&prepareThreshold=-1");
+    return Jdbc.connect(cluster, "prepareThreshold=-1");
   }
 
   @Test

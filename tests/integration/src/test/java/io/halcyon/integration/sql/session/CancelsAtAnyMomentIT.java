@@ -1,14 +1,14 @@
 package io.halcyon.integration.sql.session;
 
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ class CancelsAtAnyMomentIT {
   void allThatSucceededIsThereAndNothingThatWasCancelled() throws Exception {
     try (EmbeddedCluster cluster =
             Halcyon.cluster(1).shards(3).readyWithin(Duration.ofMinutes(2)).start();
-        Connection checker = connect(cluster);
+        Connection checker = Jdbc.connect(cluster);
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       run(
           checker,
@@ -59,14 +59,9 @@ class CancelsAtAnyMomentIT {
     }
   }
 
-  private static Connection connect(EmbeddedCluster cluster) throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
-  }
-
   private boolean work(EmbeddedCluster cluster, int seed) throws SQLException {
     RandomGenerator random = Randomness.seeded(seed);
-    try (Connection connection = connect(cluster)) {
+    try (Connection connection = Jdbc.connect(cluster)) {
       // Grows when it was too short and shrinks when it was enough, on any machine.
       int millis = 1;
       while (done.size() < EACH_OUTCOME || cancelled.get() < EACH_OUTCOME) {

@@ -1,6 +1,7 @@
 package io.halcyon.integration.sql.session;
 
-import static io.halcyon.integration.sql.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.Eventually;
@@ -9,12 +10,11 @@ import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -42,14 +42,7 @@ class ClusterStatisticsIT {
   }
 
   private static Connection connect(String address) throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://%s/halcyon?user=halcyon".formatted(address));
-  }
-
-  private static void run(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
+    return Jdbc.connect(address, "user=halcyon");
   }
 
   /// A router that stalls is left out of an answer.

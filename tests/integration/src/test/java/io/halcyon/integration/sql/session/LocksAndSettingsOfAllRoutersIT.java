@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.integration.sql.Jdbc;
 import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.integration.sql.LogLines;
 import io.halcyon.router.ListenConfig;
@@ -13,6 +12,7 @@ import io.halcyon.router.RouterConfig;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -98,7 +98,7 @@ class LocksAndSettingsOfAllRoutersIT {
   }
 
   private static String url(Router router, String user) {
-    return "jdbc:postgresql://%s/halcyon?user=%s".formatted(router.postgresAddress(), user);
+    return Jdbc.url(router.postgresAddress(), "user=" + user);
   }
 
   private JdbcSession at(Router router, String user) throws SQLException {

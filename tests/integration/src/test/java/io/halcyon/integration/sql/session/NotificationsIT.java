@@ -1,6 +1,7 @@
 package io.halcyon.integration.sql.session;
 
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,11 +14,9 @@ import io.halcyon.router.RouterConfig;
 import io.halcyon.router.pgwire.PostgresConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,27 +67,12 @@ class NotificationsIT {
     cluster.close();
   }
 
-  private static Connection connect(String address) throws SQLException {
-    return DriverManager.getConnection("jdbc:postgresql://" + address + "/halcyon?user=test");
-  }
-
   private static Connection first() throws SQLException {
-    return connect(cluster.routerPostgresAddress());
+    return Jdbc.connect(cluster);
   }
 
   private static Connection other() throws SQLException {
-    return connect(second.postgresAddress());
-  }
-
-  private static List<String> ask(Connection connection, String sql) throws SQLException {
-    List<String> values = new ArrayList<>();
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(sql)) {
-      while (rows.next()) {
-        values.add(rows.getString(1));
-      }
-    }
-    return values;
+    return Jdbc.connect(second.postgresAddress());
   }
 
   private static void fails(Connection connection, String sql, String sqlState, String message) {
@@ -162,9 +146,9 @@ class NotificationsIT {
       run(notifier, "notify early, 'before'");
       run(listener, "begin", "listen early");
       run(notifier, "notify early, 'meanwhile'");
-      assertThat(ask(listener, "select pg_listening_channels()")).isEmpty();
+      assertThat(rows(listener, "select pg_listening_channels()")).isEmpty();
       run(listener, "notify early, 'own'", "commit");
-      assertThat(ask(listener, "select pg_listening_channels()")).containsExactly("early");
+      assertThat(rows(listener, "select pg_listening_channels()")).containsExactly("early");
       run(notifier, "notify early, 'behind'");
       assertThat(heard(listener, "behind")).containsExactly("own", "behind");
       run(listener, "begin", "listen never", "rollback", "begin", "unlisten early", "rollback");
@@ -213,12 +197,12 @@ class NotificationsIT {
         Connection notifier = other()) {
       for (String ending : List.of("unlisten a", "unlisten *", "discard all")) {
         run(listener, "listen a", ending);
-        assertThat(ask(listener, "select pg_listening_channels()")).isEmpty();
+        assertThat(rows(listener, "select pg_listening_channels()")).isEmpty();
         run(listener, "listen b");
         run(notifier, "notify a, 'a'", "notify b, 'b'");
         assertThat(heard(listener, "b")).containsExactly("b");
       }
-      assertThat(ask(listener, "select pg_notification_queue_usage()")).containsExactly("0");
+      assertThat(rows(listener, "select pg_notification_queue_usage()")).containsExactly("0");
     }
   }
 

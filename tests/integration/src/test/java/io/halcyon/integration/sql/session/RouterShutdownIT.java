@@ -1,8 +1,8 @@
 package io.halcyon.integration.sql.session;
 
-import static io.halcyon.integration.sql.Jdbc.failsWith;
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.failsWith;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.SqlClient;
@@ -11,9 +11,8 @@ import io.halcyon.core.testing.Eventually;
 import io.halcyon.router.RouterConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,15 +74,10 @@ class RouterShutdownIT {
     cluster.awaitReady(PATIENCE);
   }
 
-  private static Connection connect() throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
-  }
-
   @Test
   void aBlockOfThePostgresProtocolComesToItsCommit() throws Exception {
-    try (Connection idle = connect();
-        Connection busy = connect()) {
+    try (Connection idle = Jdbc.connect(cluster);
+        Connection busy = Jdbc.connect(cluster)) {
       run(busy, "begin", "insert into t values (-1, 1)");
       Future<?> stopping = threads.submit(cluster::stopRouter);
       failsWith("57P01", () -> idle.unwrap(PGConnection.class).getNotifications(0));

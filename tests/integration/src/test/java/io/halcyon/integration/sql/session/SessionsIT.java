@@ -1,13 +1,13 @@
 package io.halcyon.integration.sql.session;
 
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -39,11 +39,6 @@ class SessionsIT {
     cluster.close();
   }
 
-  private static Connection connect() throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
-  }
-
   private static String ask(Connection connection, String sql) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(sql)) {
@@ -59,8 +54,8 @@ class SessionsIT {
 
   @Test
   void readCommittedSeesInEachStatementWhatIsCommitted() throws Exception {
-    try (Connection one = connect();
-        Connection other = connect()) {
+    try (Connection one = Jdbc.connect(cluster);
+        Connection other = Jdbc.connect(cluster)) {
       run(one, "create table committed (id int primary key, n int)");
       run(one, "insert into committed values (1, 1), (2, 1)");
       run(one, "begin isolation level read committed");
@@ -81,8 +76,8 @@ class SessionsIT {
 
   @Test
   void readersSeeTheOldRowsUntilARefreshCommits() throws Exception {
-    try (Connection one = connect();
-        Connection other = connect()) {
+    try (Connection one = Jdbc.connect(cluster);
+        Connection other = Jdbc.connect(cluster)) {
       run(one, "create table source (id int primary key)");
       run(one, "create materialized view seen as select count(*) as n from source");
       run(one, "insert into source values (1)");
@@ -97,8 +92,8 @@ class SessionsIT {
 
   @Test
   void aRefreshDoesNotLoseToWriters() throws Exception {
-    try (Connection one = connect();
-        Connection other = connect();
+    try (Connection one = Jdbc.connect(cluster);
+        Connection other = Jdbc.connect(cluster);
         ExecutorService thread = Executors.newSingleThreadExecutor()) {
       run(one, "create table busy (id int primary key)");
       run(one, "create materialized view counted as select count(*) as n from busy");
@@ -126,8 +121,8 @@ class SessionsIT {
 
   @Test
   void temporaryTablesAreTheirSessionsOwn() throws Exception {
-    try (Connection one = connect();
-        Connection other = connect()) {
+    try (Connection one = Jdbc.connect(cluster);
+        Connection other = Jdbc.connect(cluster)) {
       run(one, "create table shared (id int primary key)");
       run(one, "create temporary table own (id int primary key, text text)");
       run(one, "insert into own values (1, 'one')");
@@ -140,7 +135,7 @@ class SessionsIT {
       run(one, "rollback");
       assertThat(ask(one, "select count(*) from own")).isEqualTo("1");
     }
-    try (Connection later = connect()) {
+    try (Connection later = Jdbc.connect(cluster)) {
       fails(later, "select * from own", "42P01");
       assertThat(ask(later, "select count(*) from pg_class where relname = 'own'")).isEqualTo("0");
     }
@@ -148,8 +143,8 @@ class SessionsIT {
 
   @Test
   void whoWaitsForALockTooLongGivesUpAndGoesOn() throws Exception {
-    try (Connection one = connect();
-        Connection other = connect()) {
+    try (Connection one = Jdbc.connect(cluster);
+        Connection other = Jdbc.connect(cluster)) {
       run(one, "create table locked (id int primary key)");
       run(one, "insert into locked values (1)");
       run(one, "begin");
@@ -164,8 +159,8 @@ class SessionsIT {
 
   @Test
   void advisoryLocksAreForOneSessionAtATime() throws Exception {
-    try (Connection one = connect();
-        Connection other = connect();
+    try (Connection one = Jdbc.connect(cluster);
+        Connection other = Jdbc.connect(cluster);
         ExecutorService thread = Executors.newSingleThreadExecutor()) {
       run(one, "select pg_advisory_lock(7)");
       assertThat(ask(one, "select pg_try_advisory_lock(7)")).isEqualTo("t");
@@ -187,14 +182,14 @@ class SessionsIT {
   @Test
   void aStatementByItselfThatReturnsRowsIsRunAgainWhenItLoses() throws Exception {
     int each = 30;
-    try (Connection connection = connect();
+    try (Connection connection = Jdbc.connect(cluster);
         ExecutorService threads = Executors.newFixedThreadPool(2)) {
       run(connection, "create table numbered (id int primary key)");
       run(connection, "insert into numbered values (0)");
       Callable<Set<String>> numbering =
           () -> {
             Set<String> ids = new HashSet<>();
-            try (Connection own = connect()) {
+            try (Connection own = Jdbc.connect(cluster)) {
               while (ids.size() < each) {
                 ids.add(
                     ask(own, "insert into numbered select max(id) + 1 from numbered returning id"));
@@ -214,12 +209,12 @@ class SessionsIT {
   void nobodyLosesForGoodAmongManyWhoWantOneRow() throws Exception {
     int clients = 16;
     int each = 25;
-    try (Connection connection = connect();
+    try (Connection connection = Jdbc.connect(cluster);
         ExecutorService threads = Executors.newFixedThreadPool(clients)) {
       run(connection, "create table wanted (id int primary key, n int not null)");
       Callable<Boolean> counting =
           () -> {
-            try (Connection own = connect()) {
+            try (Connection own = Jdbc.connect(cluster)) {
               for (int i = 0; i < each; i++) {
                 run(
                     own,
@@ -237,8 +232,8 @@ class SessionsIT {
 
   @Test
   void anIdleTransactionEndsWithItsConnection() throws Exception {
-    try (Connection one = connect();
-        Connection other = connect()) {
+    try (Connection one = Jdbc.connect(cluster);
+        Connection other = Jdbc.connect(cluster)) {
       run(one, "create table idle (id int primary key)");
       run(one, "insert into idle values (1)");
       run(one, "set idle_in_transaction_session_timeout = '300ms'");
@@ -252,7 +247,7 @@ class SessionsIT {
 
   @Test
   void sleepingEndsWithItsTimeout() throws Exception {
-    try (Connection one = connect()) {
+    try (Connection one = Jdbc.connect(cluster)) {
       run(one, "select pg_sleep(0.01)");
       run(one, "set statement_timeout = '200ms'");
       fails(one, "select pg_sleep(600)", "57014");
@@ -261,7 +256,7 @@ class SessionsIT {
 
   @Test
   void everyKindOfStatementEndsWithItsTimeout() throws Exception {
-    try (Connection one = connect()) {
+    try (Connection one = Jdbc.connect(cluster)) {
       run(one, "prepare nap as select pg_sleep(600)");
       run(one, "set statement_timeout = '200ms'");
       fails(one, "execute nap", "57014");
@@ -271,7 +266,7 @@ class SessionsIT {
 
   @Test
   void aTransactionGoesOnFromItsSavepointAfterATimeout() throws Exception {
-    try (Connection one = connect()) {
+    try (Connection one = Jdbc.connect(cluster)) {
       run(one, "create table timed (a int primary key)");
       run(one, "begin; insert into timed values (1)");
       // The second keeps asking the shards.
@@ -292,8 +287,8 @@ class SessionsIT {
 
   @Test
   void rowsThatAreFetchedBitByBitAreThoseOfTheirStatementsSnapshot() throws Exception {
-    try (Connection one = connect();
-        Connection other = connect();
+    try (Connection one = Jdbc.connect(cluster);
+        Connection other = Jdbc.connect(cluster);
         Statement query = one.createStatement()) {
       run(one, "create table fetched (a int primary key, b int)");
       run(one, "insert into fetched select i, 0 from generate_series(1, 3000) i");
@@ -317,9 +312,7 @@ class SessionsIT {
   @Test
   void whatTheProtocolHasPreparedIsDeallocatedBySql() throws Exception {
     String address = cluster.routerPostgresAddress();
-    try (Connection one =
-            DriverManager.getConnection(
-                "jdbc:postgresql://" + address + "/halcyon?user=test&prepareThreshold=1");
+    try (Connection one = Jdbc.connect(address, "prepareThreshold=1");
         PreparedStatement prepared = one.prepareStatement("select 1")) {
       prepared.execute();
       fails(one, "prepare \"S_1\" as select 2", "42P05");
@@ -346,8 +339,8 @@ class SessionsIT {
 
   @Test
   void aSnapshotIsSharedWithOtherSessions() throws Exception {
-    try (Connection one = connect();
-        Connection other = connect()) {
+    try (Connection one = Jdbc.connect(cluster);
+        Connection other = Jdbc.connect(cluster)) {
       run(one, "create table dumped (id int primary key, n int)");
       run(one, "insert into dumped values (1, 1)");
       run(one, "begin isolation level repeatable read");
@@ -375,7 +368,7 @@ class SessionsIT {
 
   @Test
   void thePastIsRead() throws Exception {
-    try (Connection one = connect()) {
+    try (Connection one = Jdbc.connect(cluster)) {
       run(one, "create table past (id int primary key, n int)");
       run(one, "insert into past values (1, 1)");
       String before = momentThatShows(one, "select count(*) from past", "1");
@@ -392,7 +385,7 @@ class SessionsIT {
 
   @Test
   void rightsOfThePastOpenNothingOfThePresent() throws Exception {
-    try (Connection one = connect()) {
+    try (Connection one = Jdbc.connect(cluster)) {
       run(one, "create role former superuser", "create table later (v text)");
       String before = momentThatShows(one, "select count(*) from later", "0");
       run(one, "alter role former nosuperuser", "insert into later values ('new'), ('new')");

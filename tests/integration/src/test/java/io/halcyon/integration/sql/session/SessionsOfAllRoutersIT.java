@@ -1,8 +1,8 @@
 package io.halcyon.integration.sql.session;
 
-import static io.halcyon.integration.sql.Jdbc.failsWith;
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.failsWith;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,6 +32,7 @@ import io.halcyon.rpc.EventLoops;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.EmbeddedNode;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -41,7 +42,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,9 +127,7 @@ class SessionsOfAllRoutersIT {
   }
 
   private Connection connect(String address, String user) throws SQLException {
-    Connection connection =
-        DriverManager.getConnection(
-            "jdbc:postgresql://%s/halcyon?user=%s&ApplicationName=till".formatted(address, user));
+    Connection connection = Jdbc.connect(address, "user=" + user, "ApplicationName=till");
     connections.add(connection);
     return connection;
   }

@@ -1,13 +1,13 @@
 package io.halcyon.integration.sql.session;
 
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,9 +46,7 @@ class TimeoutsWithoutMajorityIT {
   private final List<Connection> connections = new ArrayList<>();
 
   private Connection connect(EmbeddedCluster cluster, String... first) throws SQLException {
-    Connection connection =
-        DriverManager.getConnection(
-            "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
+    Connection connection = Jdbc.connect(cluster);
     connections.add(connection);
     run(connection, first);
     return connection;

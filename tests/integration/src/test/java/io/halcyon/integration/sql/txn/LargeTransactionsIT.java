@@ -1,8 +1,8 @@
 package io.halcyon.integration.sql.txn;
 
-import static io.halcyon.integration.sql.Jdbc.failsWith;
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.failsWith;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.FeedEvent;
@@ -14,13 +14,13 @@ import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.MoveVnode;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.InputStream;
 import java.io.StringReader;
 import java.net.URI;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,11 +73,7 @@ class LargeTransactionsIT {
   }
 
   private static Connection connect() throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://"
-            + cluster.routerPostgresAddress()
-            + "/halcyon?user=test&currentSchema=s"
-            + schemas);
+    return Jdbc.connect(cluster, "currentSchema=s" + schemas);
   }
 
   @BeforeEach

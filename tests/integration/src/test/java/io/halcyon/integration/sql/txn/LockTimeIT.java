@@ -2,13 +2,13 @@ package io.halcyon.integration.sql.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.integration.sql.Jdbc;
 import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.integration.sql.LogLines;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.console.ConsoleConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.time.Duration;
@@ -38,7 +38,7 @@ class LockTimeIT {
                 router -> router.withConsole(new ConsoleConfig(0, Duration.ofMillis(300))))
             .readyWithin(Duration.ofMinutes(2))
             .start();
-    url = "jdbc:postgresql://%s/halcyon?user=test".formatted(cluster.routerPostgresAddress());
+    url = Jdbc.url(cluster);
     try (JdbcSession session = new JdbcSession(url)) {
       session.ok("create table t (id int primary key, n int); create table other (id int)");
       session.ok("insert into t select generate_series(1, 20), 0");

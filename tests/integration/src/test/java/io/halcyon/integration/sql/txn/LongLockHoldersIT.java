@@ -6,6 +6,7 @@ import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +30,7 @@ class LongLockHoldersIT {
             .routerSettings(
                 config -> ConfigLoader.of("router", config).file("test", ROUTER).load().value())
             .start()) {
-      String url = "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test";
+      String url = Jdbc.url(cluster);
       try (JdbcSession holder = new JdbcSession(url);
           JdbcSession other = new JdbcSession(url)) {
         other.ok("CREATE TABLE t (id int PRIMARY KEY, n int)");

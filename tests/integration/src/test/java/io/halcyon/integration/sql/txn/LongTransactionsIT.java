@@ -1,8 +1,8 @@
 package io.halcyon.integration.sql.txn;
 
-import static io.halcyon.integration.sql.Jdbc.failsWith;
-import static io.halcyon.integration.sql.Jdbc.rows;
-import static io.halcyon.integration.sql.Jdbc.run;
+import static io.halcyon.testkit.Jdbc.failsWith;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.Feed;
@@ -22,11 +22,10 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RemoveShard;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.io.IOException;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,11 +54,6 @@ class LongTransactionsIT {
         .start();
   }
 
-  private static Connection connect(EmbeddedCluster cluster) throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
-  }
-
   private static ClusterState state(EmbeddedCluster cluster) {
     return cluster.admin().cluster().getState();
   }
@@ -77,11 +71,11 @@ class LongTransactionsIT {
   @Test
   void aSnapshotOutlastsTheWindowItsTableItsShardAndItsLeaders() throws Exception {
     try (EmbeddedCluster cluster = start(3, WINDOW_SECONDS);
-        Connection writer = connect(cluster);
-        Connection reader = connect(cluster);
-        Connection readOnly = connect(cluster);
-        Connection loader = connect(cluster);
-        Connection locker = connect(cluster);
+        Connection writer = Jdbc.connect(cluster);
+        Connection reader = Jdbc.connect(cluster);
+        Connection readOnly = Jdbc.connect(cluster);
+        Connection loader = Jdbc.connect(cluster);
+        Connection locker = Jdbc.connect(cluster);
         Statement cursor = reader.createStatement()) {
       HalcyonClient client = cluster.client().withTimeout(PATIENCE);
       run(
@@ -135,7 +129,7 @@ class LongTransactionsIT {
   void aScanTellsEachRowOnceWhileShardsComeAndGo() throws Exception {
     int count = 16_000;
     try (EmbeddedCluster cluster = start(1, 100);
-        Connection reader = connect(cluster);
+        Connection reader = Jdbc.connect(cluster);
         Statement cursor = reader.createStatement()) {
       run(
           reader,

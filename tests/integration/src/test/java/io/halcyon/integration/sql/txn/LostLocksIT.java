@@ -7,6 +7,7 @@ import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.EmbeddedNode;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ class LostLocksIT {
             .routerSettings(
                 config -> ConfigLoader.of("router", config).file("test", ROUTER).load().value())
             .start();
-    url = "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test";
+    url = Jdbc.url(cluster);
     cluster
         .client()
         .sql()

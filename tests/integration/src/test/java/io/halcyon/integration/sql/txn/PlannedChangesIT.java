@@ -14,6 +14,7 @@ import io.halcyon.proto.v1.UndrainNodeRequest;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.EmbeddedNode;
 import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,7 +48,7 @@ class PlannedChangesIT {
   @BeforeAll
   static void start() throws Exception {
     cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
-    url = "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test";
+    url = Jdbc.url(cluster);
     cluster
         .client()
         .sql()
