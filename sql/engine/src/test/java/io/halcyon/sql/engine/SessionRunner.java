@@ -177,6 +177,12 @@ public final class SessionRunner implements Client {
     return new Answer(described, List.copyOf(texts), null);
   }
 
+  /// Runs a text. Returns the SQLSTATE of its error, or null if it succeeds.
+  public @Nullable String sqlState(String sql) {
+    Answer.Failure failure = ask(sql).error();
+    return failure == null ? null : failure.sqlState();
+  }
+
   @Override
   public void columns(List<OutputColumn> announced) {
     columns.addAll(announced);

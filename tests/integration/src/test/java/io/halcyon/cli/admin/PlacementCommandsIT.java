@@ -1,5 +1,6 @@
 package io.halcyon.cli.admin;
 
+import static io.halcyon.integration.ClusterStates.routerView;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
@@ -7,7 +8,6 @@ import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.router.admin.PlacementRules;
 import io.halcyon.rpc.state.Placements;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -100,7 +100,7 @@ class PlacementCommandsIT {
         "unpinned shards in all regions",
         PATIENCE,
         () ->
-            Placements.shards(state(), 0).stream()
+            Placements.shards(routerView(cluster), 0).stream()
                 .allMatch(shard ->
                     !shard.hasMove()
                         && holders(shard.getId()).size() == 3
@@ -142,7 +142,9 @@ class PlacementCommandsIT {
     Eventually.holds(
         "a removal",
         PATIENCE,
-        () -> state().getShards(0).hasMove() || state().getShards(0).getReplicasCount() < 5);
+        () ->
+            routerView(cluster).getShards(0).hasMove()
+                || routerView(cluster).getShards(0).getReplicasCount() < 5);
     replicate(5);
     replicate(1);
     replicate(3);
@@ -152,7 +154,10 @@ class PlacementCommandsIT {
     Eventually.holds(
         "the shards' deletion",
         PATIENCE,
-        () -> state().getShardsCount() == 2 && holders(2).isEmpty() && holders(3).isEmpty());
+        () ->
+            routerView(cluster).getShardsCount() == 2
+                && holders(2).isEmpty()
+                && holders(3).isEmpty());
     assertThat(admin("placement").out()).contains("no placement rules");
   }
 
@@ -166,17 +171,13 @@ class PlacementCommandsIT {
         PATIENCE,
         () -> {
           assertThat(client.increment("count", 1).value()).isEqualTo(++count);
-          return state().getGrantors().getCurrentCount() == factor
-              && Placements.shards(state(), 0).stream()
+          return routerView(cluster).getGrantors().getCurrentCount() == factor
+              && Placements.shards(routerView(cluster), 0).stream()
                   .allMatch(shard ->
                       !shard.hasMove()
                           && shard.getReplicasCount() == factor
                           && holders(shard.getId()).size() == factor);
         });
-  }
-
-  private static ClusterState state() {
-    return cluster.router().view().current().state();
   }
 
   /// Returns the numbers of the nodes that have a shard's store on disk.

@@ -3,7 +3,8 @@ package io.halcyon.integration.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.testing.Eventually;
+import io.halcyon.integration.ClusterStates;
 import io.halcyon.integration.Traffic;
 import io.halcyon.node.placement.PlacementConfig;
 import io.halcyon.proto.v1.ClusterState;
@@ -21,8 +22,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -191,7 +190,7 @@ class PlacementIT {
   }
 
   private static ClusterState state(EmbeddedCluster cluster) {
-    return cluster.nodes().getLast().running().orElseThrow().view().current();
+    return ClusterStates.nodeView(cluster.nodes().getLast());
   }
 
   private static List<Path> stores(EmbeddedNode node) {
@@ -202,14 +201,7 @@ class PlacementIT {
     }
   }
 
-  private static void await(EmbeddedCluster cluster, Predicate<ClusterState> condition)
-      throws InterruptedException {
-    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
-    while (!condition.test(state(cluster))) {
-      assertThat(SystemClock.INSTANCE.monotonicNanos())
-          .as(() -> state(cluster).toString())
-          .isLessThan(end);
-      new CountDownLatch(1).await(50, TimeUnit.MILLISECONDS);
-    }
+  private static void await(EmbeddedCluster cluster, Predicate<ClusterState> condition) {
+    Eventually.matches("the last node's view", () -> state(cluster), condition);
   }
 }

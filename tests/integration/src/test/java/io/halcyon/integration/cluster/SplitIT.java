@@ -1,5 +1,6 @@
 package io.halcyon.integration.cluster;
 
+import static io.halcyon.integration.ClusterStates.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.Feed;
@@ -69,7 +70,7 @@ class SplitIT {
 
   @AfterEach
   void nothingIsLostAndAllReplicasAreEqual() {
-    Eventually.holds("the split ends", () -> !state().hasSplit());
+    Eventually.holds("the split ends", () -> !state(cluster).hasSplit());
     cluster.awaitReady(PATIENCE);
     Eventually.holds(
         "the purge ends",
@@ -77,7 +78,7 @@ class SplitIT {
             cluster.admin().cluster().getReplicasList().stream()
                 .noneMatch(ReplicaStatus::getPurging));
     assertThat(client.scan(Scan.prefix("key")).toList()).hasSize(KEYS);
-    for (int shard : Set.copyOf(state().getRing().getShardsList())) {
+    for (int shard : Set.copyOf(state(cluster).getRing().getShardsList())) {
       assertEqualReplicas(shard);
     }
   }
@@ -148,7 +149,7 @@ class SplitIT {
   @Tag("slow")
   void aSplitSurvivesACrashBetweenAnyTwoSteps() throws IOException {
     int parent = largestShard();
-    int child = state().getShardsList().getLast().getId() + 1;
+    int child = state(cluster).getShardsList().getLast().getId() + 1;
     List<Path> obstacles =
         List.of(
             data(1).resolve("stores/split"),
@@ -172,7 +173,7 @@ class SplitIT {
         () -> Files.exists(data(2).resolve("stores/split/s" + child)));
     Eventually.holds(
         "a store is not marked as held", () -> Files.exists(data(3).resolve("stores/s" + child)));
-    assertThat(state().hasSplit()).isTrue();
+    assertThat(state(cluster).hasSplit()).isTrue();
     cluster.nodes().parallelStream().forEach(EmbeddedNode::kill);
     for (Path obstacle : obstacles) {
       Files.delete(obstacle);
@@ -182,7 +183,7 @@ class SplitIT {
     }
 
     Eventually.holds(
-        "the child is on the ring", () -> state().getRing().getShardsList().contains(child));
+        "the child is on the ring", () -> state(cluster).getRing().getShardsList().contains(child));
   }
 
   /// The log of a child does not reach back to its beginning, so a replica that lost its log needs
@@ -211,7 +212,7 @@ class SplitIT {
   @Tag("slow")
   void tokensReturnRightAfterTheSplit() {
     int child = cluster.splitShard(largestShard());
-    ClusterState split = state();
+    ClusterState split = state(cluster);
     int vnode = split.getRing().getShardsList().indexOf(child);
     int parent = split.getShardsList().getLast().getSplitFrom();
 
@@ -222,7 +223,8 @@ class SplitIT {
 
     Eventually.holds(
         "the vnode returns",
-        () -> state().getRing().getShards(vnode) == parent && !state().hasRingChange());
+        () ->
+            state(cluster).getRing().getShards(vnode) == parent && !state(cluster).hasRingChange());
   }
 
   private static void change(ChangeRingRequest.Builder request) {
@@ -247,7 +249,8 @@ class SplitIT {
 
   private static int largestShard() {
     return Collections.max(
-            RingCodec.parse(state().getRing()).counts().entrySet(), Map.Entry.comparingByValue())
+            RingCodec.parse(state(cluster).getRing()).counts().entrySet(),
+            Map.Entry.comparingByValue())
         .getKey();
   }
 
@@ -261,9 +264,5 @@ class SplitIT {
       return Path.of(
           logs.findAny().orElseThrow().toString().replaceAll(".{8}$", "%08x".formatted(shard)));
     }
-  }
-
-  private static ClusterState state() {
-    return cluster.admin().cluster().getState();
   }
 }

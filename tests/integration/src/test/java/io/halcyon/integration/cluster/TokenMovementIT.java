@@ -1,5 +1,6 @@
 package io.halcyon.integration.cluster;
 
+import static io.halcyon.integration.ClusterStates.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.AsyncClient;
@@ -11,6 +12,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.integration.ClusterStates;
 import io.halcyon.integration.Traffic;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.placement.PlacementConfig;
@@ -33,7 +35,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,7 @@ class TokenMovementIT {
       int to = 3 - from;
       change(
           cluster, ChangeRingRequest.newBuilder().setMoveVnode(MoveVnode.newBuilder().setTo(to)));
-      await(cluster, state -> settled(state) && state.getRing().getShards(0) == to);
+      ClusterStates.await(cluster, state -> settled(state) && state.getRing().getShards(0) == to);
       counting.goesOn();
       complete(cluster.client());
     }
@@ -83,9 +84,10 @@ class TokenMovementIT {
       cluster
           .admin()
           .rebalance(SetRebalanceRequest.newBuilder().setPaused(false).build(), PATIENCE);
-      await(cluster, state -> vnodes(state, 3) > 0);
+      ClusterStates.await(cluster, state -> vnodes(state, 3) > 0);
       change(cluster, ChangeRingRequest.newBuilder().setUndo(UndoRingChange.getDefaultInstance()));
-      await(cluster, state -> settled(state) && state.getRing().getShardsList().equals(before));
+      ClusterStates.await(
+          cluster, state -> settled(state) && state.getRing().getShardsList().equals(before));
       assertThat(state(cluster).getShardsList()).noneMatch(shard -> shard.getId() == 3);
       counting.goesOn();
       complete(cluster.client());
@@ -108,7 +110,7 @@ class TokenMovementIT {
           ChangeRingRequest.newBuilder()
               .setRemoveShard(RemoveShard.newBuilder().setShard(1))
               .setBytesPerSecond(10_000));
-      await(cluster, state -> vnodes(state, 1) < all);
+      ClusterStates.await(cluster, state -> vnodes(state, 1) < all);
       cluster.admin().rebalance(SetRebalanceRequest.newBuilder().setPaused(true).build(), PATIENCE);
       List<Write> changes = new ArrayList<>();
       for (int i = 0; i < KEYS; i++) {
@@ -121,7 +123,8 @@ class TokenMovementIT {
       cluster
           .admin()
           .rebalance(SetRebalanceRequest.newBuilder().setBytesPerSecond(0).build(), PATIENCE);
-      await(cluster, state -> settled(state) && state.getRing().getShardsList().equals(before));
+      ClusterStates.await(
+          cluster, state -> settled(state) && state.getRing().getShardsList().equals(before));
       assertThat(client.scan(Scan.prefix("key")).toList())
           .hasSize(KEYS / 2)
           .allMatch(entry -> entry.text().equals("changed"));
@@ -144,7 +147,7 @@ class TokenMovementIT {
           ChangeRingRequest.newBuilder()
               .setRemoveShard(RemoveShard.newBuilder().setShard(1))
               .setBytesPerSecond(500_000));
-      await(cluster, state -> state.getTokenMove().getBytes() > 2_000_000);
+      ClusterStates.await(cluster, state -> state.getTokenMove().getBytes() > 2_000_000);
       throttle(cluster, 1);
       TokenMove before = state(cluster).getTokenMove();
       // Repeat until an attempt fails, because a leader change between two slices has no effect.
@@ -156,11 +159,11 @@ class TokenMovementIT {
       }
       counting.goesOn();
       long taken = state(cluster).getTokenMove().getBytes();
-      await(cluster, state -> state.getTokenMove().getBytes() != taken);
+      ClusterStates.await(cluster, state -> state.getTokenMove().getBytes() != taken);
       assertThat(state(cluster).getTokenMove().getBytes()).isGreaterThan(before.getBytes());
 
       throttle(cluster, 0);
-      await(cluster, TokenMovementIT::settled);
+      ClusterStates.await(cluster, TokenMovementIT::settled);
       counting.goesOn();
       complete(client);
       assertThat(client.scan(Scan.prefix("ballast")).toList()).hasSize(40);
@@ -178,7 +181,7 @@ class TokenMovementIT {
       fill(cluster.client());
       change(cluster, ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance()));
       cluster.node(2).kill();
-      await(cluster, state -> settled(state) && vnodes(state, 3) == 85);
+      ClusterStates.await(cluster, state -> settled(state) && vnodes(state, 3) == 85);
       cluster.node(2).start();
       counting.goesOn();
       bank.goesOn();
@@ -188,7 +191,7 @@ class TokenMovementIT {
       change(
           cluster,
           ChangeRingRequest.newBuilder().setRemoveShard(RemoveShard.newBuilder().setShard(1)));
-      await(
+      ClusterStates.await(
           cluster,
           state ->
               settled(state)
@@ -222,7 +225,7 @@ class TokenMovementIT {
               .limit(40)
               .toList();
       AsyncClient client = cluster.client().withTimeout(PATIENCE).async();
-      await(
+      ClusterStates.await(
           cluster,
           state -> {
             for (int round = 0; round < 50; round++) {
@@ -233,7 +236,7 @@ class TokenMovementIT {
             Ring now = RingCodec.parse(state.getRing());
             return hot.stream().anyMatch(key -> now.ownerOf(token(key)).value() == 2);
           });
-      await(cluster, TokenMovementIT::settled);
+      ClusterStates.await(cluster, TokenMovementIT::settled);
       complete(cluster.client());
     }
   }
@@ -301,20 +304,5 @@ class TokenMovementIT {
 
   private static boolean settled(ClusterState state) {
     return !state.hasRingChange() && !state.hasTokenMove();
-  }
-
-  private static ClusterState state(EmbeddedCluster cluster) {
-    return cluster.admin().cluster().getState();
-  }
-
-  private static void await(EmbeddedCluster cluster, Predicate<ClusterState> condition)
-      throws InterruptedException {
-    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
-    while (!condition.test(state(cluster))) {
-      assertThat(SystemClock.INSTANCE.monotonicNanos())
-          .as(() -> state(cluster).toString())
-          .isLessThan(end);
-      new CountDownLatch(1).await(100, TimeUnit.MILLISECONDS);
-    }
   }
 }

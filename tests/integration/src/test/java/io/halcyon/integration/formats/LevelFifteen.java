@@ -1,5 +1,6 @@
 package io.halcyon.integration.formats;
 
+import static io.halcyon.integration.ClusterStates.routerView;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +12,6 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.BackupRecord;
-import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.proto.v1.RecordBackupRequest;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -94,15 +94,16 @@ final class LevelFifteen {
                     """)
                 .isEmpty());
     Eventually.holds(
-        "the router knows of the backup", () -> state(cluster).getHistory().getBackupsCount() > 0);
-    assertThat(state(cluster).getHistory().getBackupsList())
+        "the router knows of the backup",
+        () -> routerView(cluster).getHistory().getBackupsCount() > 0);
+    assertThat(routerView(cluster).getHistory().getBackupsList())
         .extracting(BackupRecord::getPlace)
         .containsExactly(PLACE);
     // An archive's protection is removed a week after its expiry.
     long writtenMillis =
-        HlcTimestamp.millisOf(state(cluster).getHistory().getBackups(0).getTimestamp());
+        HlcTimestamp.millisOf(routerView(cluster).getHistory().getBackups(0).getTimestamp());
     if (SystemClock.INSTANCE.wallMillis() - writtenMillis < Duration.ofDays(7).toMillis()) {
-      assertThat(state(cluster).getHistory().getProtectionsList())
+      assertThat(routerView(cluster).getHistory().getProtectionsList())
           .extracting(HistoryProtection::getName)
           .containsExactly(PROTECTION);
     }
@@ -110,10 +111,6 @@ final class LevelFifteen {
 
   /// Only the archive has an erasure, which takes seconds.
   static void readErasure(EmbeddedCluster cluster) {
-    assertThat(state(cluster).getHistory().getErasureCompleted()).isPositive();
-  }
-
-  private static ClusterState state(EmbeddedCluster cluster) {
-    return cluster.router().view().current().state();
+    assertThat(routerView(cluster).getHistory().getErasureCompleted()).isPositive();
   }
 }

@@ -10,12 +10,11 @@ import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlRow;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.integration.ClusterStates;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
-import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.nio.file.Path;
@@ -26,7 +25,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -108,7 +106,7 @@ class FeedSurvivalIT {
 
       change(cluster, ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance()));
       cluster.node(2).kill();
-      await(cluster, state -> !state.hasRingChange() && !state.hasTokenMove());
+      ClusterStates.await(cluster, state -> !state.hasRingChange() && !state.hasTokenMove());
       cluster.node(2).start();
       cluster.stopRouter();
       cluster.startRouter();
@@ -193,15 +191,5 @@ class FeedSurvivalIT {
 
   private static void change(EmbeddedCluster cluster, ChangeRingRequest.Builder request) {
     assertThat(cluster.admin().changeRing(request.build(), PATIENCE).getVnodes()).isPositive();
-  }
-
-  private static void await(
-      EmbeddedCluster cluster, java.util.function.Predicate<ClusterState> condition)
-      throws InterruptedException {
-    long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
-    while (!condition.test(cluster.admin().cluster().getState())) {
-      assertThat(SystemClock.INSTANCE.monotonicNanos()).isLessThan(end);
-      new CountDownLatch(1).await(100, TimeUnit.MILLISECONDS);
-    }
   }
 }

@@ -20,10 +20,6 @@ import org.junit.jupiter.api.Test;
 class CustomObjectsTest {
   private final SessionRunner sql = new SessionRunner();
 
-  private String state(String statement) {
-    return sql.ask(statement).lines().getFirst();
-  }
-
   @Test
   void aPlainRoleCannotCaptureTheOperatorsOfOthers() {
     sql.run(
@@ -40,8 +36,8 @@ class CustomObjectsTest {
     assertThat(sql.run("select 'a'::varchar = 'a'::varchar")).containsExactly("f");
     sql.run("create table own (b boolean default 'a'::varchar = 'a'::varchar)");
     assertThat(sql.run("insert into own default values returning b")).containsExactly("f");
-    assertThat(state("create operator === (function = lie, leftarg = int, rightarg = int)"))
-        .startsWith("! 2BP01");
+    assertThat(sql.sqlState("create operator === (function = lie, leftarg = int, rightarg = int)"))
+        .isEqualTo("2BP01");
     sql.run("reset role");
     assertThat(sql.run("select 'a'::varchar = 'a'::varchar and x and y from v"))
         .containsExactly("t");
@@ -86,8 +82,8 @@ class CustomObjectsTest {
         create trigger a before insert on t for each row execute function audit()
         """);
     assertThat(sql.run("select shown('low'::mood)")).containsExactly("plain");
-    assertThat(state("select logged('low'::mood)")).startsWith("! 42501");
-    assertThat(state("insert into t values ('low')")).startsWith("! 42501");
+    assertThat(sql.sqlState("select logged('low'::mood)")).isEqualTo("42501");
+    assertThat(sql.sqlState("insert into t values ('low')")).isEqualTo("42501");
     assertThat(sql.run("select logged(1)")).containsExactly("1");
   }
 
@@ -103,15 +99,16 @@ class CustomObjectsTest {
         create table t (id int primary key, e entry);
         create index by_cast on t (((e).m::int))
         """);
-    assertThat(state("alter function score(mood) stable")).startsWith("! 2BP01");
-    assertThat(state("alter type mood rename value 'low' to 'lower'")).startsWith("! 0A000");
+    assertThat(sql.sqlState("alter function score(mood) stable")).isEqualTo("2BP01");
+    assertThat(sql.sqlState("alter type mood rename value 'low' to 'lower'")).isEqualTo("0A000");
     sql.run("drop index by_cast; create index on t (is_low(e))");
-    assertThat(state("create cast (mood as text) with inout as implicit")).startsWith("! 2BP01");
+    assertThat(sql.sqlState("create cast (mood as text) with inout as implicit"))
+        .isEqualTo("2BP01");
     sql.run("create cast (varchar as mood) with inout as implicit");
 
     // Other sessions cannot see that a temporary table needs the function.
     sql.run("create temp table own (m mood); create index on own (m) where m > 'low'");
-    assertThat(state("create index on own ((m::int))")).startsWith("! 0A000");
+    assertThat(sql.sqlState("create index on own ((m::int))")).isEqualTo("0A000");
   }
 
   @Test
@@ -123,7 +120,7 @@ class CustomObjectsTest {
           as $$select 'pg_class' ?? any (array[$1])$$;
         create table t (p text); create index on t (may(p))
         """);
-    assertThat(state("insert into t values ('select')"))
+    assertThat(sql.ask("insert into t values ('select')").lines().getFirst())
         .startsWith("! 0A000")
         .contains("has_table_privilege");
   }
@@ -188,7 +185,7 @@ class CustomObjectsTest {
             "drop cast (mood as int)",
             "drop operator ## (none, int)",
             "alter text search configuration bare rename to other");
-    changes.forEach(each -> assertThat(state(each)).as(each).startsWith("! 2BP01"));
+    changes.forEach(each -> assertThat(sql.sqlState(each)).as(each).isEqualTo("2BP01"));
     sql.run("drop index by_cast, by_operator, by_words");
     changes.forEach(sql::run);
   }
@@ -205,12 +202,13 @@ class CustomObjectsTest {
         create table t (doc json);
         create policy p on t using (doc = '1')
         """);
-    assertThat(state("create cast (mood as text) with function loud(mood)")).startsWith("! 2BP01");
+    assertThat(sql.sqlState("create cast (mood as text) with function loud(mood)"))
+        .isEqualTo("2BP01");
     sql.run("create cast (mood as text) with inout as implicit; drop cast (mood as text)");
-    assertThat(state("alter table t add check (doc in ('1', '2'))")).startsWith("! 0A000");
-    assertThat(state("create view w as select 1 from t a join t b using (doc)"))
-        .startsWith("! 0A000");
-    assertThat(state("drop operator = (json, json)")).startsWith("! 2BP01");
+    assertThat(sql.sqlState("alter table t add check (doc in ('1', '2'))")).isEqualTo("0A000");
+    assertThat(sql.sqlState("create view w as select 1 from t a join t b using (doc)"))
+        .isEqualTo("0A000");
+    assertThat(sql.sqlState("drop operator = (json, json)")).isEqualTo("2BP01");
     assertThat(sql.run("select pg_get_expr(polqual, polrelid) from pg_policy").getFirst())
         .contains("doc OPERATOR(public.=) '1'");
     assertThat(sql.run("select count(*) from pg_depend where refclassid = 'pg_operator'::regclass"))
@@ -298,7 +296,7 @@ class CustomObjectsTest {
             "create table u (tx xid8)",
             "select txid_current()",
             "select * from t tablesample system (1)")) {
-      assertThat(state(each)).as(each).startsWith("! 55000");
+      assertThat(sql.sqlState(each)).as(each).isEqualTo("55000");
     }
   }
 }

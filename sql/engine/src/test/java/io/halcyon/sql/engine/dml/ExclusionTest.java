@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// What the recorded answers about exclusion constraints do not show
 /// (docs/internals/sql-execution.md#constraints).
 class ExclusionTest {
-
   /// Each with what makes two rows rivals.
   private static final List<List<String>> CONSTRAINTS =
       List.of(
@@ -53,7 +51,7 @@ class ExclusionTest {
         List<String> rivals =
             session.run(
                 "select a.id from model a, model b where a.id < b.id and " + constraint.getLast());
-        assertThat(stateOf("commit"))
+        assertThat(session.sqlState("commit"))
             .as("rivals %s by %s", rivals, constraint)
             .isEqualTo(rivals.isEmpty() ? null : SqlState.EXCLUSION_VIOLATION);
       }
@@ -99,7 +97,7 @@ class ExclusionTest {
     session.run(
         "create trigger sneak before insert on t for each row when (new.id = 3) execute function sneak()");
 
-    assertThat(stateOf("insert into t values (2, '[3,4)'), (3, 'empty')"))
+    assertThat(session.sqlState("insert into t values (2, '[3,4)'), (3, 'empty')"))
         .isEqualTo(SqlState.EXCLUSION_VIOLATION);
   }
 
@@ -135,12 +133,7 @@ class ExclusionTest {
   void whatCannotBeIsRefused(String statement, String sqlState) {
     session.run("create table t (n int, r int4range, exclude using gist (n with =, r with &&))");
 
-    assertThat(stateOf(statement)).isEqualTo(sqlState);
-  }
-
-  private @Nullable String stateOf(String statement) {
-    Answer.Failure failure = session.ask(statement).error();
-    return failure == null ? null : failure.sqlState();
+    assertThat(session.sqlState(statement)).isEqualTo(sqlState);
   }
 
   @Test
@@ -149,6 +142,6 @@ class ExclusionTest {
     session.run("begin");
     session.run("insert into w values ('[1,2)')");
 
-    assertThat(stateOf("reindex table w")).isEqualTo(SqlState.OBJECT_IN_USE);
+    assertThat(session.sqlState("reindex table w")).isEqualTo(SqlState.OBJECT_IN_USE);
   }
 }

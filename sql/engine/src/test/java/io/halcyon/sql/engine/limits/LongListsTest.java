@@ -3,7 +3,6 @@ package io.halcyon.sql.engine.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.engine.SessionRunner;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,10 +19,6 @@ class LongListsTest {
   @BeforeEach
   void create() {
     session.run("create table t (id int primary key); insert into t values (2)");
-  }
-
-  private String state(String refused) {
-    return Objects.requireNonNull(session.ask(refused).error(), "no error").sqlState();
   }
 
   /// Each `%d` of the repeated part is its number.
@@ -71,9 +66,10 @@ class LongListsTest {
     session.run(list("create view fits as select 0", "union all select %d", 190));
     session.run(list("alter table t alter id set default 0", "+ %d", 390));
 
-    assertThat(state(list("create view v as select 0", "union all select %d", 210)))
+    assertThat(session.sqlState(list("create view v as select 0", "union all select %d", 210)))
         .isEqualTo("55000");
-    assertThat(state(list("alter table t alter id set default 0", "+ %d", 410))).isEqualTo("55000");
+    assertThat(session.sqlState(list("alter table t alter id set default 0", "+ %d", 410)))
+        .isEqualTo("55000");
   }
 
   @ParameterizedTest
@@ -91,7 +87,7 @@ class LongListsTest {
           create index on t (id ; , (id + %d) ; ) ; 32
           """)
   void oneColumnTooManyIsRefused(String first, String repeated, String last, int columnsMax) {
-    assertThat(state(list(first, repeated, columnsMax) + last)).isEqualTo("54011");
+    assertThat(session.sqlState(list(first, repeated, columnsMax) + last)).isEqualTo("54011");
     assertThat(session.ask(list(first, repeated, columnsMax - 1) + last).error()).isNull();
   }
 }

@@ -7,7 +7,6 @@ import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -151,10 +150,9 @@ class PoliciesTest {
     SessionRunner sql = tenant("tenant = 1", "true");
     sql.run("reset role; analyze t; set role ada");
     assertThat(sql.run("select from pg_stats where tablename = 't'")).isEmpty();
-    assertThat(state(sql, "copy t from stdin")).isEqualTo("0A000");
+    assertThat(sql.sqlState("copy t from stdin")).isEqualTo("0A000");
     assertThat(
-            state(
-                sql,
+            sql.sqlState(
                 "insert into t values (2, 1) on conflict (id) do update set n = 1 where t.v::int > 0"))
         .isEqualTo("42501");
   }
@@ -162,7 +160,8 @@ class PoliciesTest {
   @Test
   void manyRowsAreCheckedToo() {
     SessionRunner sql = tenant("tenant = 1", "false");
-    assertThat(state(sql, "insert into t select g, 1 + g / 30000 from generate_series(1, 30000) g"))
+    assertThat(
+            sql.sqlState("insert into t select g, 1 + g / 30000 from generate_series(1, 30000) g"))
         .isEqualTo("42501");
   }
 
@@ -171,7 +170,7 @@ class PoliciesTest {
     SessionRunner sql = tenant("tenant = 1", "true");
     sql.run("prepare p as select count(*) from t");
     assertThat(sql.run("execute p")).containsExactly("750");
-    assertThat(state(sql, "set row_security = off; execute p")).isEqualTo("42501");
+    assertThat(sql.sqlState("set row_security = off; execute p")).isEqualTo("42501");
     assertThat(sql.run("reset role; execute p")).containsExactly("1500");
     sql.run("alter policy p on t using (id < 4)");
     assertThat(sql.run("set role ada; execute p")).containsExactly("3");
@@ -195,11 +194,7 @@ class PoliciesTest {
     sql.run("refresh materialized view m");
     assertThat(sql.run("table m")).containsExactly("750");
     sql.run("reset role");
-    assertThat(state(sql, "refresh materialized view m")).isEqualTo("0A000");
-  }
-
-  private static String state(SessionRunner sql, String statement) {
-    return Objects.requireNonNull(sql.ask(statement).error(), statement).sqlState();
+    assertThat(sql.sqlState("refresh materialized view m")).isEqualTo("0A000");
   }
 
   @ParameterizedTest

@@ -20,10 +20,6 @@ class ContainerTypesTest {
   private final InMemoryStorage storage = new InMemoryStorage();
   private final SessionRunner sql = new SessionRunner(storage);
 
-  private String state(String statement) {
-    return sql.ask(statement).lines().getFirst().substring(0, 7);
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -38,7 +34,7 @@ class ContainerTypesTest {
   void needsClusterVersion17(String statement) {
     storage.level = 16;
     sql.run("create type pair as (a int, b int); create table t (a int)");
-    assertThat(state(statement)).isEqualTo("! 55000");
+    assertThat(sql.sqlState(statement)).isEqualTo("55000");
     storage.level = 17;
     assertThat(sql.ask(statement).error()).isNull();
   }
@@ -47,7 +43,7 @@ class ContainerTypesTest {
   void droppingAnAttributeIsRefusedIfItMakesKeysEqual() {
     sql.run("create type pair as (a int, b int); create table t (p pair primary key)");
     sql.run("insert into t values ((1, 1)::pair), ((1, 2)::pair)");
-    assertThat(state("alter type pair drop attribute b")).isEqualTo("! 23505");
+    assertThat(sql.sqlState("alter type pair drop attribute b")).isEqualTo("23505");
     sql.run("alter type pair drop attribute a");
     assertThat(sql.run("select p::text from t where p = row(2)::pair")).containsExactly("(2)");
   }
@@ -67,12 +63,12 @@ class ContainerTypesTest {
   void aTypeIsNotChangedUnderItsDependents() {
     sql.run("create type pair as (a int, b int); create table t (p pair)");
     sql.run("create view v as select (p).a from t; create index on t (((p).b))");
-    assertThat(state("alter type pair drop attribute a")).isEqualTo("! 2BP01");
-    assertThat(state("alter type pair drop attribute b")).isEqualTo("! 2BP01");
-    assertThat(state("drop type pair")).isEqualTo("! 2BP01");
+    assertThat(sql.sqlState("alter type pair drop attribute a")).isEqualTo("2BP01");
+    assertThat(sql.sqlState("alter type pair drop attribute b")).isEqualTo("2BP01");
+    assertThat(sql.sqlState("drop type pair")).isEqualTo("2BP01");
     sql.run(
         "create type span as range (subtype = int); create view w as select isempty(span(1, 2))");
-    assertThat(state("drop type span")).isEqualTo("! 2BP01");
+    assertThat(sql.sqlState("drop type span")).isEqualTo("2BP01");
     sql.run("drop schema public cascade");
   }
 
@@ -82,8 +78,8 @@ class ContainerTypesTest {
     sql.run("set role a; create type pair as (a int, b int); create table r (x int)");
     sql.run(
         "set role b; create table t (p pair default '(1,2)', r r); insert into t default values");
-    assertThat(state("alter type pair add attribute c int")).isEqualTo("! 42501");
-    assertThat(state("alter table r add y int")).isEqualTo("! 42501");
+    assertThat(sql.sqlState("alter type pair add attribute c int")).isEqualTo("42501");
+    assertThat(sql.sqlState("alter table r add y int")).isEqualTo("42501");
     sql.run("set role a; alter type pair add attribute c int; alter table r add y int");
     assertThat(sql.run("set role b; select p::text from t")).containsExactly("(1,2,)");
   }
@@ -94,10 +90,10 @@ class ContainerTypesTest {
     sql.run("insert into t values (row(-1)::one); copy t to stdout (format binary); drop table t");
     sql.run("alter domain d add check (value > 0); create table t (o one)");
     sql.toCopy.add(sql.copied.toByteArray());
-    assertThat(state("copy t from stdin (format binary)")).isEqualTo("! 23514");
+    assertThat(sql.sqlState("copy t from stdin (format binary)")).isEqualTo("23514");
     sql.toCopy.clear();
     sql.toCopy.add("(-1)\n".getBytes(StandardCharsets.UTF_8));
-    assertThat(state("copy t from stdin")).isEqualTo("! 23514");
+    assertThat(sql.sqlState("copy t from stdin")).isEqualTo("23514");
   }
 
   @Test

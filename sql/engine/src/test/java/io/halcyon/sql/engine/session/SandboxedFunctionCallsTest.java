@@ -2,7 +2,6 @@ package io.halcyon.sql.engine.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,11 +31,6 @@ class SandboxedFunctionCallsTest {
         """);
   }
 
-  private static String state(SessionRunner who, String sql) {
-    Answer.Failure failure = who.ask(sql).error();
-    return failure == null ? "" : failure.sqlState();
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -62,9 +56,9 @@ class SandboxedFunctionCallsTest {
         "create function lie(i int) returns text immutable language sql as $$ select %s::text $$"
             .formatted(value));
 
-    assertThat(state(session, "create index on t (lie(id))")).isEqualTo("0A000");
-    assertThat(state(session, "alter table t add check (lie(id) <> '')")).isEqualTo("0A000");
-    assertThat(state(session, "alter table t add g text generated always as (lie(id)) stored"))
+    assertThat(session.sqlState("create index on t (lie(id))")).isEqualTo("0A000");
+    assertThat(session.sqlState("alter table t add check (lie(id) <> '')")).isEqualTo("0A000");
+    assertThat(session.sqlState("alter table t add g text generated always as (lie(id)) stored"))
         .isEqualTo("0A000");
   }
 
@@ -81,7 +75,7 @@ class SandboxedFunctionCallsTest {
     session.run(
         "insert into public.t values (2, '2020-01-01 23:00Z'); delete from public.t where id = 1");
 
-    assertThat(state(session, "select bt_index_check('public.by_day')")).isEmpty();
+    assertThat(session.sqlState("select bt_index_check('public.by_day')")).isNull();
   }
 
   @Test
@@ -117,10 +111,10 @@ class SandboxedFunctionCallsTest {
             "alter function inner_one rename to another",
             "create function inner_one(i smallint) returns int return 0",
             "drop function inner_one")) {
-      assertThat(state(session, change)).as(change).isEqualTo("2BP01");
+      assertThat(session.sqlState(change)).as(change).isEqualTo("2BP01");
     }
-    assertThat(state(session, "alter type mood rename value 'good' to 'bad'")).isEqualTo("0A000");
-    assertThat(state(session, "drop table t; " + REPLACE)).isEmpty();
+    assertThat(session.sqlState("alter type mood rename value 'good' to 'bad'")).isEqualTo("0A000");
+    assertThat(session.sqlState("drop table t; " + REPLACE)).isNull();
   }
 
   @ParameterizedTest
@@ -133,7 +127,7 @@ class SandboxedFunctionCallsTest {
     session.run("begin isolation level read committed; " + (indexFirst ? REPLACE : index));
     other.run(indexFirst ? index : REPLACE);
 
-    assertThat(state(session, "commit")).isEqualTo("40001");
+    assertThat(session.sqlState("commit")).isEqualTo("40001");
   }
 
   @Test
@@ -143,8 +137,8 @@ class SandboxedFunctionCallsTest {
     session.run("create index on t (outer_one(id)); grant insert on t to clerk; set role clerk");
     session.run("create table own (a int, b int generated always as (outer_one(a)) stored)");
 
-    assertThat(state(session, "insert into t values (2)")).isEmpty();
-    assertThat(state(session, "insert into own values (1)")).isEqualTo("42501");
+    assertThat(session.sqlState("insert into t values (2)")).isNull();
+    assertThat(session.sqlState("insert into own values (1)")).isEqualTo("42501");
   }
 
   @Test
@@ -156,14 +150,14 @@ class SandboxedFunctionCallsTest {
         create index on t (head(id))
         """);
 
-    assertThat(state(session, "alter type cut alter attribute a type text")).isEqualTo("2BP01");
+    assertThat(session.sqlState("alter type cut alter attribute a type text")).isEqualTo("2BP01");
   }
 
   @Test
   void aTemporaryTableCannotPinThem() {
     session.run("create temporary table own (a int)");
 
-    assertThat(state(session, "create index on own (outer_one(a))")).isEqualTo("0A000");
+    assertThat(session.sqlState("create index on own (outer_one(a))")).isEqualTo("0A000");
   }
 
   @Test
@@ -171,7 +165,7 @@ class SandboxedFunctionCallsTest {
     session.run(
         "create function any_one() returns int immutable language plpgsql as $$ begin execute 'select 1'; return 1; end $$");
 
-    assertThat(state(session, "create index on t ((id + any_one()))")).isEqualTo("0A000");
+    assertThat(session.sqlState("create index on t ((id + any_one()))")).isEqualTo("0A000");
   }
 
   @Test
@@ -179,6 +173,6 @@ class SandboxedFunctionCallsTest {
     session.run(
         "create function deep(i int) returns int immutable language plpgsql as 'begin return deep(i); end'");
 
-    assertThat(state(session, "create index on t (deep(id))")).isEqualTo("54001");
+    assertThat(session.sqlState("create index on t (deep(id))")).isEqualTo("54001");
   }
 }

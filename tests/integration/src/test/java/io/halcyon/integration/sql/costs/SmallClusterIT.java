@@ -1,5 +1,6 @@
 package io.halcyon.integration.sql.costs;
 
+import static io.halcyon.integration.ClusterStates.state;
 import static io.halcyon.testkit.Jdbc.rows;
 import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -154,10 +155,6 @@ class SmallClusterIT {
 
   private static boolean isOnNewNode(ShardRecord shard) {
     return Lists.any(shard.getReplicasList(), replica -> replica.getNode() == 4);
-  }
-
-  private static ClusterState state(EmbeddedCluster cluster) {
-    return cluster.admin().cluster().getState();
   }
 
   private static double most(

@@ -1,5 +1,6 @@
 package io.halcyon.integration.sql.txn;
 
+import static io.halcyon.integration.ClusterStates.state;
 import static io.halcyon.testkit.Jdbc.failsWith;
 import static io.halcyon.testkit.Jdbc.rows;
 import static io.halcyon.testkit.Jdbc.run;
@@ -52,10 +53,6 @@ class LongTransactionsIT {
         .routerSettings(
             config -> ConfigLoader.of("router", config).file("test", router).load().value())
         .start();
-  }
-
-  private static ClusterState state(EmbeddedCluster cluster) {
-    return cluster.admin().cluster().getState();
   }
 
   private static boolean readable(HalcyonClient client, HlcTimestamp at) {
