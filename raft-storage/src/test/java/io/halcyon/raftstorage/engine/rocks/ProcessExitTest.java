@@ -3,16 +3,15 @@ package io.halcyon.raftstorage.engine.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.testing.ChildJvm;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.engine.StoreFixture;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.TickerType;
@@ -24,27 +23,14 @@ class ProcessExitTest {
 
   @Test
   void aProcessExitsWhileItsStoresCompact(@TempDir Path directory) throws Exception {
-    Path output = directory.resolve("output");
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Compacting.class.getName(),
-                directory.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("the process has ended").isTrue();
-    } finally {
-      process.destroyForcibly().waitFor();
-    }
+    ChildJvm.Result result =
+        ChildJvm.of(Compacting.class)
+            .options("--enable-native-access=ALL-UNNAMED")
+            .arguments(directory.toString())
+            .run();
 
-    assertThat(Files.readAllLines(output)).contains("threads attached by compactions: 0");
-    assertThat(process.exitValue()).isEqualTo(EXIT_CODE);
+    assertThat(result.output().lines()).contains("threads attached by compactions: 0");
+    assertThat(result.exitCode()).isEqualTo(EXIT_CODE);
   }
 
   /// The hang is a race, so this also counts its cause: the JVM counts an attached thread as a

@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
+import io.halcyon.core.testing.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -114,20 +115,14 @@ public final class RpcComparison {
         throws IOException {
       Process process =
           new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-Xmx1g",
-                  "-XX:+UseSerialGC",
-                  "-XX:TieredStopAtLevel=1",
-                  "--enable-native-access=ALL-UNNAMED",
-                  "--sun-misc-unsafe-memory-access=allow",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  RpcComparisonNode.class.getName(),
-                  variant,
-                  String.valueOf(node),
-                  ports,
-                  String.valueOf(groups),
-                  directory)
+                  ChildJvm.of(RpcComparisonNode.class)
+                      .options(
+                          "-Xmx1g",
+                          "--enable-native-access=ALL-UNNAMED",
+                          "--sun-misc-unsafe-memory-access=allow")
+                      .arguments(
+                          variant, String.valueOf(node), ports, String.valueOf(groups), directory)
+                      .command())
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
       return new Child(

@@ -2,6 +2,7 @@ package io.halcyon.clients.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.ChildJvm;
 import io.halcyon.rpc.FreePorts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -71,21 +72,16 @@ final class Servers implements AutoCloseable {
   /// Returns the command line of `halcyon`, from the build's class path.
   static List<String> halcyon(List<String> arguments) throws IOException {
     String libraries = System.getProperty("halcyon.clients.classpath-file", "runtime.classpath");
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-XX:MetaspaceSize=256m",
-                "-Xmx768m",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                CLI.resolve("classes") + ":" + Files.readString(CLI.resolve(libraries)).strip(),
-                "io.halcyon.cli.Main"));
-    command.addAll(arguments);
-    return command;
+    String classPath =
+        CLI.resolve("classes") + ":" + Files.readString(CLI.resolve(libraries)).strip();
+    return ChildJvm.of(classPath, "io.halcyon.cli.Main")
+        .options(
+            "-XX:MetaspaceSize=256m",
+            "-Xmx768m",
+            "--enable-native-access=ALL-UNNAMED",
+            "--sun-misc-unsafe-memory-access=allow")
+        .arguments(arguments.toArray(String[]::new))
+        .command();
   }
 
   /// Returns the routers' PostgreSQL addresses, with commas between.

@@ -3,13 +3,13 @@ package io.halcyon.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
+import io.halcyon.core.testing.ChildJvm;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,28 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 public class LargeMachineIT {
   @Test
   void historiesAreValidWithTheDefaultsOfALargeMachine(@TempDir Path directory) throws Exception {
-    Path output = directory.resolve("output");
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:ActiveProcessorCount=32",
-                "-Xmx2g",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:CICompilerCount=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                LargeMachineIT.class.getName(),
-                directory.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(5, TimeUnit.MINUTES)).as(Files.readString(output)).isTrue();
-      assertThat(process.exitValue()).as(Files.readString(output)).isZero();
-    } finally {
-      process.destroyForcibly();
-    }
+    ChildJvm.Result result =
+        ChildJvm.of(LargeMachineIT.class)
+            .options("-XX:ActiveProcessorCount=32", "-Xmx2g", "-XX:CICompilerCount=1")
+            .arguments(directory.toString())
+            .run(Duration.ofMinutes(5));
+
+    assertThat(result.exitCode()).as(result.output()).isZero();
   }
 
   public static void main(String[] args) throws IOException {

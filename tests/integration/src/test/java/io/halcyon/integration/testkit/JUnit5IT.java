@@ -2,11 +2,12 @@ package io.halcyon.integration.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -21,31 +22,15 @@ class JUnit5IT {
   void theClusterIsStartedSharedAndClosed(@TempDir Path directory)
       throws IOException, InterruptedException {
     assertThat(JUNIT_5).exists();
-    Path output = directory.resolve("output");
     Path temporary = Files.createDirectory(directory.resolve("tmp"));
-    Process junit =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "--enable-native-access=ALL-UNNAMED",
-                "-Djava.io.tmpdir=" + temporary,
-                "-cp",
-                classPath(),
-                "org.junit.platform.console.ConsoleLauncher",
-                "execute",
-                "--select-class=" + JUnit5Sample.class.getName())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(junit.waitFor(3, TimeUnit.MINUTES)).isTrue();
-    } finally {
-      junit.destroyForcibly();
-    }
+    ChildJvm.Result junit =
+        ChildJvm.of(classPath(), "org.junit.platform.console.ConsoleLauncher")
+            .options("--enable-native-access=ALL-UNNAMED", "-Djava.io.tmpdir=" + temporary)
+            .arguments("execute", "--select-class=" + JUnit5Sample.class.getName())
+            .run(Duration.ofMinutes(3));
 
-    String printed = Files.readString(output);
-    assertThat(junit.exitValue()).as(printed).isZero();
+    String printed = junit.output();
+    assertThat(junit.exitCode()).as(printed).isZero();
     assertThat(printed).contains(" 2 tests successful");
     var clusters = printed.lines().filter(line -> line.startsWith("cluster in ")).toList();
     assertThat(clusters).hasSize(2).containsOnly(clusters.getFirst());

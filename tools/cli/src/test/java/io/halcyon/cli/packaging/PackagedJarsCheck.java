@@ -2,6 +2,7 @@ package io.halcyon.cli.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.ChildJvm;
 import io.halcyon.rpc.tls.PemFiles;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
@@ -9,7 +10,6 @@ import java.io.File;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,16 +102,11 @@ class PackagedJarsCheck {
   /// Runs the command in a new JVM, and returns its output.
   private static String halcyon(List<Path> jars, int exitCode, String... arguments)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-cp");
-    command.add(String.join(File.pathSeparator, jars.stream().map(Path::toString).toList()));
-    command.add("io.halcyon.cli.Main");
-    command.addAll(List.of(arguments));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
-    return output;
+    String classPath = String.join(File.pathSeparator, jars.stream().map(Path::toString).toList());
+    ChildJvm.Result result =
+        ChildJvm.of(classPath, "io.halcyon.cli.Main").arguments(arguments).run();
+    assertThat(result.exitCode()).as(result.output()).isEqualTo(exitCode);
+    return result.output();
   }
 
   private static List<Path> benchJars() throws IOException {

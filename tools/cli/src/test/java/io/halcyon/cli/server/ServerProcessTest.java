@@ -5,14 +5,12 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.output.Logs;
+import io.halcyon.core.testing.ChildJvm;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,29 +18,16 @@ class ServerProcessTest {
   /// Otherwise it would neither serve nor be restarted.
   @ParameterizedTest
   @CsvSource({"fails, the server cannot go on", "is stopped, the shutdown did not finish in time"})
-  void aServerThatCannotCloseDoesNotWaitForNativeDestructors(
-      String event, String logged, @TempDir Path directory) throws Exception {
-    Path output = directory.resolve("output");
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Server.class.getName(),
-                event)
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("the process has ended").isTrue();
-    } finally {
-      process.destroyForcibly();
-    }
+  void aServerThatCannotCloseDoesNotWaitForNativeDestructors(String event, String logged)
+      throws Exception {
+    ChildJvm.Result result =
+        ChildJvm.of(Server.class)
+            .options("--enable-native-access=ALL-UNNAMED")
+            .arguments(event)
+            .run();
 
-    assertThat(output).content().contains(logged);
-    assertThat(process.exitValue()).isOne();
+    assertThat(result.output()).contains(logged);
+    assertThat(result.exitCode()).isOne();
   }
 
   static final class Server {

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.testing.ChildJvm;
 import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.ColumnStatistics;
@@ -18,7 +19,7 @@ import io.halcyon.sql.value.Vector;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -35,20 +36,12 @@ public class SmallHeapTest {
 
   @Test
   void statementsThatWantMoreThanThereIsAreRefused() throws Exception {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-cp",
-                System.getProperty("java.class.path"),
-                SmallHeapTest.class.getName())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    ChildJvm.Result result =
+        ChildJvm.of(SmallHeapTest.class)
+            .options("-Xmx256m", "-XX:+ExitOnOutOfMemoryError")
+            .run(Duration.ofMinutes(15));
 
-    assertThat(process.waitFor()).as(output).isZero();
+    assertThat(result.exitCode()).as(result.output()).isZero();
   }
 
   public static void main(String[] args) throws IOException {
