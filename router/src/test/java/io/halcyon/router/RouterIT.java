@@ -277,7 +277,7 @@ class RouterIT {
   }
 
   @Test
-  void anOrderWaitsForTheSystemShardsElection() {
+  void anAdminRequestWaitsForTheSystemShardsElection() {
     Eventually.holds("the router is ready", router::ready);
     cluster.ordersBeforeElection.set(7);
     AdminGrpc.AdminBlockingStub admin = AdminGrpc.newBlockingStub(channel);
@@ -306,7 +306,7 @@ class RouterIT {
   }
 
   @Test
-  void servesAPageForPeople() throws Exception {
+  void servesAStatusPage() throws Exception {
     assertThat(http("/").body()).contains("<title>Halcyon</title>", "console.js");
     assertThat(http("/console.js").body()).contains("cluster.json");
     assertThat(http("/cluster.json").body())

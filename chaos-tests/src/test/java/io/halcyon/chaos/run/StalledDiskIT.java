@@ -25,7 +25,7 @@ class StalledDiskIT {
   private static final int KEYS = 30;
 
   @Test
-  void writesGoOnWhileTheLogsOfALeaderHang() {
+  void writesContinueWhileALeadersLogWritesStall() {
     withCluster(
         "stall",
         (cluster, client) -> {

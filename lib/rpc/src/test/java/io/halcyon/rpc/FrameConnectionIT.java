@@ -149,7 +149,7 @@ class FrameConnectionIT {
   }
 
   @Test
-  void failuresOfTheServerArriveAsTheyAre() throws Exception {
+  void serverFailuresArriveUnchanged() throws Exception {
     Failure failure = new Failure.Overloaded("busy", Duration.ofMillis(7));
     FrameConnection connection =
         connection(server((request, responder) -> responder.fail(failure)));
@@ -202,7 +202,7 @@ class FrameConnectionIT {
   }
 
   @Test
-  void withNobodyThereOperationsFailAsNotSentAndSoon() throws Exception {
+  void withoutAServerOperationsFailPromptlyAsNotSent() throws Exception {
     EchoServer server = server(FrameConnectionIT::echo);
     String address = server.address();
     server.close();
@@ -320,7 +320,7 @@ class FrameConnectionIT {
   }
 
   @Test
-  void aServerThatAnswersNothingButPingsIsNotGivenUp() throws Exception {
+  void aServerThatAnswersOnlyPingsStaysConnected() throws Exception {
     EchoServer server = server(FrameConnectionIT::silence);
     FrameConnection connection = connection(server.address(), impatient(), HlcExchange.NONE);
     Eventually.holds("the connection", connection::connected);
@@ -331,7 +331,7 @@ class FrameConnectionIT {
   }
 
   @Test
-  void aServerThatHangsIsGivenUpLongBeforeTheDeadline() throws Exception {
+  void aHungServerIsDisconnectedLongBeforeTheDeadline() throws Exception {
     CountDownLatch hang = new CountDownLatch(1);
     EventLoops serverLoops = EventLoops.start(1);
     opened.add(serverLoops);

@@ -159,7 +159,7 @@ class CheckpointSenderTest {
   }
 
   @Test
-  void tablesThatAreThereAreNotSentAgainAndAllElseIsReplaced() throws IOException {
+  void aFetchKeepsIdenticalSstFilesAndReplacesOtherFiles() throws IOException {
     Path into = Files.createDirectory(directory.resolve("incoming"));
     Path same = Files.writeString(directory.resolve("same"), "table 1.sst");
     Path other = Files.writeString(directory.resolve("other"), "other 2.sst");
@@ -180,7 +180,7 @@ class CheckpointSenderTest {
   }
 
   @Test
-  void aFetchTellsHowFarItIsAndOneThatIsGivenUpEndsAtTheSenderToo() throws Exception {
+  void aFetchReportsProgressAndItsCancellationReachesTheSender() throws Exception {
     Path into = Files.createDirectory(directory.resolve("incoming"));
     var crawling = new PlacementConfig(Duration.ZERO, 1, true, Duration.ZERO, 1_000, 1_000);
     var slow =
@@ -209,7 +209,7 @@ class CheckpointSenderTest {
   }
 
   @Test
-  void whoAsksIsToldWhyThereIsNone() throws IOException {
+  void aFailedCheckpointIsReportedToTheRequester() throws IOException {
     failing = true;
     Path into = Files.createDirectory(directory.resolve("incoming"));
 

@@ -115,7 +115,7 @@ class HostilePeerTest {
   }
 
   @Test
-  void silentStrangerIsDisconnected() throws Exception {
+  void silentUnidentifiedPeerIsDisconnected() throws Exception {
     PeerTransport transport = peers.start(1, 1, member);
     assertThat(closes(transport, new byte[] {0, 0})).isTrue();
   }

@@ -93,7 +93,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void clockIsHeardBeforeTheContentOfItsFrame() throws Exception {
+  void clockIsDeliveredBeforeTheContentOfItsFrame() throws Exception {
     PeerTransport a = peers.start(1, 1, one);
     PeerTransport b = peers.start(2, 1, two);
     var clockAtRequest = new CompletableFuture<Long>();
@@ -145,7 +145,7 @@ class PeerTransportTest {
   }
 
   @Test
-  void nobodyIsAskedForTheSameClockTwice() throws Exception {
+  void noPeerIsAskedForTheSameClockTwice() throws Exception {
     PeerTransport a = peers.start(1, 1, one);
     serveEcho(peers.start(2, 1, two));
     one.clock.set(100);

@@ -52,7 +52,7 @@ class ExporterTest {
   }
 
   @Test
-  void anIncrementalBackupHasVersionsKeptFromItsBaseOn() {
+  void anIncrementalBackupProtectsVersionsSinceItsBase() {
     long base = HlcTimestamp.packMillis(SystemClock.INSTANCE.millis() - 300_000);
     var _ =
         exporter.page(
@@ -71,7 +71,7 @@ class ExporterTest {
   }
 
   @Test
-  void aRingThatHasMovedOnIsTold() {
+  void anExportAtAStaleRingEpochReportsTheRingChange() {
     long epoch = harness.cluster.epoch();
     harness.cluster.addShard(3);
     assertThat(exporter.page(page(epoch), Caller.ANONYMOUS).getRingMoved()).isTrue();

@@ -38,7 +38,7 @@ class DispatcherTest {
   }
 
   @Test
-  void asksTheKnownLeaderAtOnceFromTheSecondTimeOn() {
+  void laterRequestsGoDirectlyToTheCachedLeader() {
     harness.put("a", "1").body();
     long leader = harness.cluster.leader(harness.cluster.shardOf(Harness.key("a")));
     int before = harness.cluster.asked(leader);
@@ -53,7 +53,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aLargeAnswerWithoutRoomIsAskedForAgainWhenThereIsSomeAndSmallOnesPass() {
+  void aLargeResponseIsRetriedWhenMemoryIsFreeAndSmallOnesPass() {
     String large = "x".repeat(100_000);
     harness.put("large", large).body();
     harness.put("small", "1").body();
@@ -74,7 +74,7 @@ class DispatcherTest {
   }
 
   @Test
-  void whoGetsNoRoomBeforeHisDeadlineIsToldSo() {
+  void aRequestThatGetsNoMemoryFailsAtItsDeadline() {
     harness.put("large", "x".repeat(100_000)).body();
     harness.pool.newReservation().forceReserve(harness.pool.bytesMax());
 
@@ -179,7 +179,7 @@ class DispatcherTest {
   }
 
   @Test
-  void locatesAnewWhenTheRingHasMoved() {
+  void reroutesAfterARingChange() {
     for (int i = 0; i < 30; i++) {
       harness.put("warm" + i, "x").body();
     }

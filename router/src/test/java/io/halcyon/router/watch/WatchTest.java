@@ -139,7 +139,7 @@ class WatchTest {
   }
 
   @Test
-  void watchesThatTakeTurnsForRoomDeliverEveryChangeOnceAndInOrder() throws Exception {
+  void watchesThatCompeteForMemoryDeliverEveryChangeOnceAndInOrder() throws Exception {
     RandomGenerator random = Randomness.seeded(12);
     long start = harness.cluster.now();
     Watches watches = watches(WatchConfig.DEFAULT);
@@ -196,7 +196,7 @@ class WatchTest {
   }
 
   @Test
-  void fromNowOnTellsWhatIsWrittenAfterTheFirstMessage() throws Exception {
+  void aWatchFromNowDeliversWritesAfterItsFirstMessage() throws Exception {
     harness.put("old", "x").body();
     Sink sink = new Sink();
     open(watches(WatchConfig.DEFAULT), everything(0), sink);
@@ -307,7 +307,7 @@ class WatchTest {
   }
 
   @Test
-  void aTransactionThatItCannotBufferEndsItWithWhatToDo() {
+  void aTransactionLargerThanTheBufferEndsTheWatchWithAHint() {
     long start = harness.cluster.now();
     harness.put("large", "x".repeat(100_000)).body();
     Sink sink = new Sink();
@@ -342,7 +342,7 @@ class WatchTest {
 
   @Test
   @Timeout(WAIT_SECONDS)
-  void anIntentThatNobodyElseWantsDoesNotStopItForGood() throws Exception {
+  void anAbandonedIntentDoesNotBlockAWatch() throws Exception {
     Sink sink = new Sink();
     long start = harness.cluster.now();
     harness.cluster.abandoned.add(ByteString.copyFrom(Harness.key("cold")));

@@ -327,7 +327,7 @@ class NodeIT {
 
   @Test
   @Tag("slow")
-  void aDataDirectoryServesOneNodeAtATimeAndAPortToo() throws Exception {
+  void twoNodesCannotShareADataDirectoryOrAPort() throws Exception {
     start(1);
     NodeConfig same = config(1);
     assertThatThrownBy(() -> Node.start(same))
@@ -463,7 +463,7 @@ class NodeIT {
   /// With an older state the next start would delete the replica, and then open it as a voter.
   @Test
   @Tag("slow")
-  void aReplicaIsOpenedWhenTheDiskHasTakenTheStateThatGivesItAndItsMark() throws Exception {
+  void aReplicaOpensOnlyAfterTheClusterStateAndItsMarkerAreSaved() throws Exception {
     Node node = firstOfThree();
     ActiveNode active = node.current().orElseThrow();
     AtomicLong heard = new AtomicLong();

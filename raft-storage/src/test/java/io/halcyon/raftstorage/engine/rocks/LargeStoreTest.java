@@ -56,7 +56,7 @@ class LargeStoreTest {
   /// As in a restore of pairs into a cluster that has a catalog, whose keys lie behind them all.
   @Test
   @Timeout(120)
-  void keysThatComeInOrderAreWrittenOnceThoughAnotherKindLiesBehindThem() {
+  void ascendingKeysAreWrittenOnceEvenIfOtherKeysSortAfterThem() {
     try (var environment = StorageEnvironment.open(StorageConfig.DEFAULT);
         var store = ShardStore.open(StoreFixture.SHARD, directory, environment)) {
       store.apply(1, 1, StoreFixture.entry(1, entry -> StoreFixture.put(entry, "z", 1, "v")));

@@ -135,7 +135,7 @@ class DamagedReplicaIT {
 
   @Test
   @Tag("environment") // Linux
-  void aMajorityThatCannotReadServesAgainWhenItsDisksDo() throws IOException {
+  void aMajorityThatCannotReadServesAgainWhenItsDisksRecover() throws IOException {
     try (var cluster = filledAndRestarted(3)) {
       for (EmbeddedNode node : cluster.nodes()) {
         assertThat(BadSectors.inTablesOf(store(node))).isPositive();
@@ -162,7 +162,7 @@ class DamagedReplicaIT {
   }
 
   @Test
-  void theOnlyReplicaWithADamagedLogIsReportedAndServesAfterACut() throws IOException {
+  void theOnlyReplicaWithADamagedLogIsReportedAndServesAfterTruncation() throws IOException {
     try (var cluster = start(1, Duration.ofMillis(200))) {
       EmbeddedNode node = cluster.node(1);
       cluster.client().put("kept", "value");

@@ -128,7 +128,7 @@ class KafkaSinkIT {
   }
 
   @Test
-  void aNewProcessFencesTheOldOneAndUndoesWhatThatHadBegun() throws Exception {
+  void aNewProcessFencesTheOldOneAndAbortsItsTransaction() throws Exception {
     var first = new TopicPartition("fenced", 0);
     try (FeedSink old = open("fenced", FOLLOWS)) {
       old.write(Row.of("n", 1));
@@ -150,7 +150,7 @@ class KafkaSinkIT {
   }
 
   @Test
-  void aLineThatKafkaRefusesIsNotPassedOver() throws IOException {
+  void aRecordThatKafkaRefusesIsNotSkipped() throws IOException {
     try (FeedSink sink = open("large", FOLLOWS)) {
       sink.advance("before");
       assertThatThrownBy(
@@ -220,8 +220,8 @@ class KafkaSinkIT {
   }
 
   @Test
-  void feedsWaitForAnAbsentBrokerAsLongAsTheyAreTold(
-      EmbeddedCluster cluster, @TempDir Path directory) throws Exception {
+  void feedsWaitForAnAbsentBrokerUntilTheirTimeout(EmbeddedCluster cluster, @TempDir Path directory)
+      throws Exception {
     String config =
         "--kafka-config=" + Files.writeString(directory.resolve("config"), "max.block.ms=2000");
     var sql = cluster.client().sql();

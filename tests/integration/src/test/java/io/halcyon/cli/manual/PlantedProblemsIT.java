@@ -61,7 +61,7 @@ final class PlantedProblemsIT {
   }
 
   @Test
-  void aCostlyQuery() {
+  void theManualsCommandsFindACostlyQuery() {
     application.update("CREATE TABLE visits AS SELECT generate_series(1, 1500) AS page");
     sql(statement("SELECT pg_stat_statements_reset"));
     for (int i = 0; i < 3; i++) {
@@ -73,7 +73,7 @@ final class PlantedProblemsIT {
   }
 
   @Test
-  void anUnusedIndex() {
+  void theManualsCommandsFindAnUnusedIndex() {
     application.update(
         """
         CREATE TABLE parcels (id int PRIMARY KEY, label text, weight int);
@@ -91,7 +91,7 @@ final class PlantedProblemsIT {
   }
 
   @Test
-  void aLockChain() throws Exception {
+  void theManualsCommandsFindALockChain() throws Exception {
     application.update(
         """
         CREATE TABLE accounts (id int PRIMARY KEY, balance int);
@@ -120,7 +120,7 @@ final class PlantedProblemsIT {
   }
 
   @Test
-  void aDroppedTable(@TempDir Path directory) {
+  void theManualsCommandsRestoreADroppedTable(@TempDir Path directory) {
     Map<String, String> place = Map.of("/backups/shop", directory.toString());
     List<String> round = new ArrayList<>(command(RESTORE, "backup continuous", place));
     round.add("--rounds=1");

@@ -24,7 +24,7 @@ class StandbyIT {
   private static final String INSERT = "INSERT INTO orders (item) VALUES ($1)";
 
   @Test
-  void aStandbyFollowsIsPromotedAndGivesTheDatabaseBack() throws IOException {
+  void aStandbyFollowsIsPromotedAndFailsBack() throws IOException {
     try (EmbeddedCluster first = Halcyon.cluster(1).start();
         EmbeddedCluster second = Halcyon.cluster(1).start()) {
       SqlClient primary = createShop(first);

@@ -42,7 +42,7 @@ class RecoverCommandIT {
   }
 
   @Test
-  void theNodesThatAreLeftServeWhatTheyHaveAndBecomeAWholeClusterAgain() throws IOException {
+  void survivingNodesServeTheirDataAndRegainFullReplication() throws IOException {
     try (EmbeddedCluster cluster = Halcyon.cluster(4).shards(3).start()) {
       IntStream.range(0, KEYS).forEach(i -> cluster.client().put("key" + i, "before"));
       awaitAppliedEverywhere(cluster);

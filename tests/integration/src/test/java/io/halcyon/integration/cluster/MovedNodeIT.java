@@ -21,7 +21,7 @@ class MovedNodeIT {
 
   @Test
   @Timeout(180)
-  void nodesAndRoutersFollowItWithoutTheirNameServer() throws IOException, InterruptedException {
+  void nodesAndRoutersReachAMovedNodeDespiteStaleDns() throws IOException, InterruptedException {
     try (EmbeddedCluster cluster = Halcyon.cluster(3).shards(3).tls().start()) {
       EmbeddedNode first = cluster.node(1);
       first.stop();

@@ -36,7 +36,7 @@ class PlacementIT {
   @TempDir Path directory;
 
   @Test
-  void aNewNodeTakesItsShareAndTheClusterThenLivesWithoutAnOldOne() throws Exception {
+  void aNewNodeTakesItsShareAndTheClusterThenSurvivesAnOldNodesLoss() throws Exception {
     try (var cluster = Halcyon.cluster(3).shards(3).directory(directory).start();
         var counting = Traffic.counting(cluster.client(), PATIENCE)) {
       EmbeddedNode fourth = cluster.addNode();
@@ -54,8 +54,7 @@ class PlacementIT {
 
   @Test
   @Tag("slow")
-  void theReplicasOfALostNodeArePlacedOnOthersAndItDeletesWhatItHasWhenItComesBack()
-      throws Exception {
+  void aLostNodesReplicasAreReplacedAndDeletedWhenItReturns() throws Exception {
     PlacementConfig soon =
         new PlacementConfig(Duration.ofSeconds(1), 2, false, Duration.ZERO, 0, 0);
     try (var cluster =
@@ -138,8 +137,7 @@ class PlacementIT {
   /// leader.
   @Test
   @Tag("slow")
-  void noReplicaIsGivenUpBeforeItsSuccessorHasTheDataAndItsLeaderCanLeaveMeanwhile()
-      throws Exception {
+  void noReplicaIsRemovedBeforeItsReplacementHasTheDataEvenIfTheLeaderLeaves() throws Exception {
     PlacementConfig crawling = new PlacementConfig(Duration.ZERO, 1, true, Duration.ZERO, 1, 1);
     try (var cluster =
             Halcyon.cluster(3)

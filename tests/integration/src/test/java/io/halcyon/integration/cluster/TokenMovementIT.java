@@ -97,7 +97,7 @@ class TokenMovementIT {
   /// A shard that is being removed does not delete the data that it has handed over.
   @Test
   @Tag("slow")
-  void whatChangedDuringARemovalThatIsUndoneStaysChanged() throws Exception {
+  void writesDuringAShardRemovalSurviveItsUndo() throws Exception {
     try (var cluster =
         Halcyon.cluster(1).shards(3).directory(directory).readyWithin(PATIENCE).start()) {
       HalcyonClient client = cluster.client().withTimeout(PATIENCE);
@@ -133,7 +133,7 @@ class TokenMovementIT {
 
   @Test
   @Tag("slow")
-  void aCopyGoesOnWhenTheTargetGetsAnotherLeader() throws Exception {
+  void aCopyContinuesAfterALeaderChangeOfTheTarget() throws Exception {
     try (var cluster =
             Halcyon.cluster(3).shards(2).directory(directory).readyWithin(PATIENCE).start();
         var counting = Traffic.counting(cluster.client(), PATIENCE)) {

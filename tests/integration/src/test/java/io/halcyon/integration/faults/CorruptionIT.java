@@ -138,7 +138,7 @@ class CorruptionIT {
 
   @Test
   @Tag("slow")
-  void damagedTablesThatNobodyReadsAreFoundByTheScrubAndHealed() throws Exception {
+  void unreadDamagedTablesAreFoundByTheScrubAndRepaired() throws Exception {
     fill();
     try (var cluster = start(Duration.ofMillis(300))) {
       for (int node = 1; node <= 3; node++) {
@@ -210,7 +210,7 @@ class CorruptionIT {
 
   @Test
   @Tag("slow")
-  void whatWasDamagedOrLostWhileANodeWasDownIsHealedAfterItsStart() throws Exception {
+  void filesDamagedOrLostWhileANodeWasDownAreRepairedAfterItsStart() throws Exception {
     fill();
     try (var cluster = start(Duration.ofMillis(300))) {
       cluster.node(1).kill();
@@ -259,7 +259,7 @@ class CorruptionIT {
   @ParameterizedTest
   @EnumSource
   @Tag("slow")
-  void aReplacementThatWasInterruptedOrFailsBeginsAnew(Checkpoint left) throws Exception {
+  void anInterruptedOrFailedReplacementRestarts(Checkpoint left) throws Exception {
     fill();
     try (var cluster = start(Duration.ZERO)) {
       cluster.node(3).kill();

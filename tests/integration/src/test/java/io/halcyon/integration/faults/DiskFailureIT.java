@@ -32,7 +32,7 @@ class DiskFailureIT {
   @TempDir Path directory;
 
   @Test
-  void replicasServeAgainWhenTheirDisksDo() throws Exception {
+  void replicasServeAgainWhenTheirDisksRecover() throws Exception {
     try (var cluster = Halcyon.cluster(3).shards(1).directory(directory).start()) {
       HalcyonClient client = cluster.client().withTimeout(PATIENCE);
       client.put("before", "safe");

@@ -43,7 +43,7 @@ class AbandonedIntentsIT {
   private static final Key ANCHOR = key("{anchor}");
 
   @Test
-  void theyAreShownAndSweptAfterARestartWithoutARouter() throws Exception {
+  void abandonedIntentsAreShownAndSweptAfterARestartWithoutARouter() throws Exception {
     try (var cluster = Halcyon.cluster(1).shards(2).start();
         var loops = EventLoops.start(1)) {
       ShardMap map = cluster.router().view().current();

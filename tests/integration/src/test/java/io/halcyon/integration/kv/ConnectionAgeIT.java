@@ -85,7 +85,7 @@ class ConnectionAgeIT {
   }
 
   @Test
-  void callsMoveAndWhatIsOpenGoesOn() throws IOException {
+  void newCallsMoveToAnAddedRouterWhileOpenStreamsContinue() throws IOException {
     try (var cluster =
             Halcyon.cluster(1)
                 .shards(1)

@@ -162,7 +162,7 @@ class StaleReadsIT {
   }
 
   @Test
-  void whatMayWriteReadsThePresent() {
+  void transactionsThatMayWriteReadCurrentData() {
     try (SqlSession session = stale.open()) {
       Eventually.holds(
           "a query misses the last write",
@@ -225,7 +225,7 @@ class StaleReadsIT {
   }
 
   @Test
-  void aBoundMustBeATime() {
+  void aStalenessBoundMustBeADuration() {
     assertThat(stale.query("SHOW halcyon.max_staleness").getFirst().getString(0)).isEqualTo("4s");
     for (String bound : List.of("soon", "-1s", "2d")) {
       assertThatThrownBy(() -> fresh.update("SET halcyon.max_staleness = '" + bound + "'"))

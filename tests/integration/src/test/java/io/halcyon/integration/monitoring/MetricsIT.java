@@ -63,7 +63,7 @@ class MetricsIT {
         "# TYPE a gauge\n# TYPE b gauge\na{c=\"1\"} 1\nb 1\na{c=\"2\"} 1\n",
         "# TYPE a gauge\na one\n"
       })
-  void theReaderRefusesWhatIsNotTheFormat(String text) {
+  void theMetricsParserRefusesMalformedText(String text) {
     assertThatThrownBy(() -> PrometheusText.parse(text))
         .isInstanceOf(IllegalArgumentException.class);
   }

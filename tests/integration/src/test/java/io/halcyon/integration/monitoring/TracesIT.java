@@ -207,7 +207,7 @@ class TracesIT {
   }
 
   @Test
-  void passwordsAndErrorMessagesStayOut() throws SQLException {
+  void spansContainNoPasswordsOrErrorMessages() throws SQLException {
     String role = newTrace();
     String error = newTrace();
     try (Connection connection = Jdbc.connect(cluster);

@@ -200,7 +200,7 @@ class SubscriptionIT {
   }
 
   @Test
-  void aHostThatDoesNotAnswerIsPassedOver() throws IOException {
+  void anUnresponsiveHostIsSkipped() throws IOException {
     onBothSides("create table t (i int)");
     source("create publication p for table t");
     engine.connectSubscriptionsWith(PostgresSource::new);
@@ -264,7 +264,7 @@ class SubscriptionIT {
   }
 
   @Test
-  void aSlotThatWasAdvancedStopsIt() {
+  void anAdvancedSlotStopsTheSubscription() {
     onBothSides("create table t (i int)");
     subscribe("for table t", "with (enabled = false)");
     source(

@@ -62,7 +62,7 @@ class ConcurrentDdlIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
-  void tenantsAreMadeSideBySide(String isolation) throws Exception {
+  void tenantsAreCreatedConcurrently(String isolation) throws Exception {
     String tenant = isolation.substring(0, 4);
     inStep(
         "begin isolation level " + isolation,
@@ -78,7 +78,7 @@ class ConcurrentDdlIT {
   }
 
   @Test
-  void tablesAreEmptiedAndLoadedSideBySide() throws Exception {
+  void tablesAreTruncatedAndLoadedConcurrently() throws Exception {
     inStep(
         "create table loaded# as select -1 as id",
         "begin",
@@ -92,7 +92,7 @@ class ConcurrentDdlIT {
   }
 
   @Test
-  void aBlockThatChangesTheSchemaKeepsTheRowsThatItHasGoneBy() throws Exception {
+  void aDdlTransactionBlocksTruncationOfATableThatItReferences() throws Exception {
     try (Connection block = CLUSTER.connect();
         Connection other = CLUSTER.connect()) {
       run(other, "create table parent (id int primary key); insert into parent values (1)");

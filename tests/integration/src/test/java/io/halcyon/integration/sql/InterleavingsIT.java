@@ -80,7 +80,7 @@ class InterleavingsIT {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void serializableTransactionsDoWhatTheyWouldOneAfterTheOther(int seed) throws Exception {
+  void serializableTransactionsMatchASerialOrder(int seed) throws Exception {
     Outcome outcome = soundOutcome(SERIALIZABLE, seed);
 
     List<Integer> committed =
@@ -101,7 +101,7 @@ class InterleavingsIT {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void readCommittedGoesOnAsPostgresqlDoes(int seed) throws Exception {
+  void readCommittedMatchesPostgresql(int seed) throws Exception {
     Outcome outcome = halcyon.play(READ_COMMITTED, pair(seed)).bySession();
 
     if (postgres == null) {

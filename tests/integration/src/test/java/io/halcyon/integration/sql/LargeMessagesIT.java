@@ -30,7 +30,7 @@ class LargeMessagesIT {
         "g::text, repeat('v', 400000) FROM generate_series(1, 40) g",
         "g || repeat('k', 8000), '' FROM generate_series(1, 2000) g"
       })
-  void whoScansBesideALargeCommitSeesAllOfItOrNothing(String rows) throws Exception {
+  void aConcurrentScanSeesALargeCommitAtomically(String rows) throws Exception {
     try (Connection writer = CLUSTER.connect();
         Connection reader = CLUSTER.connect();
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -58,7 +58,7 @@ class LargeMessagesIT {
   }
 
   @Test
-  void whatIsTooLargeToBeSentToShardsIsEvaluatedByTheRouter() throws SQLException {
+  void expressionsTooLargeForPushdownAreEvaluatedByTheRouter() throws SQLException {
     try (Connection connection = CLUSTER.connect()) {
       Jdbc.run(
           connection, "CREATE TABLE few AS SELECT g::text AS t FROM generate_series(1, 6000) g");
@@ -75,7 +75,7 @@ class LargeMessagesIT {
   /// What the writer has left is newer than the snapshot of who has waited for it.
   @ParameterizedTest
   @ValueSource(strings = {"id = 1", "n = 1", "length(v) > 0"})
-  void whoHasWaitedForALargeRowGoesOnFromItsNewValues(String condition) throws Exception {
+  void aStatementThatWaitedForALargeRowUsesItsNewValues(String condition) throws Exception {
     try (Connection first = CLUSTER.connect();
         Connection second = CLUSTER.connect();
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {

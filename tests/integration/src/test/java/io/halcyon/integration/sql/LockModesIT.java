@@ -168,7 +168,7 @@ class LockModesIT {
   }
 
   @Test
-  void skippedRowsAreMadeUpForAndRowsThatAreNotReturnedRefuseNothing() {
+  void skippedRowsAreReplacedAndUnreturnedRowsCauseNoLockError() {
     one.ok(RC + "SELECT FROM shop WHERE id IN (1, 6) FOR UPDATE");
     String open = "SELECT s.id FROM shop s JOIN town t ON t.id = town WHERE open ORDER BY -s.id ";
     assertThat(two.run(RC + open + "LIMIT 1 FOR UPDATE OF s SKIP LOCKED")).isEqualTo("4");
@@ -224,7 +224,7 @@ class LockModesIT {
           UPDATE shop SET id = 9 WHERE id = 2 ; INSERT INTO sale VALUES (1, NULL, 20) ; 1
           INSERT INTO sale VALUES (1, 2) ; DELETE FROM shop WHERE id = 2 ; !23503
           """)
-  void readCommittedGoesOnFromWhatItHasWaitedFor(String first, String waiting, String answer)
+  void readCommittedUsesTheNewRowVersionAfterALockWait(String first, String waiting, String answer)
       throws Exception {
     one.ok(RC + first.replace('&', ';'));
     CompletableFuture<String> second = two.startWaiting(RC + waiting);
@@ -243,7 +243,7 @@ class LockModesIT {
   }
 
   @Test
-  void anUpgradeDoesNotWaitBehindOneThatWaitsForIt() throws Exception {
+  void aLockUpgradeDoesNotQueueBehindItsOwnWaiter() throws Exception {
     two.ok(RC + "SELECT FROM shop WHERE id = 1 FOR KEY SHARE");
     one.ok(RC + "SELECT FROM shop WHERE id = 1 FOR KEY SHARE");
     CompletableFuture<String> removal = two.startWaiting("DELETE FROM shop WHERE id = 1");

@@ -88,7 +88,7 @@ class ReadCommittedIT {
   }
 
   @Test
-  void readCommittedGoesOnFromRowsThatItFindsChanged() throws Exception {
+  void readCommittedUsesTheNewVersionsOfChangedRows() throws Exception {
     long changed =
         after(
             List.of("UPDATE counters SET n = 5 WHERE id = 9"),
@@ -114,7 +114,7 @@ class ReadCommittedIT {
   }
 
   @Test
-  void readCommittedFindsRowsThatHaveComeMeanwhile() throws Exception {
+  void readCommittedFindsConcurrentlyInsertedRows() throws Exception {
     sql.update("CREATE TABLE named (id int PRIMARY KEY, name text UNIQUE, n int)");
     assertThatThrownBy(() ->
             after(
@@ -135,7 +135,7 @@ class ReadCommittedIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"(SELECT id FROM taken FOR UPDATE)", "pick()"})
-  void aSingleStatementGoesOnFromWhatAPartOfItHasLocked(String id) throws Exception {
+  void anAutocommitUpdateUsesTheRowVersionThatItsSubqueryLocked(String id) throws Exception {
     sql.update(
         """
         DROP TABLE IF EXISTS taken;
@@ -179,7 +179,7 @@ class ReadCommittedIT {
   }
 
   @Test
-  void aVolatileFunctionSeesWhatItHasWaitedForAndItsCallerDoesNot() throws Exception {
+  void aVolatileFunctionSeesTheCommitItWaitedForAndItsCallerDoesNot() throws Exception {
     sql.update(
         """
         CREATE TABLE purses (id int PRIMARY KEY, n int);
@@ -244,7 +244,7 @@ class ReadCommittedIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "ON CONFLICT (name) DO UPDATE SET id = 3"})
-  void aUniqueKeyThatIsGivenUpIsWaitedFor(String conflict) throws Exception {
+  void aWriteWaitsForAUniqueKeyThatIsBeingReleased(String conflict) throws Exception {
     sql.update("CREATE TABLE IF NOT EXISTS freed (id int PRIMARY KEY, name text UNIQUE)");
     for (String removal : List.of("DELETE FROM freed", "UPDATE freed SET name = 'b'")) {
       sql.update("DELETE FROM freed; INSERT INTO freed VALUES (1, 'a')");
@@ -256,7 +256,7 @@ class ReadCommittedIT {
   }
 
   @Test
-  void doingNothingLocksNoRow() {
+  void onConflictDoNothingLocksNoRow() {
     try (SqlSession first = sql.open()) {
       first.update("BEGIN ISOLATION LEVEL READ COMMITTED");
       first.update("INSERT INTO counters VALUES (18, 0) ON CONFLICT DO NOTHING");
@@ -267,7 +267,7 @@ class ReadCommittedIT {
   }
 
   @Test
-  void doingNothingSeesARemovalThatItsStatementHasWaitedFor() throws Exception {
+  void onConflictDoNothingSeesADeleteThatItWaitedFor() throws Exception {
     sql.update(
         """
         CREATE TABLE teams (id int PRIMARY KEY);
@@ -307,7 +307,7 @@ class ReadCommittedIT {
   }
 
   @Test
-  void anOlderEntryOfARemovedRowIsNoDamage() throws Exception {
+  void anOldIndexEntryOfADeletedRowIsNotCorruption() throws Exception {
     sql.update(
         """
         CREATE TABLE crates (id int PRIMARY KEY, bay int, n int);
@@ -325,7 +325,7 @@ class ReadCommittedIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"READ COMMITTED", "REPEATABLE READ"})
-  void aCursorShowsWhatThereWasWhenItWasDeclared(String isolation) {
+  void aCursorReadsTheSnapshotOfItsDeclaration(String isolation) {
     int before = n(19);
     try (SqlSession first = sql.open()) {
       first.update("BEGIN ISOLATION LEVEL " + isolation);

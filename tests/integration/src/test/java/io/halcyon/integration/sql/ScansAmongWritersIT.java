@@ -105,7 +105,7 @@ class ScansAmongWritersIT {
         "delete from busy where kind = 7 and ",
         "insert into totals select sum(n) from busy where true group by kind having "
       })
-  void aStatementComesToItsEndAndNoWriterFails(String statement) throws Exception {
+  void aScanningWriteCompletesAndNoConcurrentWriterFails(String statement) throws Exception {
     Future<Long> written = keepWriting();
 
     assertThat(run(scanner, statement + SLOWLY)).isEqualTo(10);
@@ -133,7 +133,7 @@ class ScansAmongWritersIT {
   /// So many rows that shards search them.
   @ParameterizedTest
   @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
-  void twoWhoSearchForTheSameRowsLoseNoUpdate(String level) throws Exception {
+  void twoScansThatUpdateTheSameRowsLoseNoUpdate(String level) throws Exception {
     run(scanner, "insert into busy select i, i % 100, 0 from generate_series(101, 5000) i");
     List<Future<?>> both = new ArrayList<>();
     for (Connection connection : List.of(scanner, writer)) {
@@ -155,7 +155,7 @@ class ScansAmongWritersIT {
   }
 
   @Test
-  void aBlockFindsWhatItHasWrittenItself() throws Exception {
+  void aTransactionSeesItsOwnWrites() throws Exception {
     run(scanner, "insert into busy select i, i % 100, 0 from generate_series(101, 5000) i");
     run(scanner, "begin; update busy set kind = 77 where id = 4000");
 
@@ -165,7 +165,7 @@ class ScansAmongWritersIT {
   /// Shards read the stretches between its writes one after the other.
   @ParameterizedTest
   @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
-  void aBlockThatHasWrittenSumsUpOneSnapshot(String level) throws Exception {
+  void aTransactionThatHasWrittenAggregatesOneSnapshot(String level) throws Exception {
     run(scanner, "insert into busy select i, 0, 0 from generate_series(101, 12000) i");
     Future<?> moved =
         threads.submit(() -> {
@@ -187,7 +187,7 @@ class ScansAmongWritersIT {
   }
 
   @Test
-  void aTableIsMadeOfOneSnapshot() throws Exception {
+  void createTableAsReadsOneSnapshot() throws Exception {
     Future<Long> written = keepWriting();
 
     run(scanner, "create table copied as select * from busy where " + SLOWLY);
@@ -199,7 +199,7 @@ class ScansAmongWritersIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"read committed", "repeatable read"})
-  void aBlockOfWeakerIsolationThatMakesTablesDoesNotLoseToWriters(String level) throws Exception {
+  void creatingTablesAtWeakerIsolationDoesNotConflictWithWriters(String level) throws Exception {
     run(scanner, "begin isolation level " + level);
     run(scanner, "create table copied as select * from busy");
     run(scanner, "insert into copied select * from busy");
@@ -233,7 +233,7 @@ class ScansAmongWritersIT {
   }
 
   @Test
-  void aBlockThatLosesIsToldToWhichTable() throws Exception {
+  void aSerializationFailureNamesTheTable() throws Exception {
     run(scanner, "begin");
     run(scanner, "insert into totals select sum(n) from busy returning *");
     run(writer, "update busy set n = (select count(*) + 1 from totals) where id = 1");

@@ -42,8 +42,8 @@ class SqlIT {
   @Tag("long")
   @ParameterizedTest
   @ValueSource(strings = {"with.txt", "merge.txt", "altertype.txt", "constraints.txt"})
-  void soAreTheOthersInTheExtendedProtocol(String recording) throws Exception {
-    answersArePostgresqls(recording, "extended");
+  void extendedProtocolAnswersMatchPostgresql(String recording) throws Exception {
+    answersMatchPostgresql(recording, "extended");
   }
 
   @ParameterizedTest
@@ -58,7 +58,7 @@ class SqlIT {
     "insert.txt, extended",
     "dependencies.txt, simple",
   })
-  void answersArePostgresqls(String recording, String queryMode) throws Exception {
+  void answersMatchPostgresql(String recording, String queryMode) throws Exception {
     RecordedScript script;
     try (var in = Objects.requireNonNull(SqlIT.class.getResourceAsStream(recording), recording);
         var reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
@@ -191,7 +191,7 @@ class SqlIT {
   }
 
   @Test
-  void parametersAndResultsTravelInBinaryAndAreWhatTheyWere() throws Exception {
+  void binaryParametersAndResultsRoundTrip() throws Exception {
     try (Connection connection = CLUSTER.connect("binaryTransfer=true", "prepareThreshold=-1");
         Statement statement = connection.createStatement()) {
       statement.execute(
@@ -286,7 +286,7 @@ class SqlIT {
   }
 
   @Test
-  void binaryCopyIsPostgresqlsAndRefusesWhatIsDamaged() throws Exception {
+  void binaryCopyMatchesPostgresqlAndRefusesDamagedInput() throws Exception {
     try (Connection connection = CLUSTER.connect();
         Statement statement = connection.createStatement()) {
       statement.execute("create type hue as enum ('red')");
@@ -328,7 +328,7 @@ class SqlIT {
   }
 
   @Test
-  void copyTakesInWhatItGivesOut() throws Exception {
+  void copyFromReadsTheOutputOfCopyTo() throws Exception {
     try (Connection connection = CLUSTER.connect();
         Statement statement = connection.createStatement()) {
       statement.execute("create table copied (id int primary key, t text, n numeric)");
@@ -416,7 +416,7 @@ class SqlIT {
   }
 
   @Test
-  void schemaChangesAreSeenByAllAndGoWithTheirTransaction() throws Exception {
+  void ddlIsTransactionalAndVisibleToAllSessions() throws Exception {
     try (Connection one = CLUSTER.connect();
         Connection two = CLUSTER.connect();
         Statement first = one.createStatement()) {

@@ -111,7 +111,7 @@ class TransactionsDuringDdlIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
-  void changesOfOtherTablesAreNothingToABlock(String isolation) throws SQLException {
+  void ddlOnOtherTablesDoesNotAffectATransaction(String isolation) throws SQLException {
     run(block, "begin isolation level " + isolation + "; update a set v = 10 where id = 1");
     run(changer, "create table c (id int primary key)");
     run(changer, "alter table b alter v type bigint");
@@ -122,7 +122,7 @@ class TransactionsDuringDdlIT {
   }
 
   @Test
-  void aChangeWaitsForABlockThatHasUsedItsTable() throws Exception {
+  void ddlWaitsForATransactionThatHasUsedItsTable() throws Exception {
     run(block, "begin; insert into a values (3, 3)");
     Future<?> change = later(changer, "alter table a alter v type text using 'v' || v");
     awaitChangeAt("a", change);
@@ -134,7 +134,7 @@ class TransactionsDuringDdlIT {
   }
 
   @Test
-  void aChangeWaitsForAnIdleBlockWhoseLeaseRunsOut() throws SQLException {
+  void ddlWaitsForAnIdleTransactionWhoseLeaseExpires() throws SQLException {
     // Long enough for the router to reacquire a catalog lease after the last DDL.
     for (long end = System.nanoTime() + 2_500_000_000L; System.nanoTime() < end; ) {
       run(third, "select * from b");
@@ -147,7 +147,7 @@ class TransactionsDuringDdlIT {
   }
 
   @Test
-  void lockTimeoutAndCancelEndTheWaitOfAChange() throws Exception {
+  void lockTimeoutAndCancelEndTheWaitOfDdl() throws Exception {
     run(block, "begin; select * from a");
     run(changer, "set lock_timeout = 100");
     assertFails(LOCK_TIMEOUT, () -> run(changer, "drop table a"));
@@ -159,7 +159,7 @@ class TransactionsDuringDdlIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"serializable", "read committed"})
-  void aBlockGoesOnWithATableThatHasChangedSinceItBegan(String isolation) throws SQLException {
+  void aTransactionCanUseATableAlteredSinceItBegan(String isolation) throws SQLException {
     run(block, "begin isolation level " + isolation + "; update a set v = 10 where id = 1");
     run(changer, "alter table b alter v type text, add column w int default 7");
     run(changer, "create unique index on b (v)");
@@ -170,7 +170,7 @@ class TransactionsDuringDdlIT {
   }
 
   @Test
-  void aSnapshotThatIsOlderThanATableCannotGoOnWithIt() throws SQLException {
+  void aSnapshotOlderThanATableRewriteCannotReadTheTable() throws SQLException {
     run(block, "begin isolation level repeatable read; select * from a");
     run(changer, "alter table b alter v type text");
     assertFails(LOST, () -> run(block, "select * from b"));
@@ -185,7 +185,7 @@ class TransactionsDuringDdlIT {
   }
 
   @Test
-  void aChangeThatHoldsRowsGoesAheadAndTheBlockLoses() throws SQLException {
+  void ddlThatHoldsRowLocksCommitsAndTheOpenTransactionFails() throws SQLException {
     run(block, "begin; insert into a values (3, 1)");
     run(changer, "begin; update b set v = 0 where id = 1; create unique index on a (v); commit");
     assertFails(LOST, () -> run(block, "commit"));
@@ -193,7 +193,7 @@ class TransactionsDuringDdlIT {
   }
 
   @Test
-  void whoRemovesAParentLosesToAForeignKeyThatCameMeanwhile() throws SQLException {
+  void deletingAParentFailsIfAForeignKeyWasAddedConcurrently() throws SQLException {
     run(block, "begin isolation level repeatable read; delete from a where v = 1");
     run(
         changer,
@@ -206,7 +206,7 @@ class TransactionsDuringDdlIT {
   }
 
   @Test
-  void aChangeAndABlockThatWaitForEachOtherDoNotWaitForEver() throws Exception {
+  void aDeadlockBetweenDdlAndATransactionIsResolved() throws Exception {
     run(changer, "begin; alter table a add column w int; select * from a");
     run(block, "begin; update b set v = 10 where id = 1");
     Future<?> atGate = later(block, "update a set v = 10 where id = 1; commit");
@@ -218,7 +218,7 @@ class TransactionsDuringDdlIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"%s", "begin; %s; update a set v = v where v = 7; commit"})
-  void anIndexHasWhatWasWrittenWhileItWasBuilt(String form) throws Exception {
+  void anIndexContainsRowsWrittenDuringItsBuild(String form) throws Exception {
     run(changer, "insert into a select i, i from generate_series(3, %d) i".formatted(MANY));
     run(block, "begin; update a set v = -1 where id = 1");
     Future<?> build =
@@ -253,7 +253,7 @@ class TransactionsDuringDdlIT {
 
   @Test
   @Timeout(60)
-  void aBlockWhoseChangeHasLostDoesNotWaitAtItsOwnGate() throws SQLException {
+  void aTransactionWhoseDdlFailedDoesNotWaitForItsOwnMetadataLock() throws SQLException {
     run(block, "set lock_timeout = '10s'");
     run(block, "begin; select * from a; savepoint s");
     run(changer, "begin; select * from b where id = 1 for update; alter table a add z int; commit");
@@ -264,7 +264,7 @@ class TransactionsDuringDdlIT {
   }
 
   @Test
-  void aTemporaryTableLetsNobodyPastALock() throws SQLException {
+  void aTemporaryTableDoesNotBypassALock() throws SQLException {
     run(changer, "begin; lock table a");
     run(block, "begin; create temp table t (i int); set lock_timeout = 300");
 
@@ -272,7 +272,7 @@ class TransactionsDuringDdlIT {
   }
 
   @Test
-  void aChangeWaitsForABlockThatHasMadeATemporaryTable() throws SQLException {
+  void ddlWaitsForATransactionThatHasCreatedATemporaryTable() throws SQLException {
     run(block, "begin; insert into a values (3, 3); create temp table t (i int)");
     run(changer, "set lock_timeout = 300");
 

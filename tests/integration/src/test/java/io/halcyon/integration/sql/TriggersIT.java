@@ -106,7 +106,7 @@ class TriggersIT {
   }
 
   @Test
-  void aKeptStatementMeetsATriggerThatIsMadeLaterAndItsNextBody() {
+  void aPreparedStatementFiresALaterTriggerAndItsReplacedFunction() {
     sql.update("CREATE TABLE late (n int)");
     String function =
         "CREATE OR REPLACE FUNCTION late() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.n := %d; RETURN NEW; END'";

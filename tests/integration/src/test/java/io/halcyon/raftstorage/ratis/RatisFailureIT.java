@@ -165,7 +165,7 @@ class RatisFailureIT {
   }
 
   @Test
-  void aLogFileThatHasLostItsNewNameWithThePowerGetsItAgain() throws IOException {
+  void aLogFileRenameLostInAPowerFailureIsRedone() throws IOException {
     Path closed = closedAfterThreeFiles(bad).get(1);
     String name = closed.getFileName().toString();
     Files.move(closed, closed.resolveSibling(name.replaceAll("_([0-9]+)-.*", "_inprogress_$1")));
@@ -189,7 +189,7 @@ class RatisFailureIT {
   }
 
   @Test
-  void aLogThatLacksAFileIsNotTakenForASurvivor() throws IOException {
+  void readingAStoppedLogWithAMissingFileReportsCorruption() throws IOException {
     List<Path> closed = closedAfterThreeFiles(bad);
     Path root = nodes.nodeDirectory(NODE);
     var nothing = new AppliedPosition(0, 0);
@@ -315,7 +315,7 @@ class RatisFailureIT {
   }
 
   @Test
-  void aRemovedReplicaLeavesNothingAndCanBeCreatedAnew() {
+  void aRemovedReplicaLeavesNothingAndCanBeRecreated() {
     ReplicatedLog log = open(bad, badListener);
     write(log, badListener, "k");
     nodes.host(NODE).remove(bad, true);
@@ -338,7 +338,7 @@ class RatisFailureIT {
   }
 
   @Test
-  void theEndThatAKilledWriteToreOffIsCutAndTheRestIsKept() throws IOException {
+  void aTornTailIsTruncatedAndTheRestIsKept() throws IOException {
     ReplicatedLog log = open(bad, badListener);
     for (int i = 0; i < 10; i++) {
       write(log, badListener, "k" + i);

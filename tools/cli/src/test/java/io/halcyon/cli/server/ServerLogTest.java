@@ -12,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ServerLogTest {
   /// Checking an IP address creates the first logger, which fixes the format for the whole JVM.
   @Test
-  void aNodeThatAdvertisesItsIpAddressLogsAsItWasTold(@TempDir Path directory) throws Exception {
+  void aNodeThatAdvertisesItsIpAddressUsesTheConfiguredLogFormat(@TempDir Path directory)
+      throws Exception {
     // The node ends after it has logged its settings, because this is no directory.
     Path data = Files.createFile(directory.resolve("data"));
     ChildJvm.Result result =

@@ -162,7 +162,7 @@ class CustomObjectsTest {
   }
 
   @Test
-  void whatAnIndexStoresResultsOfCannotChange() {
+  void objectsThatAnIndexDependsOnCannotChange() {
     sql.run(
         """
         create type mood as enum ('low');
@@ -285,7 +285,7 @@ class CustomObjectsTest {
   }
 
   @Test
-  void theObjectsNeedClusterVersion17() {
+  void customObjectsNeedClusterVersion17() {
     sql.run("create table t (id int)");
     sql.storage.level = 16;
     for (String each :

@@ -34,7 +34,7 @@ class ExclusionTest {
 
   /// A table with a constraint is like one without, but that a check fails just if that has rivals.
   @SeededTest(runs = 4)
-  void aCheckFailsJustIfThereAreRivals(RandomGenerator random) {
+  void aCommitFailsExactlyWhenRowsConflict(RandomGenerator random) {
     for (List<String> constraint : CONSTRAINTS) {
       session.run(
           "drop table if exists model, t; create table model (id int primary key, g int, r numrange)");
@@ -83,7 +83,7 @@ class ExclusionTest {
   /// The function's row is checked while the statement's first one, which is not, stands between it
   /// and its rival.
   @Test
-  void aRowThatHidesARivalAndGoesAgainLetsNoneIn() {
+  void anUncheckedRowDoesNotHideAConflictFromATriggersInsert() {
     session.run("create table t (id int primary key, r int4range, exclude using gist (r with &&))");
     session.run("insert into t values (1, '[0,10)')");
     session.run(
@@ -102,7 +102,7 @@ class ExclusionTest {
   }
 
   @Test
-  void whoMayNotReadIsNotToldOfTheRival() {
+  void aViolationHidesTheConflictingRowFromARoleWithoutSelect() {
     session.run("create table t (r int4range, exclude using gist (r with &&))");
     session.run("insert into t values ('[17,99)'); create role guest; grant insert on t to guest");
     session.run("set role guest");
@@ -130,14 +130,14 @@ class ExclusionTest {
           insert into t values (1) on conflict (n, r) do nothing; 42P10
           create table u (like t, foreign key (n, r) references t (n, r)); 42830
           """)
-  void whatCannotBeIsRefused(String statement, String sqlState) {
+  void invalidUsesOfExclusionConstraintsAreRefused(String statement, String sqlState) {
     session.run("create table t (n int, r int4range, exclude using gist (n with =, r with &&))");
 
     assertThat(session.sqlState(statement)).isEqualTo(sqlState);
   }
 
   @Test
-  void rowsAreNotWrittenAnewWhileTheirKeysWaitForACheck() {
+  void reindexIsRefusedWhileDeferredChecksArePending() {
     session.run("create table w (r int4range, exclude using gist (r with &&) initially deferred)");
     session.run("begin");
     session.run("insert into w values ('[1,2)')");

@@ -51,7 +51,7 @@ class LongListsTest {
   }
 
   @Test
-  void aListMayHaveParenthesesAroundEachOfItsBeginnings() {
+  void aListMayHaveParenthesesAroundEveryPrefix() {
     String opened = "(".repeat(1_000);
 
     assertThat(session.run("select " + list(opened + "false", "or id = %d)", 1_000) + "from t"))
@@ -61,7 +61,7 @@ class LongListsTest {
   }
 
   @Test
-  void onlyChainsThatEarlierReleasesCannotReadNeedTheNewLevel() {
+  void onlyChainsThatEarlierReleasesCannotReadNeedTheNewClusterVersion() {
     session.storage.level = 10;
     session.run(list("create view fits as select 0", "union all select %d", 190));
     session.run(list("alter table t alter id set default 0", "+ %d", 390));

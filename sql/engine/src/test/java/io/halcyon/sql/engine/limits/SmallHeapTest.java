@@ -35,7 +35,7 @@ public class SmallHeapTest {
   private static final Pattern REPEATED = Pattern.compile("\\{\\{(.*)\\*(\\d+)}}");
 
   @Test
-  void statementsThatWantMoreThanThereIsAreRefused() throws Exception {
+  void statementsThatExceedTheHeapAreRefused() throws Exception {
     ChildJvm.Result result =
         ChildJvm.of(SmallHeapTest.class)
             .options("-Xmx256m", "-XX:+ExitOnOutOfMemoryError")

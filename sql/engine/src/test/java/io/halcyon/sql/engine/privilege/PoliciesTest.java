@@ -127,7 +127,7 @@ class PoliciesTest {
         "select * from u join t on t.id = u.k",
         "update t set n = 1 where id in (1, 2, 3)"
       })
-  void indexesStillServe(String statement) {
+  void indexesAreUsedUnderRowSecurity(String statement) {
     for (String policy : POLICIES) {
       SessionRunner sql = tenant(policy, "true");
       sql.run("reset role; analyze; set role ada");
@@ -146,7 +146,7 @@ class PoliciesTest {
   }
 
   @Test
-  void nothingBesideQueriesTellsOfThem() {
+  void statisticsCopyAndUpsertsDoNotRevealHiddenRows() {
     SessionRunner sql = tenant("tenant = 1", "true");
     sql.run("reset role; analyze t; set role ada");
     assertThat(sql.run("select from pg_stats where tablename = 't'")).isEmpty();
@@ -158,7 +158,7 @@ class PoliciesTest {
   }
 
   @Test
-  void manyRowsAreCheckedToo() {
+  void aLargeInsertIsCheckedAgainstPolicies() {
     SessionRunner sql = tenant("tenant = 1", "false");
     assertThat(
             sql.sqlState("insert into t select g, 1 + g / 30000 from generate_series(1, 30000) g"))
@@ -166,7 +166,7 @@ class PoliciesTest {
   }
 
   @Test
-  void aKeptStatementFollowsRolesAndPolicies() {
+  void aPreparedStatementFollowsRolesAndPolicies() {
     SessionRunner sql = tenant("tenant = 1", "true");
     sql.run("prepare p as select count(*) from t");
     assertThat(sql.run("execute p")).containsExactly("750");
@@ -177,7 +177,7 @@ class PoliciesTest {
   }
 
   @Test
-  void aPolicyMeansTheSameWhateverItsReaderHasSet() {
+  void aPolicyIsIndependentOfTheReadersSettings() {
     SessionRunner sql =
         tenant(
             "exists (select from members where '2024-02-01 00:00'::timestamptz > '2024-01-31 23:30Z' and members.tenant = t.tenant)",
@@ -204,7 +204,7 @@ class PoliciesTest {
         "update %s set n = n where",
         "update %s set n = n from (values (1)) v (one) where one ="
       })
-  void aBarrierKeepsChangesFromTheRowsThatViewsBelowItLeaveOut(String change) {
+  void aSecurityBarrierKeepsWritesFromRowsThatInnerViewsHide(String change) {
     for (String view : List.of("shielded", "twice_shielded")) {
       SessionRunner sql = new SessionRunner();
       sql.run(

@@ -97,7 +97,7 @@ class ContainerTypesTest {
   }
 
   @Test
-  void shardsFilterRowsThatHaveSuchColumns() {
+  void shardsFilterRowsWithContainerColumns() {
     sql.run(
         """
         create type mood as enum ('low', 'high'); create type span as range (subtype = uuid);

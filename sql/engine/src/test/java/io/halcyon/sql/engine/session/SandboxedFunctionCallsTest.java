@@ -50,7 +50,7 @@ class SandboxedFunctionCallsTest {
         "'t'::regclass",
         "json_populate_record(null::t, '{}')"
       })
-  void aFunctionThatMayReturnSomethingElseLaterIsRefused(String value) {
+  void aFunctionThatIsNotImmutableIsRefused(String value) {
     session.run("create function volatile_one() returns float8 return random()");
     session.run(
         "create function lie(i int) returns text immutable language sql as $$ select %s::text $$"
@@ -63,7 +63,7 @@ class SandboxedFunctionCallsTest {
   }
 
   @Test
-  void aWritersSettingsAreNothingToThem() {
+  void indexFunctionsIgnoreTheWritersSettings() {
     session.run(
         """
         create function day(at timestamptz) returns text immutable return at::date::text;
@@ -79,7 +79,7 @@ class SandboxedFunctionCallsTest {
   }
 
   @Test
-  void whatOneCallSetsIsNothingToTheNext() {
+  void settingsOfOneCallDoNotReachTheNext() {
     session.run(
         """
         create function day(i int, at timestamptz) returns text immutable language plpgsql
@@ -99,7 +99,7 @@ class SandboxedFunctionCallsTest {
         "create index on t (m) where outer_one(id) > 0",
         "alter table t add g int generated always as (outer_one(id)) stored"
       })
-  void whatTheyCallStaysAsItIs(String storing) {
+  void functionsThatStoredExpressionsCallCannotChange(String storing) {
     session.run(storing);
 
     for (String change :
@@ -131,7 +131,7 @@ class SandboxedFunctionCallsTest {
   }
 
   @Test
-  void theyHaveTheRightsOfTheTablesOwner() {
+  void indexFunctionsRunWithTheTableOwnersPrivileges() {
     session.run(
         "create role clerk; grant create on schema public to clerk; revoke execute on function inner_one from public");
     session.run("create index on t (outer_one(id)); grant insert on t to clerk; set role clerk");
@@ -142,7 +142,7 @@ class SandboxedFunctionCallsTest {
   }
 
   @Test
-  void soDoTheTypesThatTheyName() {
+  void typesThatIndexFunctionsNameCannotChange() {
     session.run(
         """
         create type cut as (a varchar(1), b int);
@@ -154,14 +154,14 @@ class SandboxedFunctionCallsTest {
   }
 
   @Test
-  void aTemporaryTableCannotPinThem() {
+  void anIndexOnATemporaryTableCannotPinAFunction() {
     session.run("create temporary table own (a int)");
 
     assertThat(session.sqlState("create index on own (outer_one(a))")).isEqualTo("0A000");
   }
 
   @Test
-  void whatIsExecutedCannotBePinned() {
+  void aFunctionWithDynamicSqlCannotBeIndexed() {
     session.run(
         "create function any_one() returns int immutable language plpgsql as $$ begin execute 'select 1'; return 1; end $$");
 
@@ -169,7 +169,7 @@ class SandboxedFunctionCallsTest {
   }
 
   @Test
-  void aRecursionWithoutEndIsRefused() {
+  void infiniteRecursionIsRefused() {
     session.run(
         "create function deep(i int) returns int immutable language plpgsql as 'begin return deep(i); end'");
 

@@ -127,7 +127,7 @@ class CatalogLeasesTest {
   }
 
   @Test
-  void aRenewalStartsUnaskedAndMayTakeFourSeconds() throws InterruptedException {
+  void aRenewalStartsInTheBackgroundAndMayTakeFourSeconds() throws InterruptedException {
     holdNextCommit();
     pass(1_001);
     asked.acquire();

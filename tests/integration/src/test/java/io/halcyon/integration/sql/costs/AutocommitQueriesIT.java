@@ -211,7 +211,7 @@ class AutocommitQueriesIT {
   }
 
   @Test
-  void aPreparedQueryMayComeToWrite() throws Exception {
+  void aPreparedQueryMayLaterBecomeAWrite() throws Exception {
     run(
         owner,
         """

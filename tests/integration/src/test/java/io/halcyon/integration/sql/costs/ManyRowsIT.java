@@ -139,7 +139,7 @@ class ManyRowsIT {
 
   /// Shards skip its own writes; the whole range counts as read.
   @Test
-  void aTransactionThatHasWrittenSumsUpALongTableAndLosesToAChangeOfIt() throws Exception {
+  void aWritingTransactionAggregatesALargeTableAndFailsIfTheTableChanges() throws Exception {
     try (Connection connection = Jdbc.connect(cluster);
         Connection other = Jdbc.connect(cluster)) {
       load(connection, "summed", () -> {});
@@ -162,7 +162,7 @@ class ManyRowsIT {
   }
 
   @Test
-  void aLoadInThePlaceOfAnEmptyTableLosesNoRowOfOthers() throws Exception {
+  void aBulkLoadIntoAnEmptyTableKeepsConcurrentInserts() throws Exception {
     int many = 101_500;
     try (Connection connection = Jdbc.connect(cluster);
         Connection other = Jdbc.connect(cluster)) {
@@ -182,7 +182,7 @@ class ManyRowsIT {
   }
 
   @Test
-  void tablesAndIndexesTellTheirSize() throws Exception {
+  void tablesAndIndexesReportTheirSize() throws Exception {
     try (Connection connection = Jdbc.connect(cluster)) {
       ask(connection, "create table sized (id int primary key, noise text)");
       // Two megabytes, which compress to half.
@@ -213,7 +213,7 @@ class ManyRowsIT {
   }
 
   @Test
-  void aTableIsThereWithItsRowsOrNotAtAll() throws Exception {
+  void aTableAndItsLoadedRowsAppearAtomically() throws Exception {
     try (Connection connection = Jdbc.connect(cluster);
         Connection other = Jdbc.connect(cluster)) {
       load(connection, "loaded", () -> {});
@@ -237,7 +237,7 @@ class ManyRowsIT {
   }
 
   @Test
-  void aRouterWithLittleMemoryGoesOnOnDisk() throws Exception {
+  void aRouterWithLittleMemorySpillsToDisk() throws Exception {
     try (Connection connection = Jdbc.connect(cluster)) {
       load(connection, "wide", () -> {});
       connection.commit();
@@ -274,7 +274,7 @@ class ManyRowsIT {
   }
 
   @Test
-  void whatIsLoadedWhileANodeIsKilledIsThereOnce() throws Exception {
+  void rowsLoadedWhileANodeIsKilledAreStoredOnce() throws Exception {
     try (Connection connection = Jdbc.connect(cluster)) {
       load(connection, "survivor", () -> cluster.node(2).kill());
       connection.commit();

@@ -84,7 +84,7 @@ class DatabasesIT {
   }
 
   @Test
-  void bothProtocolsBeginWithWhatIsStored() throws SQLException {
+  void sessionsOfBothProtocolsStartWithTheDatabasesSettings() throws SQLException {
     first.update(
         "CREATE DATABASE lax; ALTER DATABASE lax SET default_transaction_isolation = 'read committed'");
     String question =

@@ -91,7 +91,7 @@ class ReadersDuringDdlIT {
 
   @ParameterizedTest
   @CsvSource({"serializable, 2", "repeatable read, 2", "read committed, 2", "read committed, 6000"})
-  void aReaderGoesOnAndCommitsItsOtherWrites(String isolation, int count) throws SQLException {
+  void aReaderContinuesAndCommitsItsOtherWrites(String isolation, int count) throws SQLException {
     run(ddl, "insert into t select i, i from generate_series(3, %d) i".formatted(count));
     run(
         reader,
@@ -130,7 +130,7 @@ class ReadersDuringDdlIT {
   }
 
   @Test
-  void aWriterThatHasRunDdlIsWaitedForToo() throws SQLException {
+  void ddlWaitsForAWriterThatHasRunDdl() throws SQLException {
     run(reader, "begin", "create sequence q", "table t", "insert into t values (3, 3)");
     run(ddl, "set lock_timeout = 100");
 
@@ -141,7 +141,7 @@ class ReadersDuringDdlIT {
   @ParameterizedTest
   @ValueSource(
       strings = {"insert into t values (3, 3)", "select from t for update", "lock table t"})
-  void theyStillWaitForWritersAndOtherDdl(String work) throws SQLException {
+  void concurrentIndexBuildsAndCommentsWaitForWritersAndOtherDdl(String work) throws SQLException {
     run(reader, "begin", "table t", work);
     run(ddl, "set lock_timeout = 100");
 

@@ -138,7 +138,7 @@ class RelatedDdlIT {
           set role #_user; update t set n = 2   | drop role #_user                        | 00000
           set role #_user; update t set n = 2   | create policy p on t using (false)      | 00000
           """)
-  void theSecondWaitsForTheFirst(String open, String related, String state) throws Exception {
+  void ddlWaitsForEarlierRelatedDdl(String open, String related, String state) throws Exception {
     send(first, READ_COMMITTED + ";" + open);
 
     Future<String> outcome = waiting(second, READ_COMMITTED + ";" + related + "; commit");
@@ -159,7 +159,7 @@ class RelatedDdlIT {
   }
 
   @Test
-  void aFixedSnapshotCannotGoOnAfterRelatedDdl() throws Exception {
+  void aFixedSnapshotFailsAfterRelatedDdl() throws Exception {
     send(first, "begin; create table n ()");
 
     Future<String> outcome =

@@ -122,7 +122,7 @@ class SchemaChangeIT {
   }
 
   @Test
-  void whatIsWrittenBesideChangesOfTheSchemaAgreesWithThem() throws Exception {
+  void writesDuringDdlAreConsistentWithTheNewSchema() throws Exception {
     try (Connection connection = first()) {
       run(connection, "create table t (id int primary key, v int not null, w text)");
     }

@@ -174,7 +174,7 @@ class SchemaJobsIT {
   }
 
   @Test
-  void largeValuesThatChangeMeanwhileAreInTheTableThatIsWrittenAnew() throws Exception {
+  void aTableRewriteKeepsConcurrentChangesOfLargeValues() throws Exception {
     run(other, "update t set pad = repeat('a', 1200000) where id in (1, 2, 3, 29000)");
     Future<?> change = halted("alter table t alter v type bigint using v + " + HALTING);
     run(other, "update t set pad = repeat('b', 1300000) where id in (1, 4)");
@@ -189,7 +189,7 @@ class SchemaJobsIT {
   }
 
   @Test
-  void writersGoOnWhileATableIsWrittenAnew() throws Exception {
+  void writersContinueDuringATableRewrite() throws Exception {
     run(other, "create unique index t_v on t (v)");
     // The limit makes the runs short.
     run(changer, "set job_rows_per_second = 10000");
@@ -212,7 +212,7 @@ class SchemaJobsIT {
   }
 
   @Test
-  void anotherRouterCarriesAJobOnFromItsCheckpoint() throws Exception {
+  void anotherRouterResumesAJobFromItsCheckpoint() throws Exception {
     // The limit makes the runs short.
     run(changer, "set job_rows_per_second = 10000");
     // Each time a row is processed, it gets a new key and a higher serial number.
@@ -269,7 +269,7 @@ class SchemaJobsIT {
   }
 
   @Test
-  void anIndexIsBuiltAnewIfItsFunctionIsReplacedMeanwhile() throws Exception {
+  void anIndexBuildRestartsIfItsFunctionIsReplaced() throws Exception {
     String function = "create or replace function f(i int) returns int immutable return i + %d";
     run(other, function.formatted(0));
     try (Connection block = connect(cluster.routerPostgresAddress())) {
@@ -296,7 +296,7 @@ class SchemaJobsIT {
   }
 
   @Test
-  void aJobBeginsAnewWhenAnotherStatementChangesItsTable() throws Exception {
+  void aJobRestartsWhenAnotherStatementAltersItsTable() throws Exception {
     Future<?> change = halted("alter table t alter v type bigint using v + 1 + " + HALTING);
     run(other, "alter table t add extra int default 7, drop pad");
     run(other, "update t set extra = 8 where id = 1");
@@ -306,7 +306,7 @@ class SchemaJobsIT {
   }
 
   @Test
-  void jobsOfOneTableTakeTurnsAndNoneBeginsAnew() throws Exception {
+  void jobsOfOneTableRunInSequenceWithoutRestarts() throws Exception {
     Future<?> first = halted("alter table t alter v type bigint using v + " + HALTING);
     try (Connection second = connect(cluster.routerPostgresAddress())) {
       run(second, "set lock_timeout = 300");
@@ -329,7 +329,7 @@ class SchemaJobsIT {
   }
 
   @Test
-  void aJobGoesOnWhenItsTableIsOnlyReferredTo() throws Exception {
+  void aJobContinuesWhenItsTableIsOnlyReferenced() throws Exception {
     Future<?> change = halted("alter table t alter v type bigint using v + " + HALTING);
     run(other, "create table child (t int references t)");
     goOn();
@@ -338,7 +338,7 @@ class SchemaJobsIT {
   }
 
   @Test
-  void whatIsWrittenMeanwhileMustMeetTheNewConstraint() throws Exception {
+  void concurrentWritesMustMeetTheNewConstraint() throws Exception {
     run(
         other,
         "create table p as select generate_series(0, 9) as id; alter table p add primary key (id)");

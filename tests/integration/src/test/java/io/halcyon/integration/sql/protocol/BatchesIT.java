@@ -131,7 +131,7 @@ class BatchesIT {
   }
 
   @Test
-  void aBatchOfJdbcIsMadeTogetherAndTellsItsKeys() throws SQLException {
+  void aJdbcBatchRunsTogetherAndReturnsGeneratedKeys() throws SQLException {
     int rows = 500;
     try (Connection connection = Jdbc.connect(cluster)) {
       run(connection, "create table event (id serial primary key, n int, at timestamptz)");
@@ -170,7 +170,7 @@ class BatchesIT {
   }
 
   @Test
-  void aMalformedMessageInABatchUndoesWhatWasMadeAhead() throws IOException {
+  void aMalformedMessageInABatchRollsBackEarlierStatements() throws IOException {
     try (RawSession session = new RawSession(cluster.routerPostgresAddress())) {
       session.ask(query("create table ahead (id int primary key)"));
       byte[] parse = parse("insert into ahead values ($1)");
@@ -200,7 +200,7 @@ class BatchesIT {
 
   /// pgjdbc's `executeUpdate` asks for one row at most.
   @Test
-  void anUpdateOfJdbcThatLosesIsRunAgain() throws Exception {
+  void aJdbcUpdateIsRetriedAfterAConflict() throws Exception {
     try (Connection holder = Jdbc.connect(cluster);
         Connection loser = Jdbc.connect(cluster);
         Connection watcher = Jdbc.connect(cluster);
@@ -227,7 +227,7 @@ class BatchesIT {
   }
 
   @Test
-  void aChangeThatReturnsMoreRowsThanAreWantedIsMadeWhole() throws IOException {
+  void aWriteCompletesEvenIfItReturnsMoreRowsThanTheLimit() throws IOException {
     try (RawSession session = new RawSession(cluster.routerPostgresAddress())) {
       session.ask(query("create table limited (n int)"));
       byte[] insert =

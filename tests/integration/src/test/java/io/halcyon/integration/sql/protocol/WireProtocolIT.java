@@ -135,7 +135,7 @@ class WireProtocolIT {
   }
 
   @Test
-  void anErrorIsHeardWithoutASync() throws IOException {
+  void anErrorIsSentWithoutASync() throws IOException {
     try (RawSession session = raw()) {
       session.send(parse("selec"), FLUSH);
       assertThat(session.until("E")).containsExactly("E 42601");
@@ -158,7 +158,7 @@ class WireProtocolIT {
   }
 
   @Test
-  void binaryValuesThatNoTextMeansAreRefused() throws IOException {
+  void binaryValuesWithoutATextFormAreRefused() throws IOException {
     Map<String, byte[]> absurd =
         Map.of(
             "date", bytes(Integer.MAX_VALUE - 1),
@@ -178,7 +178,7 @@ class WireProtocolIT {
   }
 
   @Test
-  void cursorsAndPortalsGoByTheSameNames() throws IOException {
+  void cursorsAndPortalsShareANamespace() throws IOException {
     try (RawSession session = raw()) {
       session.ask(query("begin"));
       session.ask(
@@ -197,7 +197,7 @@ class WireProtocolIT {
   }
 
   @Test
-  void settingsAreToldHoweverTheyChange() throws IOException {
+  void everyChangeOfASettingIsReported() throws IOException {
     try (RawSession session = raw()) {
       assertThat(session.ask(query("begin; set local timezone = 'Asia/Tokyo'")))
           .contains("S TimeZone=Asia/Tokyo");
@@ -208,7 +208,7 @@ class WireProtocolIT {
   }
 
   @Test
-  void theFastPathIsRefusedAndTheSessionGoesOn() throws IOException {
+  void theFastPathIsRefusedAndTheSessionContinues() throws IOException {
     try (RawSession session = raw()) {
       assertThat(session.ask(message('F', 89, (short) 0, (short) 0, (short) 0)))
           .containsExactly("E 0A000", "Z");
@@ -240,7 +240,7 @@ class WireProtocolIT {
   }
 
   @Test
-  void aDriverPreparesAnewWhatReturnsAllColumnsOfATableThatHasGotOne() throws SQLException {
+  void aDriverRepreparesSelectStarAfterAColumnIsAdded() throws SQLException {
     try (Connection connection = connect();
         Connection other = connect();
         PreparedStatement statement = connection.prepareStatement("select * from growing")) {
@@ -380,7 +380,7 @@ class WireProtocolIT {
   }
 
   @Test
-  void parametersGoByTheLabelsThatTheirEnumHasNow() throws SQLException {
+  void enumParametersUseTheCurrentLabels() throws SQLException {
     try (Connection connection = connect();
         Connection other = connect();
         PreparedStatement statement =
@@ -397,7 +397,7 @@ class WireProtocolIT {
   }
 
   @Test
-  void aPortalShowsWhatThereWasWhenItWasBound() throws IOException {
+  void aPortalReadsTheSnapshotOfItsBind() throws IOException {
     try (RawSession session = raw()) {
       session.ask(query("create table bound_early (a int)"));
       session.ask(query("begin"));

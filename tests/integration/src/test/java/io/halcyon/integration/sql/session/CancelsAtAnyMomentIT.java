@@ -37,7 +37,7 @@ class CancelsAtAnyMomentIT {
   private final Set<String> done = ConcurrentHashMap.newKeySet();
 
   @Test
-  void allThatSucceededIsThereAndNothingThatWasCancelled() throws Exception {
+  void successfulWritesPersistAndCancelledOnesDoNot() throws Exception {
     try (EmbeddedCluster cluster =
             Halcyon.cluster(1).shards(3).readyWithin(Duration.ofMinutes(2)).start();
         Connection checker = Jdbc.connect(cluster);

@@ -156,7 +156,7 @@ class LocksAndSettingsOfAllRoutersIT {
     "writer, false",
     "tenant, false"
   })
-  void onlyThoseWhoMayReadAKeySeeIt(String user, boolean sees) throws Exception {
+  void aLockedKeyIsShownOnlyToRolesThatMayReadIt(String user, boolean sees) throws Exception {
     at(far, "test").ok("begin; update secrets set n = 1");
     String name = sees ? "secrets(name='it''s')" : "secrets";
 
@@ -281,7 +281,7 @@ class LocksAndSettingsOfAllRoutersIT {
   }
 
   @Test
-  void whatCannotApplyIsRefused() throws Exception {
+  void invalidSystemSettingsAreRefused() throws Exception {
     JdbcSession admin = near();
     Map.of(
             "log_min_duration_statement = -2",

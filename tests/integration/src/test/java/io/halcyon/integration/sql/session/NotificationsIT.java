@@ -101,7 +101,7 @@ class NotificationsIT {
   }
 
   @Test
-  void anIdleConnectionHearsWhatIsNotifiedAtAnotherRouter() throws Exception {
+  void anIdleConnectionReceivesNotificationsFromAnotherRouter() throws Exception {
     try (Connection listener = first();
         Connection notifier = other()) {
       run(listener, "listen jobs");
@@ -121,7 +121,7 @@ class NotificationsIT {
   }
 
   @Test
-  void onlyWhatCommitsIsHeardOnceAndInOrder() throws Exception {
+  void onlyCommittedNotificationsArriveOnceAndInOrder() throws Exception {
     try (Connection listener = first();
         Connection notifier = other()) {
       run(listener, "listen \"Order\"");
@@ -140,7 +140,7 @@ class NotificationsIT {
   }
 
   @Test
-  void aSessionListensFromTheCommitOfItsListenOn() throws Exception {
+  void listenTakesEffectAtCommit() throws Exception {
     try (Connection listener = first();
         Connection notifier = other()) {
       run(notifier, "notify early, 'before'");
@@ -158,7 +158,7 @@ class NotificationsIT {
   }
 
   @Test
-  void commitsCountNotBeginnings() throws Exception {
+  void notificationsArriveInCommitOrder() throws Exception {
     try (Connection listener = other();
         Connection quick = first();
         Connection slow = first()) {
@@ -176,7 +176,7 @@ class NotificationsIT {
   }
 
   @Test
-  void nothingIsToldWithinATransaction() throws Exception {
+  void noNotificationArrivesInsideATransaction() throws Exception {
     try (Connection listener = first();
         Connection idle = first();
         Connection notifier = other()) {
@@ -192,7 +192,7 @@ class NotificationsIT {
   }
 
   @Test
-  void aSessionIsToldNoMoreWhenItDoesNotListen() throws Exception {
+  void noNotificationArrivesAfterUnlisten() throws Exception {
     try (Connection listener = first();
         Connection notifier = other()) {
       for (String ending : List.of("unlisten a", "unlisten *", "discard all")) {
@@ -207,7 +207,7 @@ class NotificationsIT {
   }
 
   @Test
-  void whatPostgresRefusesIsRefusedAlike() throws Exception {
+  void invalidNotificationsAreRefusedAsInPostgresql() throws Exception {
     try (Connection connection = first()) {
       fails(connection, "select pg_notify('', 'x')", "22023", "channel name cannot be empty");
       fails(connection, "select pg_notify(null, 'x')", "22023", "channel name cannot be empty");
@@ -250,7 +250,7 @@ class NotificationsIT {
   }
 
   @Test
-  void nothingIsLostOrToldTwiceWhenNodesAreLost() throws Exception {
+  void noNotificationIsLostOrDuplicatedWhenNodesFail() throws Exception {
     AtomicBoolean enough = new AtomicBoolean();
     ConcurrentSkipListSet<Integer> acknowledged = new ConcurrentSkipListSet<>();
     try (Connection listener = other();

@@ -75,7 +75,7 @@ class RouterShutdownIT {
   }
 
   @Test
-  void aBlockOfThePostgresProtocolComesToItsCommit() throws Exception {
+  void anOpenPostgresTransactionCanCommitDuringShutdown() throws Exception {
     try (Connection idle = Jdbc.connect(cluster);
         Connection busy = Jdbc.connect(cluster)) {
       run(busy, "begin", "insert into t values (-1, 1)");
@@ -89,7 +89,7 @@ class RouterShutdownIT {
   }
 
   @Test
-  void aBlockOverGrpcDoesToo() throws Exception {
+  void anOpenGrpcTransactionCanCommitDuringShutdown() throws Exception {
     SqlClient sql = cluster.client().sql();
     try (SqlSession idle = sql.open();
         SqlSession busy = sql.open()) {

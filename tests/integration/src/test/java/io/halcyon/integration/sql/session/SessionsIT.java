@@ -53,7 +53,7 @@ class SessionsIT {
   }
 
   @Test
-  void readCommittedSeesInEachStatementWhatIsCommitted() throws Exception {
+  void readCommittedTakesASnapshotForEachStatement() throws Exception {
     try (Connection one = Jdbc.connect(cluster);
         Connection other = Jdbc.connect(cluster)) {
       run(one, "create table committed (id int primary key, n int)");
@@ -91,7 +91,7 @@ class SessionsIT {
   }
 
   @Test
-  void aRefreshDoesNotLoseToWriters() throws Exception {
+  void aRefreshDoesNotFailBecauseOfWriters() throws Exception {
     try (Connection one = Jdbc.connect(cluster);
         Connection other = Jdbc.connect(cluster);
         ExecutorService thread = Executors.newSingleThreadExecutor()) {
@@ -120,7 +120,7 @@ class SessionsIT {
   }
 
   @Test
-  void temporaryTablesAreTheirSessionsOwn() throws Exception {
+  void temporaryTablesArePrivateToTheirSession() throws Exception {
     try (Connection one = Jdbc.connect(cluster);
         Connection other = Jdbc.connect(cluster)) {
       run(one, "create table shared (id int primary key)");
@@ -142,7 +142,7 @@ class SessionsIT {
   }
 
   @Test
-  void whoWaitsForALockTooLongGivesUpAndGoesOn() throws Exception {
+  void aLockWaitTimesOutAndTheSessionContinues() throws Exception {
     try (Connection one = Jdbc.connect(cluster);
         Connection other = Jdbc.connect(cluster)) {
       run(one, "create table locked (id int primary key)");
@@ -180,7 +180,7 @@ class SessionsIT {
 
   /// Object mappers send `INSERT ... RETURNING` so.
   @Test
-  void aStatementByItselfThatReturnsRowsIsRunAgainWhenItLoses() throws Exception {
+  void anAutocommitStatementThatReturnsRowsIsRetriedAfterAConflict() throws Exception {
     int each = 30;
     try (Connection connection = Jdbc.connect(cluster);
         ExecutorService threads = Executors.newFixedThreadPool(2)) {
@@ -206,7 +206,7 @@ class SessionsIT {
   }
 
   @Test
-  void nobodyLosesForGoodAmongManyWhoWantOneRow() throws Exception {
+  void noWriterStarvesOnAContendedRow() throws Exception {
     int clients = 16;
     int each = 25;
     try (Connection connection = Jdbc.connect(cluster);
@@ -265,7 +265,7 @@ class SessionsIT {
   }
 
   @Test
-  void aTransactionGoesOnFromItsSavepointAfterATimeout() throws Exception {
+  void aTransactionContinuesFromItsSavepointAfterATimeout() throws Exception {
     try (Connection one = Jdbc.connect(cluster)) {
       run(one, "create table timed (a int primary key)");
       run(one, "begin; insert into timed values (1)");
@@ -286,7 +286,7 @@ class SessionsIT {
   }
 
   @Test
-  void rowsThatAreFetchedBitByBitAreThoseOfTheirStatementsSnapshot() throws Exception {
+  void incrementalFetchesReadTheirStatementsSnapshot() throws Exception {
     try (Connection one = Jdbc.connect(cluster);
         Connection other = Jdbc.connect(cluster);
         Statement query = one.createStatement()) {
@@ -310,7 +310,7 @@ class SessionsIT {
 
   /// Pools say so between two clients, and psycopg 3 names the protocol's statements in SQL.
   @Test
-  void whatTheProtocolHasPreparedIsDeallocatedBySql() throws Exception {
+  void deallocateRemovesProtocolLevelPreparedStatements() throws Exception {
     String address = cluster.routerPostgresAddress();
     try (Connection one = Jdbc.connect(address, "prepareThreshold=1");
         PreparedStatement prepared = one.prepareStatement("select 1")) {
@@ -367,7 +367,7 @@ class SessionsIT {
   }
 
   @Test
-  void thePastIsRead() throws Exception {
+  void asOfSystemTimeReadsHistoricalData() throws Exception {
     try (Connection one = Jdbc.connect(cluster)) {
       run(one, "create table past (id int primary key, n int)");
       run(one, "insert into past values (1, 1)");
@@ -384,7 +384,7 @@ class SessionsIT {
   }
 
   @Test
-  void rightsOfThePastOpenNothingOfThePresent() throws Exception {
+  void historicalPrivilegesGiveNoAccessToCurrentState() throws Exception {
     try (Connection one = Jdbc.connect(cluster)) {
       run(one, "create role former superuser", "create table later (v text)");
       String before = momentThatShows(one, "select count(*) from later", "0");

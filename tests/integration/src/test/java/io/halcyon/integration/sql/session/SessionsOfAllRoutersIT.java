@@ -221,7 +221,7 @@ class SessionsOfAllRoutersIT {
   }
 
   @Test
-  void aCancelRequestGetsThroughWhereNoSessionDoes() throws Exception {
+  void aCancelRequestIsAcceptedAtTheConnectionLimit() throws Exception {
     Connection sleeper = farAway();
     for (int i = 1; i < FAR_CONNECTIONS_MAX; i++) {
       var _ = farAway();
@@ -233,7 +233,7 @@ class SessionsOfAllRoutersIT {
   }
 
   @Test
-  void aSessionShowsWhatItIsAtAndNoneOfItsValues() throws Exception {
+  void aSessionShowsItsStatementWithoutItsValues() throws Exception {
     Connection other = farAway();
     String shown = about(pid(other), "state, xact_start <= query_start, wait_event, query");
     assertThat(
@@ -251,7 +251,7 @@ class SessionsOfAllRoutersIT {
   }
 
   @Test
-  void whoIsInTheWayIsFoundAndEnded() throws Exception {
+  void aBlockingSessionIsFoundAndTerminated() throws Exception {
     run(
         operator,
         "create table stock (id int primary key, n int); insert into stock values (1, 0)");
@@ -276,7 +276,7 @@ class SessionsOfAllRoutersIT {
   }
 
   @Test
-  void aChangeOfTheSchemaNamesWhomItWaitsForAndIsNamedByWhoWaitsForIt() throws Exception {
+  void ddlIsListedBothAsWaiterAndAsBlocker() throws Exception {
     run(operator, "create table price (id int primary key); create table apart (id int)");
     Connection forgotten = farAway();
     Connection changer = connect(cluster.routerPostgresAddress(), "test");
@@ -300,7 +300,7 @@ class SessionsOfAllRoutersIT {
   }
 
   @Test
-  void aStatementIsCancelledAndASessionEndedInTheMiddleOfOne() throws Exception {
+  void aRunningStatementCanBeCancelledOrItsSessionTerminated() throws Exception {
     Connection sleeper = farAway();
     Future<?> sleep = sleeping(sleeper);
     assertThat(rows(operator, "select pg_cancel_backend(" + pid(sleeper) + ")"))
@@ -313,7 +313,7 @@ class SessionsOfAllRoutersIT {
   }
 
   @Test
-  void aSessionWhoseClientReadsNothingEndsAllTheSame() throws Exception {
+  void aSessionEndsEvenIfItsClientDoesNotRead() throws Exception {
     Connection deaf = farAway();
     var _ =
         deaf.unwrap(BaseConnection.class)
@@ -346,7 +346,7 @@ class SessionsOfAllRoutersIT {
   }
 
   @Test
-  void aUserSeesAndSignalsTheSessionsOfHisRolesOnly() throws Exception {
+  void aUserSeesAndSignalsOnlySessionsOfItsRoles() throws Exception {
     run(operator, "create role ann login; create role bob login; create role boss login superuser");
     Connection ann = connect(cluster.routerPostgresAddress(), "ann");
     int bob = pid(farAway("bob"));
@@ -418,7 +418,7 @@ class SessionsOfAllRoutersIT {
   }
 
   @Test
-  void routersHearEachOtherWhicheverNodeIsLost() throws Exception {
+  void routersReachEachOtherWhicheverNodeIsLost() throws Exception {
     try (EmbeddedCluster three = Halcyon.cluster(3).shards(1).readyWithin(PATIENCE).start();
         Router second = secondRouter(three);
         Connection asker = connect(three.routerPostgresAddress(), "test");
@@ -435,7 +435,7 @@ class SessionsOfAllRoutersIT {
 
   @Test
   @Tag("environment")
-  void tcpAsksWhetherASilentClientIsStillThere() throws Exception {
+  void clientConnectionsUseTcpKeepalive() throws Exception {
     List<Path> tables = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
     assertThat(tables.stream().allMatch(Files::exists))
         .as("only Linux tells its timers so")

@@ -65,7 +65,7 @@ class TimeoutsWithoutMajorityIT {
   }
 
   @Test
-  void nothingOutwaitsItsTimeoutOrItsCancel() throws Exception {
+  void timeoutsAndCancelsEndStatementsWithoutAMajority() throws Exception {
     try (EmbeddedCluster cluster = Halcyon.cluster(3).readyWithin(Duration.ofMinutes(2)).start()) {
       connect(
           cluster, "create table t (id serial primary key, n int)", "insert into t (n) values (0)");

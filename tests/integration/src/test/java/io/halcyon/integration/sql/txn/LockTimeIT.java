@@ -70,7 +70,7 @@ class LockTimeIT {
           lock table t | delete from t where id = 1 | false
           select pg_advisory_xact_lock(1) | select pg_advisory_xact_lock(1) | false
           """)
-  void aLockWaitIsBookedAsOne(String held, String wanted, boolean cancelled) throws Exception {
+  void aLockWaitCountsAsLockTime(String held, String wanted, boolean cancelled) throws Exception {
     try (LogLines log = new LogLines(StatementLog.class.getName());
         JdbcSession waiter = new JdbcSession(url);
         JdbcSession holder = new JdbcSession(url)) {
@@ -95,7 +95,7 @@ class LockTimeIT {
   }
 
   @Test
-  void allOfAWaitThatTimesOutIsBooked() throws Exception {
+  void aWaitThatTimesOutCountsFullyAsLockTime() throws Exception {
     try (LogLines log = new LogLines(StatementLog.class.getName());
         JdbcSession waiter = new JdbcSession(url);
         JdbcSession holder = new JdbcSession(url)) {
@@ -109,7 +109,7 @@ class LockTimeIT {
   }
 
   @Test
-  void aWaitWhileAStatementIsPreparedIsBooked() throws Exception {
+  void aWaitWhileAStatementIsPreparedCountsAsLockTime() throws Exception {
     try (LogLines log = new LogLines(StatementLog.class.getName());
         Connection waiter = DriverManager.getConnection(url);
         JdbcSession holder = new JdbcSession(url)) {

@@ -21,7 +21,7 @@ class LongLockHoldersIT {
       "router:\n  transactions:\n    retry-window: 10s\n    hold-after: 500ms\n";
 
   @Test
-  void itCommitsOnShardsThatItHasNotUsedBefore() throws Exception {
+  void aLongLockHolderCommitsOnShardsThatItHasNotUsedBefore() throws Exception {
     try (EmbeddedCluster cluster =
         Halcyon.cluster(1)
             .shards(3)

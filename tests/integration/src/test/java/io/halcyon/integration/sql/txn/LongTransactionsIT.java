@@ -123,7 +123,7 @@ class LongTransactionsIT {
   }
 
   @Test
-  void aScanTellsEachRowOnceWhileShardsComeAndGo() throws Exception {
+  void aScanReturnsEachRowOnceWhileShardsAreAddedAndRemoved() throws Exception {
     int count = 16_000;
     try (EmbeddedCluster cluster = start(1, 100);
         Connection reader = Jdbc.connect(cluster);
@@ -169,7 +169,7 @@ class LongTransactionsIT {
   }
 
   @Test
-  void scansAndFeedsHoldWhatTheyHaveYetToRead() throws Exception {
+  void scansAndFeedsProtectUnreadHistory() throws Exception {
     try (EmbeddedCluster cluster = start(1, 100)) {
       HalcyonClient client = cluster.client().withTimeout(PATIENCE);
       client.put("a", "1");

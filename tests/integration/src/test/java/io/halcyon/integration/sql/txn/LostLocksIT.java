@@ -70,7 +70,7 @@ class LostLocksIT {
   }
 
   @Test
-  void locksThatWentWithACrashedLeaderFailTheCommitUnlessOnlyWritesTookThem() throws Exception {
+  void locksLostInALeaderCrashFailTheCommitUnlessOnlyWritesTookThem() throws Exception {
     List<JdbcSession> sessions = new ArrayList<>();
     List<JdbcSession> replayed = new ArrayList<>();
     for (String isolation : List.of("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE")) {

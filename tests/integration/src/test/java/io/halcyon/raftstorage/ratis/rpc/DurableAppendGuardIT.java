@@ -51,7 +51,7 @@ class DurableAppendGuardIT {
 
   /// Ratis's flush index keeps its old value until the old entries are truncated on disk.
   @Test
-  void norIsOneThatTakesThePlaceOfASyncedOne() throws Exception {
+  void anEntryThatReplacesASyncedOneIsNotConfirmedFromMemory() throws Exception {
     NodeId deposed = cluster.awaitLeader(group);
     var log = cluster.member(deposed).server.getDivision(group).getRaftLog();
     cluster.filter((from, to) -> !from.equals(deposed) && !to.equals(deposed));
