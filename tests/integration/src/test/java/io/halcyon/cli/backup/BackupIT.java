@@ -3,7 +3,7 @@ package io.halcyon.cli.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.cli.HalcyonCommand;
+import io.halcyon.cli.Run;
 import io.halcyon.cli.connection.Timestamps;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.client.Entry;
@@ -56,14 +56,12 @@ class BackupIT {
     this.cluster = cluster;
   }
 
-  private record Run(int code, String out, String err) {}
-
   private static Run halcyon(String... words) {
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
     int code;
     try (Terminal terminal = Terminal.of(new ByteArrayInputStream(new byte[0]), out, err, false)) {
-      code = HalcyonCommand.line(terminal).execute(words);
+      code = Run.execute(terminal, words);
     }
     return new Run(code, out.toString(UTF_8).strip(), err.toString(UTF_8).strip());
   }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.cli.HalcyonCommand;
+import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -49,7 +49,7 @@ class IngestionIT {
             .toArray(String[]::new);
     int code;
     try (Terminal terminal = Terminal.of(new ByteArrayInputStream(new byte[0]), out, out, false)) {
-      code = HalcyonCommand.line(terminal).execute(all);
+      code = Run.execute(terminal, all);
     }
     assertThat(code).as(out.toString(UTF_8)).isZero();
     return out.toString(UTF_8).strip();

@@ -2,7 +2,7 @@ package io.halcyon.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.cli.HalcyonCommand;
+import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlRow;
@@ -72,7 +72,7 @@ class VectorIndexIT {
     var out = new ByteArrayOutputStream();
     int code;
     try (Terminal terminal = Terminal.of(new ByteArrayInputStream(new byte[0]), out, out, false)) {
-      code = HalcyonCommand.line(terminal).execute(words);
+      code = Run.execute(terminal, words);
     }
     assertThat(code).as(out.toString(StandardCharsets.UTF_8)).isZero();
   }

@@ -3,7 +3,7 @@ package io.halcyon.cli.feed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.cli.HalcyonCommand;
+import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
@@ -41,7 +41,7 @@ class FeedCommandIT {
     var err = new ByteArrayOutputStream();
     int code;
     try (Terminal terminal = Terminal.of(new ByteArrayInputStream(new byte[0]), out, err, false)) {
-      code = HalcyonCommand.line(terminal).execute(line.toArray(String[]::new));
+      code = Run.execute(terminal, line.toArray(String[]::new));
     }
     assertThat(err.toString(UTF_8)).isEmpty();
     assertThat(code).isZero();

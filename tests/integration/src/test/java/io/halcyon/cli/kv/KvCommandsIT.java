@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.cli.HalcyonCommand;
+import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.cli.shell.Shell;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -34,8 +34,6 @@ class KvCommandsIT {
     this.cluster = cluster;
   }
 
-  private record Run(int code, String out, String err) {}
-
   private Run halcyon(String... words) {
     return piped("", words);
   }
@@ -48,7 +46,7 @@ class KvCommandsIT {
     int code;
     try (Terminal terminal =
         Terminal.of(new ByteArrayInputStream(input.getBytes(UTF_8)), out, err, false)) {
-      code = HalcyonCommand.line(terminal).execute(line.toArray(String[]::new));
+      code = Run.execute(terminal, line.toArray(String[]::new));
     }
     return new Run(code, out.toString(UTF_8).strip(), err.toString(UTF_8).strip());
   }

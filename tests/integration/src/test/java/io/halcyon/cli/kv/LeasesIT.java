@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.halcyon.cli.HalcyonCommand;
+import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.client.DeleteRangeResult;
 import io.halcyon.client.Entry;
@@ -393,7 +393,7 @@ class LeasesIT {
     var out = new ByteArrayOutputStream();
     try (Terminal terminal = Terminal.of(new ByteArrayInputStream(new byte[0]), out, out, false)) {
       String[] words = (line + " --router=" + cluster.routerAddress()).split(" ", -1);
-      assertThat(HalcyonCommand.line(terminal).execute(words))
+      assertThat(Run.execute(terminal, words))
           .as(() -> line + ": " + out.toString(UTF_8))
           .isEqualTo(code);
     }

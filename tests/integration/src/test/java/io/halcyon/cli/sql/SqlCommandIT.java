@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.cli.HalcyonCommand;
+import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
@@ -32,8 +32,6 @@ class SqlCommandIT {
     this.cluster = cluster;
   }
 
-  private record Run(int code, String out, String err) {}
-
   private Run sql(String... options) {
     return piped("", options);
   }
@@ -46,7 +44,7 @@ class SqlCommandIT {
     int code;
     try (Terminal terminal =
         Terminal.of(new ByteArrayInputStream(input.getBytes(UTF_8)), out, err, false)) {
-      code = HalcyonCommand.line(terminal).execute(line.toArray(String[]::new));
+      code = Run.execute(terminal, line.toArray(String[]::new));
     }
     return new Run(code, out.toString(UTF_8), err.toString(UTF_8));
   }
@@ -179,9 +177,14 @@ class SqlCommandIT {
     try (Terminal terminal =
         Terminal.of(InputStream.nullInputStream(), full, OutputStream.nullOutputStream(), false)) {
       assertThat(
-              HalcyonCommand.line(terminal)
-                  .execute(
-                      "sql", "--router=" + cluster.routerAddress(), "-o", "csv", "-e", "SELECT 1"))
+              Run.execute(
+                  terminal,
+                  "sql",
+                  "--router=" + cluster.routerAddress(),
+                  "-o",
+                  "csv",
+                  "-e",
+                  "SELECT 1"))
           .isEqualTo(1);
     }
   }

@@ -3,7 +3,7 @@ package io.halcyon.cli.txn;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.cli.HalcyonCommand;
+import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.cli.shell.Shell;
 import io.halcyon.client.HalcyonClient;
@@ -61,8 +61,6 @@ class TxnCommandsIT {
     loops.close();
   }
 
-  private record Run(int code, String out, String err) {}
-
   private String address() {
     return "127.0.0.1:" + server.port();
   }
@@ -70,8 +68,7 @@ class TxnCommandsIT {
   private Run piped(String input, String... words) {
     List<String> line = new ArrayList<>(List.of(words));
     line.add("--router=" + address());
-    return run(
-        input, terminal -> HalcyonCommand.line(terminal).execute(line.toArray(String[]::new)));
+    return run(input, terminal -> Run.execute(terminal, line.toArray(String[]::new)));
   }
 
   private interface Body {

@@ -2,7 +2,7 @@ package io.halcyon.cli.certificate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.cli.HalcyonCommand;
+import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.rpc.tls.PemFiles;
 import io.halcyon.rpc.tls.Tls;
@@ -30,7 +30,7 @@ class CertificateCommandTest {
     all[0] = "cert";
     System.arraycopy(arguments, 0, all, 1, arguments.length);
     all[all.length - 1] = "--ca-dir=" + directory;
-    int code = HalcyonCommand.line(terminal).execute(all);
+    int code = Run.execute(terminal, all);
     terminal.flush();
     return code;
   }

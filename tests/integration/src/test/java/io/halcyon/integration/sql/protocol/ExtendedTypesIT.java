@@ -5,7 +5,7 @@ import static io.halcyon.testkit.Jdbc.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.cli.HalcyonCommand;
+import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.testing.Eventually;
@@ -305,7 +305,7 @@ class ExtendedTypesIT {
     var out = new ByteArrayOutputStream();
     int code;
     try (Terminal terminal = Terminal.of(new ByteArrayInputStream(new byte[0]), out, out, false)) {
-      code = HalcyonCommand.line(terminal).execute(line.toArray(String[]::new));
+      code = Run.execute(terminal, line.toArray(String[]::new));
     }
     assertThat(code).as(out.toString(UTF_8)).isZero();
     return out.toString(UTF_8).lines().toList();
