@@ -12,6 +12,7 @@ import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -79,26 +79,38 @@ class RecordedAnswersIT {
     return Tier.configured().sample(AnswerCorpus.SESSIONS);
   }
 
-  @Tag("slow")
+  /// `AnswerTest` checks every expression without a cluster. The wire adds only the encoding of
+  /// types and errors, so below the release tier one expression of each is enough.
   @ParameterizedTest
   @MethodSource("expressions")
   void expressionsGetPostgresqlsAnswers(String script) throws IOException {
-    replay(script);
+    Set<String> seen = new HashSet<>();
+    replay(
+        AnswerCorpus.read(script).stream()
+            .filter(entry -> !DIFFERENCES.contains(entry.sql()))
+            .filter(entry -> Tier.configured() == Tier.RELEASE || seen.add(typesOrError(entry)))
+            .toList());
+  }
+
+  /// Returns the line of an answer that names its columns, or the SQLSTATE of its error.
+  private static String typesOrError(Entry entry) {
+    String first = entry.answer().getFirst();
+    return first.startsWith("!") ? first.substring(0, "! 00000".length()) : first;
   }
 
   @ParameterizedTest
   @MethodSource("sessions")
   void sessionsGetPostgresqlsAnswers(String script) throws IOException {
-    replay(script);
+    replay(AnswerCorpus.read(script));
   }
 
-  private static void replay(String script) throws IOException {
+  private static void replay(List<Entry> entries) throws IOException {
     List<String> wrong = new ArrayList<>();
     try (PostgresSession session = new PostgresSession(port(), "script")) {
       // Only against hangs: on a busy machine, some statements take the recorder's 10 s.
       assertThat(session.ask("SET statement_timeout = '2min'").error()).isNull();
       String zone = "";
-      for (Entry entry : AnswerCorpus.read(script)) {
+      for (Entry entry : entries) {
         if (!entry.zone().equals(zone)) {
           zone = entry.zone();
           session.setZone(zone);
