@@ -9,6 +9,7 @@ import io.halcyon.chaos.cluster.LocalSpec;
 import io.halcyon.chaos.nemesis.NemesisKind;
 import io.halcyon.checker.report.Fault;
 import io.halcyon.core.testing.Seeds;
+import io.halcyon.core.testing.Tier;
 import io.halcyon.verify.run.RunFiles;
 import io.halcyon.verify.run.RunSpec;
 import io.halcyon.verify.run.Watcher;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -60,13 +62,27 @@ class ClusterChaosTest {
 
   @Test
   void promisesAreKeptWhileProcessesDieAndFreeze() throws IOException, InterruptedException {
+    List<NemesisKind> faults =
+        new ArrayList<>(
+            List.of(NemesisKind.KILL_NODE, NemesisKind.KILL_ROUTER, NemesisKind.PAUSE_NODE));
+    if (Tier.configured().compareTo(Tier.ALL) >= 0) {
+      faults.add(NemesisKind.KILL_JOINING);
+    }
+    run(Backend.LOCAL, faults);
+  }
+
+  @Test
+  @Tag("environment")
+  void promisesAreKeptWhileNetworkFilesAndProcessesFail() throws IOException, InterruptedException {
+    Optional<String> obstacle = Backend.NETNS.obstacle();
+    assertThat(obstacle).as("what this test needs of the machine").isEmpty();
     run(
-        Backend.LOCAL,
+        Backend.NETNS,
         List.of(
-            NemesisKind.KILL_NODE,
-            NemesisKind.KILL_ROUTER,
+            NemesisKind.ISOLATE_LEADER,
+            NemesisKind.MAJORITY,
+            NemesisKind.ONE_WAY,
             NemesisKind.KILL_ALL,
-            NemesisKind.PAUSE_NODE,
             NemesisKind.TORN_TAIL,
             NemesisKind.READ_ERROR,
             NemesisKind.LOG_READ_ERROR,
@@ -77,24 +93,10 @@ class ClusterChaosTest {
 
   @Test
   @Tag("environment")
-  void promisesAreKeptWhileTheNetworkIsCut() throws IOException, InterruptedException {
-    Optional<String> obstacle = Backend.NETNS.obstacle();
-    assertThat(obstacle).as("what this test needs of the machine").isEmpty();
-    run(
-        Backend.NETNS,
-        List.of(
-            NemesisKind.ISOLATE_LEADER,
-            NemesisKind.MAJORITY,
-            NemesisKind.ONE_WAY,
-            NemesisKind.KILL_JOINING));
-  }
-
-  @Test
-  @Tag("environment")
   void promisesAreKeptInContainers() throws IOException, InterruptedException {
     Optional<String> obstacle = ThisBuild.imageObstacle();
     assertThat(obstacle).as("what this test needs of the machine").isEmpty();
-    run(Backend.CONTAINERS, List.of(NemesisKind.POWER_NODE, NemesisKind.ONE_WAY));
+    run(Backend.CONTAINERS, ofTier(NemesisKind.POWER_NODE, NemesisKind.ONE_WAY));
   }
 
   /// On btrfs even what is written over needs space.
@@ -106,8 +108,13 @@ class ClusterChaosTest {
     assertThat(obstacle).as("what this test needs of the machine").isEmpty();
     run(
         Backend.LOCAL,
-        List.of(NemesisKind.POWER_ALL, NemesisKind.FULL_DISK),
+        ofTier(NemesisKind.FULL_DISK, NemesisKind.POWER_ALL),
         Optional.of(FileSystem.BTRFS));
+  }
+
+  /// Returns both faults in the release tier, and otherwise the first.
+  private static List<NemesisKind> ofTier(NemesisKind first, NemesisKind second) {
+    return Tier.configured() == Tier.RELEASE ? List.of(first, second) : List.of(first);
   }
 
   private void run(Backend backend, List<NemesisKind> brief)
