@@ -10,6 +10,11 @@
   <artifactId>sql</artifactId>
   <description>SQL sessions, transactions, operators, DML, DDL and system catalogs over a narrow storage port.</description>
 
+  <properties>
+    <!-- No cluster runs here, so pauses do no harm, and this collector needs the least CPU. -->
+    <halcyon.test.memory>-Xms1g -Xmx2g -XX:+UseSerialGC -XX:MetaspaceSize=512m</halcyon.test.memory>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>sql-syntax</artifactId></dependency>

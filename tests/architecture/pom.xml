@@ -26,5 +26,6 @@
   <properties>
     <!-- Each JVM would import all classes again. -->
     <halcyon.forks>1</halcyon.forks>
+    <halcyon.test.memory>-Xms2g -Xmx2g -XX:+UseSerialGC</halcyon.test.memory>
   </properties>
 </project>
