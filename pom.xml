@@ -112,10 +112,13 @@
     <testcontainers.version>2.0.5</testcontainers.version>
 
     <halcyon.seed/>
-    <!-- The default tier. CONTRIBUTING.md explains tiers and tags; the profiles `fast` and `all` are the other tiers. -->
+    <!-- The default tier. CONTRIBUTING.md explains tiers and tags; the profiles `fast`, `all` and `release` are the other tiers. -->
     <halcyon.tier>default</halcyon.tier>
     <halcyon.testClasses>**/*Test.java,**/*IT.java</halcyon.testClasses>
-    <halcyon.excludedGroups>slow,environment,long,manual</halcyon.excludedGroups>
+    <halcyon.excludedGroups>slow,environment,release,long,manual</halcyon.excludedGroups>
+    <!-- The tags that a test needs in order to run: in most modules none, in tests/integration these. -->
+    <halcyon.groups/>
+    <halcyon.integrationGroups>smoke</halcyon.integrationGroups>
     <halcyon.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</halcyon.jvm.flags>
     <!-- Test classes that run side by side: most wait for elections and disks, or use one core. -->
     <halcyon.forks>2</halcyon.forks>
@@ -400,6 +403,7 @@
             <forkCount>${halcyon.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <includes><include>${halcyon.testClasses}</include></includes>
+            <groups>${halcyon.groups}</groups>
             <excludedGroups>${halcyon.excludedGroups}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
@@ -466,20 +470,32 @@
       <properties>
         <halcyon.tier>fast</halcyon.tier>
         <halcyon.testClasses>**/*Test.java</halcyon.testClasses>
-        <halcyon.excludedGroups>large,slow,environment,long,manual</halcyon.excludedGroups>
       </properties>
     </profile>
-    <!-- A test that -Dtest names runs even if it is large or slow. -->
+    <!-- A test that -Dtest names runs whatever its tier, unless it needs more than a JDK. -->
     <profile>
       <id>named</id>
       <activation><property><name>test</name></property></activation>
-      <properties><halcyon.excludedGroups>environment,long,manual</halcyon.excludedGroups></properties>
+      <properties>
+        <halcyon.excludedGroups>environment,long,manual</halcyon.excludedGroups>
+        <halcyon.integrationGroups/>
+      </properties>
     </profile>
     <profile>
       <id>all</id>
       <activation><property><name>all</name></property></activation>
       <properties>
         <halcyon.tier>all</halcyon.tier>
+        <halcyon.excludedGroups>release,long,manual</halcyon.excludedGroups>
+        <halcyon.integrationGroups/>
+      </properties>
+    </profile>
+    <!-- Adds to the profile `all`. -->
+    <profile>
+      <id>release</id>
+      <activation><property><name>releasing</name></property></activation>
+      <properties>
+        <halcyon.tier>release</halcyon.tier>
         <halcyon.excludedGroups>long,manual</halcyon.excludedGroups>
       </properties>
     </profile>
@@ -513,7 +529,10 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
+              <!-- Through javax.tools, javac would ignore -XDprocloader; see tests/SharedPluginLoader.java. -->
+              <forceLegacyJavacApi>true</forceLegacyJavacApi>
               <compilerArgs combine.children="append">
+                <arg>-XDprocloader=SharedPluginLoader</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

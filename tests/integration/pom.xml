@@ -38,6 +38,7 @@
   <properties>
     <!-- Its tests spend much of their time waiting for elections and leases. -->
     <halcyon.forks>4</halcyon.forks>
+    <halcyon.groups>${halcyon.integrationGroups}</halcyon.groups>
   </properties>
 
   <build>
@@ -48,6 +49,10 @@
         <configuration>
           <!-- The classes that share clusters follow each other, and the longest, RecordedAnswersIT, starts early. -->
           <runOrder>reversealphabetical</runOrder>
+          <environmentVariables>
+            <!-- For the servers that `halcyon cluster` starts, which live for seconds. -->
+            <HALCYON_JAVA_OPTS>${halcyon.test.jit}</HALCYON_JAVA_OPTS>
+          </environmentVariables>
           <systemPropertyVariables>
             <!-- Not in junit-platform.properties, which JUnit5IT's old JUnit would read too. -->
             <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the life cycle of an installation by running the chart's pods as containers.
+@Tag("release")
 @Timeout(900)
 @Tag("environment") // Helm's library is built for Linux on amd64 only
 class PodContainersIT {

@@ -45,7 +45,7 @@ import org.postgresql.copy.CopyManager;
 /// Servers of 256 MiB, of which clients ask more than that at once
 /// (docs/internals/admission-control.md#large-messages).
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("slow")
+@Tag("release")
 class SmallHeapIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String LARGE = "x".repeat(900_000);

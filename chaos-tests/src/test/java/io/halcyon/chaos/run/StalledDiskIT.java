@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node that lives and is heard, but whose logs never get to its disk, keeps no shard waiting.
-@Tag("slow")
+@Tag("release")
 class StalledDiskIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final int SYSTEM_SHARD = 0;

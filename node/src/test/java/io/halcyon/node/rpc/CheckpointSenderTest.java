@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Checkpoints over a real connection.
 @Timeout(value = 50, unit = TimeUnit.SECONDS) // below the sender's timeout
-@Tag("large")
+@Tag("slow")
 class CheckpointSenderTest {
   private static final int BYTES = 20 << 20;
   private static final ShardId SHARD = new ShardId(1);

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("large")
+@Tag("slow")
 class LargeChangesTest extends WatchFixture {
   private static final String LARGE = "x".repeat(600_000);
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Transactions that hold locks for long, with the default settings and in virtual time.
-@Tag("large")
+@Tag("slow")
 class LongTransactionsTest {
   // The fake shards have a short heartbeat timeout.
   private static final TransactionsConfig CONFIG =

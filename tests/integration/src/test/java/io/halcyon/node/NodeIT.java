@@ -60,6 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests nodes in one process with real Raft, stores and connections: bootstrap, serving requests,
 /// restarting a node and adding a fourth.
+@Tag("smoke")
 class NodeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final ShardId NEW = new ShardId(9);
@@ -305,7 +306,7 @@ class NodeIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aNodeWhoseRaftServerHasClosedItselfEndsAndCanStartAgain() throws Exception {
     Node node = startAlone();
     awaitReady();
@@ -326,7 +327,7 @@ class NodeIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void twoNodesCannotShareADataDirectoryOrAPort() throws Exception {
     start(1);
     NodeConfig same = config(1);
@@ -341,7 +342,7 @@ class NodeIT {
 
   /// A rolling restart proceeds to the next node as soon as this one is ready.
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aNodeIsNotReadyBeforeItHasOpenedTheReplicaOfANewShard() throws Exception {
     Node node = firstOfThree();
     synchronized (node.current().orElseThrow().reconciler()) { // simulates a slow open
@@ -381,7 +382,7 @@ class NodeIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aNodeWaitsForItsDiskToJoinAgainAndToReplaceAReplica() throws Exception {
     Node node = firstOfThree();
     ActiveNode active = node.current().orElseThrow();
@@ -400,7 +401,7 @@ class NodeIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aReplicaThatCannotApplyItsLogIsReportedAndRebuilt() throws Exception {
     Node node = firstOfThree();
     ActiveNode active = node.current().orElseThrow();
@@ -418,7 +419,7 @@ class NodeIT {
 
   @ParameterizedTest(name = "damaged: {0}")
   @ValueSource(booleans = {false, true})
-  @Tag("slow")
+  @Tag("release")
   void aFailedReplicaRecoversIfItsShardLeavesAndReturnsBeforeItIsDeleted(boolean damaged)
       throws Exception {
     Node node = firstOfThree();
@@ -462,7 +463,7 @@ class NodeIT {
 
   /// With an older state the next start would delete the replica, and then open it as a voter.
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aReplicaOpensOnlyAfterTheClusterStateAndItsMarkerAreSaved() throws Exception {
     Node node = firstOfThree();
     ActiveNode active = node.current().orElseThrow();

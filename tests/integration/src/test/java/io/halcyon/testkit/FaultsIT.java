@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Each fault that the testkit offers, judged by its effect on a real cluster.
+@Tag("smoke")
 @HalcyonTest
 class FaultsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);

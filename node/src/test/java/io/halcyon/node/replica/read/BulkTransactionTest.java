@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A transaction with intent batches. A node could not index its keys: see
 /// `TestNode.HELD_BYTES_MAX`.
-@Tag("large")
+@Tag("slow")
 class BulkTransactionTest {
   private static final int ROWS = 10_000;
   private static final int PAGES = Math.ceilDiv(ROWS, PageLimits.DEFAULT.pageKeys());

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Walks show what scans show, whatever earlier ones have left, and read only what has changed.
-@Tag("large")
+@Tag("slow")
 class ScanCacheTest {
   private static final int BATCH = 300;
   private static final int ROWS = 10 * BATCH;

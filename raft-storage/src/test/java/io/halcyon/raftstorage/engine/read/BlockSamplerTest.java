@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("large")
+@Tag("slow")
 class BlockSamplerTest {
   private static final int ROWS = 60_000;
   private static final int DRAWS = 300;

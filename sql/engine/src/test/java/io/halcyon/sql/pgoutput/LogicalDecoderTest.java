@@ -362,7 +362,7 @@ class LogicalDecoderTest {
   }
 
   @Test
-  @Tag("large")
+  @Tag("slow")
   void moreTablesThanAShardWatchesAreFollowed() {
     commit(
         IntStream.range(0, 1_001)

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 /// Whatever plan is chosen, random queries over thousands of rows, with random keys and indexes and
 /// between the transaction's own changes, have PostgreSQL's answers. Nothing in them can fail or is
 /// left open by SQL.
-@Tag("large")
+@Tag("slow")
 class PlansTest extends SeededComparison {
   @Override
   String name() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Random queries have the same answers with each rule on and off. `tools/bench/differential.sh
 /// --rules` runs more of them, and compares them with PostgreSQL too.
-@Tag("slow")
+@Tag("release")
 class RuleEquivalenceTest {
   private static final int PER_SEED = 20;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Finds wrong results without knowing the right ones: by what must hold between the results of
 /// statements that are read, planned and evaluated in different ways.
-@Tag("large")
+@Tag("slow")
 class LogicOracleTest {
   private static final int CONDITIONS = 60;
 

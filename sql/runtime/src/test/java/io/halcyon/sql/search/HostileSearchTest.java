@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that no text or query crashes a text search function or makes it run forever.
-@Tag("large")
+@Tag("slow")
 class HostileSearchTest {
   private static final List<String> PARTS =
       List.of(

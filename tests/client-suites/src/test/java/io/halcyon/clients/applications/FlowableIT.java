@@ -9,6 +9,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs Flowable's process engine through its Java API.
+@Tag("release")
 @Tag("environment")
 @Timeout(1800)
 class FlowableIT {

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs Gitea 1.25, which must be on the path, through its HTTP API.
+@Tag("release")
 @Tag("environment")
 @Timeout(1800)
 class GiteaIT {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Migrates a PostgreSQL under pgbench's load, while servers and the command itself are killed.
+@Tag("release")
 @Tag("environment")
 class MigrationUnderLoadIT {
   private static final String BALANCES =

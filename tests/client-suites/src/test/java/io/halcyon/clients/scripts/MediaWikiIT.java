@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the maintenance scripts of MediaWiki 1.39: Debian's, or the one in `MW_INSTALL_PATH`.
+@Tag("release")
 @Tag("environment")
 class MediaWikiIT {
   @RegisterExtension static final ClusterOfSuites CLUSTER = new ClusterOfSuites();

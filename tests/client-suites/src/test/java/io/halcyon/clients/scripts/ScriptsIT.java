@@ -64,12 +64,14 @@ class ScriptsIT {
     run(nodeProject(), "node", client + ".mjs");
   }
 
+  @Tag("release")
   @ParameterizedTest
   @ValueSource(strings = {"pg-boss", "drizzle-kit", "kysely", "postgraphile"})
   void nodeApplication(String name) throws SQLException {
     ClientDatabase.create(CLUSTER, name).run(nodeProject(), "node", name + ".mjs");
   }
 
+  @Tag("release")
   @Test
   void postgraphile4() throws SQLException {
     ClientDatabase.create(CLUSTER, "postgraphile4")

@@ -12,6 +12,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The agent names Halcyon's classes and methods in strings, which the compiler does not check. The
 /// test is in this module because the agent's own does not depend on the servers.
+@Tag("smoke")
 class PatchesTest {
   /// Each method of a Halcyon class by itself, and each class of a library as a whole.
   static List<Arguments> patches() {

@@ -41,7 +41,7 @@ import org.rocksdb.WriteOptions;
 
 /// Read errors, diverged replicas and damaged logs, as clients and operators see them.
 @Timeout(400)
-@Tag("slow")
+@Tag("release")
 class DamagedReplicaIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int KEYS = 20;

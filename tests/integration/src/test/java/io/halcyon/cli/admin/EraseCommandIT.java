@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `halcyon admin erase` and `halcyon admin history`, with a backup and a stopped feed.
+@Tag("smoke")
 @HalcyonTest(nodes = 1, shards = 1)
 class EraseCommandIT {
   private final EmbeddedCluster cluster;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /// Under the workloads of `halcyon verify`, one shard splits for its size although a node is
 /// killed, and spreads to a new node. The shards merge again under a higher limit.
-@Tag("slow")
+@Tag("release")
 class GrowthIT {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final ShardingConfig SMALL = eager(1 << 20);

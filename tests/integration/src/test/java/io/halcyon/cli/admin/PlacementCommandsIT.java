@@ -31,7 +31,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// Placement rules and the replication factor on five nodes, of which three are in one region. A
 /// stalled node counts as down, so commands that count active nodes are awaited.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("slow")
+@Tag("release")
 class PlacementCommandsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String SETTINGS =

@@ -163,7 +163,7 @@ class BackupIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aSpilledCommitAnIndexBuildAndBackupsGoOnWhileShardsSplit() throws Exception {
     try (EmbeddedCluster splitting = Halcyon.cluster(1).shards(1).start();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -286,7 +286,7 @@ class BackupIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aTableComesWithWhatItsExpressionsAndDomainsName() throws Exception {
     try (EmbeddedCluster own = Halcyon.cluster(1).shards(1).start()) {
       sql(
@@ -313,7 +313,7 @@ class BackupIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aPartitionedTableComesWithItsPartitions() throws Exception {
     try (EmbeddedCluster own = Halcyon.cluster(1).shards(1).start()) {
       sql(
@@ -335,7 +335,7 @@ class BackupIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void databasesAreRestoredWholeAndTheirTablesOneByOne() throws Exception {
     try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start();
         EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {
@@ -387,7 +387,7 @@ class BackupIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aCatalogLargerThanAMessageIsRestoredWithItsGrants() throws Exception {
     try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start();
         EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {
@@ -615,7 +615,7 @@ class BackupIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aTableComesBackWithItsLargeValuesAndOnlyWithWhatItsPoliciesNeed() throws IOException {
     String readers = "CREATE TABLE readers AS SELECT 1 AS paper; GRANT SELECT ON readers TO PUBLIC";
     SqlClient sql = cluster.client().sql();

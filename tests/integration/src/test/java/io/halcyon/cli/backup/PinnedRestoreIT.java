@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A restore keeps tables pinned, or is refused.
 @Timeout(600)
-@Tag("slow")
+@Tag("release")
 class PinnedRestoreIT {
   @TempDir static Path directory;
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Continuous backups of a real cluster, and restores of their moments.
+@Tag("smoke")
 @HalcyonTest(shards = 2)
 class PointInTimeIT {
   private static final String DIGEST =
@@ -128,7 +129,7 @@ class PointInTimeIT {
   }
 
   @SeededTest(runs = 1)
-  @Tag("slow")
+  @Tag("release")
   void everyMomentOfAHistoryIsRestored(RandomGenerator random) throws IOException {
     sql("halcyon", "CREATE DATABASE seeded");
     sql("seeded", "CREATE TABLE t (id int PRIMARY KEY, n int, pad text)");
@@ -229,7 +230,7 @@ class PointInTimeIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aDroppedDatabaseReturnsWithItsObjectsAndPrivileges() {
     sql("halcyon", "CREATE DATABASE shop");
     round();
@@ -284,7 +285,7 @@ class PointInTimeIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void anEncryptedBackupInABucketIsResumedShownAndRestored() throws Exception {
     String key =
         "--encrypt-key-file=" + Files.writeString(directory.resolve("key"), "0f".repeat(32));
@@ -330,7 +331,7 @@ class PointInTimeIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void schedulesProtectHistoryAndEveryBackupIsRecorded() {
     round();
     halcyon("backup", "rotate", "--in=" + directory.resolve("series"), "--prefix=none");

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `halcyon feed` against a real cluster, as the process would run it.
+@Tag("smoke")
 @HalcyonTest(shards = 2)
 class FeedCommandIT {
   private final EmbeddedCluster cluster;

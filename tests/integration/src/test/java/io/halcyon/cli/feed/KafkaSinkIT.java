@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// From a real cluster into a real Kafka.
 @HalcyonTest(nodes = 1, shards = 2)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Tag("slow")
+@Tag("release")
 class KafkaSinkIT {
   private static final String FOLLOWS = "{\"tables\":[\"t\"]}";
   private static KafkaBroker kafka;

@@ -19,11 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /// The commands against a real cluster, as the process would run them.
+@Tag("smoke")
 @HalcyonTest(shards = 2)
 class KvCommandsIT {
   private final EmbeddedCluster cluster;

@@ -12,12 +12,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The commands and flags in the shell blocks of all Markdown files exist. Nothing is run.
+@Tag("smoke")
 class ManualCommandsTest {
   /// The launcher script handles these before Java starts.
   private static final Set<String> LAUNCHER_COMMANDS =

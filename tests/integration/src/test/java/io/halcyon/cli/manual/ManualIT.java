@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// - `sh`: is not run; `ManualCommandsTest` checks its commands and flags.
 ///
 /// Pages share the cluster's keys, roles and first database.
+@Tag("smoke")
 @HalcyonTest
 class ManualIT {
   @TempDir static Path directory;

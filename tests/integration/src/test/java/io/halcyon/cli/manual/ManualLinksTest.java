@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every reference to a page, from Markdown or from any other file, leads somewhere.
+@Tag("smoke")
 class ManualLinksTest {
   private static final Pattern CODE_SPAN = Pattern.compile("`[^`]*`");
   private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)\\)");

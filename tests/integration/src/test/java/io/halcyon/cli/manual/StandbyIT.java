@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// Runs the statements of the disaster recovery page on two clusters: a planned promotion, the way
 /// back, and then a promotion without the other cluster.
-@Tag("slow")
+@Tag("release")
 class StandbyIT {
   private static final Page PAGE =
       Page.read(Repository.ROOT.resolve("docs/operate/disaster-recovery.md"));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Checks a cluster's guarantees with the threads, streams and pipelining of 32 cores. It runs in a
 /// JVM of its own, so that every pool sees that many.
-@Tag("slow")
+@Tag("release")
 public class LargeMachineIT {
   @Test
   void historiesAreValidWithTheDefaultsOfALargeMachine(@TempDir Path directory) throws Exception {

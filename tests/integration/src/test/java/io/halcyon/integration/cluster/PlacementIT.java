@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests replica moves between the nodes of a running cluster under a counter workload. No
 /// increment may be lost or fail.
+@Tag("smoke")
 class PlacementIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -53,7 +54,7 @@ class PlacementIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aLostNodesReplicasAreReplacedAndDeletedWhenItReturns() throws Exception {
     PlacementConfig soon =
         new PlacementConfig(Duration.ofSeconds(1), 2, false, Duration.ZERO, 0, 0);
@@ -79,7 +80,7 @@ class PlacementIT {
   /// A node follows the cluster view of the first other node, and of the next when that stream
   /// breaks. The fourth and fifth nodes thus end up following each other.
   @Test
-  @Tag("slow")
+  @Tag("release")
   void nodesWithoutTheSystemShardHearOfChangesAfterARollingRestart() throws Exception {
     PlacementConfig still = new PlacementConfig(Duration.ZERO, 1, false, Duration.ZERO, 0, 0);
     try (var cluster =
@@ -104,7 +105,7 @@ class PlacementIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void replicasAreSpreadOverZones() throws Exception {
     // The first two nodes are in one zone.
     Iterator<String> zones = List.of("a", "a", "b", "c").iterator();
@@ -136,7 +137,7 @@ class PlacementIT {
   /// The log is so short that every learner, even an empty one, is within a few entries of the
   /// leader.
   @Test
-  @Tag("slow")
+  @Tag("release")
   void noReplicaIsRemovedBeforeItsReplacementHasTheDataEvenIfTheLeaderLeaves() throws Exception {
     PlacementConfig crawling = new PlacementConfig(Duration.ZERO, 1, true, Duration.ZERO, 1, 1);
     try (var cluster =

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Shards split under traffic that tolerates no failure, and with faults at each step.
+@Tag("smoke")
 class SplitIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int KEYS = 2_000;
@@ -124,7 +125,7 @@ class SplitIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void rowLocksHoldInBothHalves() throws SQLException {
     String url = Jdbc.url(cluster, "user=halcyon");
     client.sql().update("CREATE TABLE held (id int PRIMARY KEY, n int)");
@@ -146,7 +147,7 @@ class SplitIT {
   /// A file in place of a directory stops each node at another step, as a full disk would. Then all
   /// crash, the driver included.
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aSplitSurvivesACrashBetweenAnyTwoSteps() throws IOException {
     int parent = largestShard();
     int child = state(cluster).getShardsList().getLast().getId() + 1;
@@ -189,7 +190,7 @@ class SplitIT {
   /// The log of a child does not reach back to its beginning, so a replica that lost its log needs
   /// a snapshot.
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aReplicaThatPassesTheSplitBySnapshotGetsTheChildBySnapshot() throws IOException {
     int parent = cluster.splitShard(largestShard());
     assertEqualReplicas(parent);
@@ -209,7 +210,7 @@ class SplitIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void tokensReturnRightAfterTheSplit() {
     int child = cluster.splitShard(largestShard());
     ClusterState split = state(cluster);

@@ -64,7 +64,7 @@ class TokenMovementIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aPausedChangeMovesNothingAndIsUndone() throws Exception {
     try (var cluster =
             Halcyon.cluster(1).shards(2).directory(directory).readyWithin(PATIENCE).start();
@@ -96,7 +96,7 @@ class TokenMovementIT {
 
   /// A shard that is being removed does not delete the data that it has handed over.
   @Test
-  @Tag("slow")
+  @Tag("release")
   void writesDuringAShardRemovalSurviveItsUndo() throws Exception {
     try (var cluster =
         Halcyon.cluster(1).shards(3).directory(directory).readyWithin(PATIENCE).start()) {
@@ -132,7 +132,7 @@ class TokenMovementIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aCopyContinuesAfterALeaderChangeOfTheTarget() throws Exception {
     try (var cluster =
             Halcyon.cluster(3).shards(2).directory(directory).readyWithin(PATIENCE).start();
@@ -171,7 +171,7 @@ class TokenMovementIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aShardIsAddedAndAnotherRemovedWhileANodeDies() throws Exception {
     try (var cluster =
             Halcyon.cluster(3).shards(2).directory(directory).readyWithin(PATIENCE).start();
@@ -205,7 +205,7 @@ class TokenMovementIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aShardThatIsMuchBusierThanTheOtherGivesSomeOfItsLoadAway() throws Exception {
     PlacementConfig soon =
         new PlacementConfig(Duration.ZERO, 2, false, Duration.ofSeconds(1), 0, 0);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Wall clocks of nodes and routers that step by hours.
-@Tag("slow")
+@Tag("release")
 class ClockStepIT {
   private static final Duration TWO_HOURS = Duration.ofHours(2);
   private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Tests that corruption of a replica's files is detected, reported, never served, and repaired
 /// automatically from the other replicas. Most tests corrupt all three replicas in sequence, so the
 /// final data has been copied from replica to replica.
+@Tag("smoke")
 class CorruptionIT {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final int KEYS = 60;
@@ -137,7 +138,7 @@ class CorruptionIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void unreadDamagedTablesAreFoundByTheScrubAndRepaired() throws Exception {
     fill();
     try (var cluster = start(Duration.ofMillis(300))) {
@@ -194,7 +195,7 @@ class CorruptionIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void damagedLogsAreFoundByTheScrubAndHealed() throws Exception {
     try (var cluster = start(Duration.ofMillis(300))) {
       for (int i = 0; i < KEYS; i++) {
@@ -209,7 +210,7 @@ class CorruptionIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void filesDamagedOrLostWhileANodeWasDownAreRepairedAfterItsStart() throws Exception {
     fill();
     try (var cluster = start(Duration.ofMillis(300))) {
@@ -258,7 +259,7 @@ class CorruptionIT {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("slow")
+  @Tag("release")
   void anInterruptedOrFailedReplacementRestarts(Checkpoint left) throws Exception {
     fill();
     try (var cluster = start(Duration.ZERO)) {

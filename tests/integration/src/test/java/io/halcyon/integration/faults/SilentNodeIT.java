@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /// Commits complete while a node is silent. The liveness lease outlasts every test, so no commit
 /// can have waited for a node to be declared down.
-@Tag("slow")
+@Tag("release")
 class SilentNodeIT {
   private static final Duration LEASE = Duration.ofMinutes(10);
   private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that this build reads data written by earlier builds, because an upgrade does not rewrite
@@ -41,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// A failure means that a format has changed. Give the new format a cluster version (ADR-0028), or
 /// existing clusters lose their data.
+@Tag("smoke")
 class RecordedFormatIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final SqlOptions SHOP = SqlOptions.DEFAULT.in("shop");
@@ -139,7 +142,7 @@ class RecordedFormatIT {
     return Halcyon.cluster(1).shards(2).directory(directory).readyWithin(PATIENCE).start();
   }
 
-  /// The last cluster versions of the releases 0.1.0 and 0.2.0, and of this build.
+  /// The last cluster versions of the releases 0.1.0, 0.2.0 and 0.3.0.
   @ParameterizedTest
   @ValueSource(
       ints = {
@@ -151,10 +154,8 @@ class RecordedFormatIT {
     readAndWrite(level);
   }
 
-  @Tag("slow")
-  @ParameterizedTest
-  @ValueSource(
-      ints = {
+  static IntStream unreleasedVersions() {
+    return IntStream.of(
         1,
         ClusterVersions.DATABASES,
         ClusterVersions.INVERTED_INDEXES,
@@ -166,8 +167,24 @@ class RecordedFormatIT {
         ClusterVersions.FAULT_ISOLATION,
         ClusterVersions.SPLITS,
         ClusterVersions.PARTITIONS,
-        ClusterVersions.INTENT_BATCHES
-      })
+        ClusterVersions.INTENT_BATCHES);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("unreleasedVersions")
+  void dataOfAnotherVersionIsRead(int level) throws IOException {
+    unpack(level);
+    try (EmbeddedCluster cluster = cluster()) {
+      readFirstLevel(cluster);
+      finalizeUpgrade(cluster);
+      readLaterLevels(cluster, level, false);
+    }
+  }
+
+  @Tag("release")
+  @ParameterizedTest
+  @MethodSource("unreleasedVersions")
   void dataOfAnotherVersionIsReadAndWritten(int level) throws IOException {
     readAndWrite(level);
   }
@@ -175,156 +192,178 @@ class RecordedFormatIT {
   private void readAndWrite(int level) throws IOException {
     unpack(level);
     try (EmbeddedCluster cluster = cluster()) {
-      HalcyonClient client = cluster.client().withTimeout(PATIENCE);
-      assertThat(client.scan(Scan.prefix("key")).toList())
-          .extracting(Entry::text)
-          .containsExactlyElementsOf(
-              IntStream.range(0, KEYS)
-                  .filter(i -> i % 10 != 0)
-                  .mapToObj(i -> "second" + i)
-                  .toList());
-      assertThat(client.increment("counter", 1).value()).isEqualTo(43);
-
-      SqlClient sql = cluster.client().sql();
-      assertThat(sql.query("SELECT row_to_json(k)::text FROM kinds k ORDER BY id"))
-          .extracting(row -> row.getString(0))
-          .containsExactly(
-              "{\"id\":1,\"b\":true,\"i\":-7,\"l\":9223372036854775807,\"d\":0.5,\"n\":12.3400,\"t\":\"häß\","
-                  + "\"by\":\"\\\\x00ff\",\"u\":\"00000000-0000-0000-0000-000000000001\",\"da\":\"1999-12-31\","
-                  + "\"ts\":\"2024-01-02T03:04:05.000006\",\"tz\":\"2024-02-29T12:00:00+00:00\","
-                  + "\"iv\":\"1 mon 2 days 03:00:00\",\"j\":{\"k\": [1, null]},\"a\":[1,null,3],\"m\":\"sad\"}",
-              "{\"id\":2,\"b\":null,\"i\":null,\"l\":null,\"d\":null,\"n\":null,\"t\":null,\"by\":null,\"u\":null,"
-                  + "\"da\":null,\"ts\":null,\"tz\":null,\"iv\":null,\"j\":null,\"a\":null,\"m\":null}");
-      // Check the index, the view and the constraints.
-      assertThat(sql.query("SELECT count(*) FROM orders WHERE customer = 'c7' AND total > 0"))
-          .singleElement()
-          .satisfies(row -> assertThat(row.getLong(0)).isEqualTo(10));
-      assertThat(sql.query("SELECT customer FROM spenders ORDER BY 1 LIMIT 1"))
-          .singleElement()
-          .satisfies(row -> assertThat(row.getString(0)).isEqualTo("c0"));
-      sql.update("INSERT INTO orders (customer, total) VALUES ('c7', 1)");
-      assertThat(sql.query("SELECT max(id) FROM orders"))
-          .singleElement()
-          .satisfies(row -> assertThat(row.getLong(0)).isGreaterThan(100));
-      assertThatThrownBy(() -> cluster.client().sql().update("INSERT INTO kinds (id) VALUES (2)"))
-          .hasMessageContaining("duplicate key");
-      if (level < ClusterVersions.DATABASES) {
-        databasesWaitForTheirLevel(sql);
-      }
-      if (level < ClusterVersions.INVERTED_INDEXES) {
-        refusedUntilFinalized(sql, INVERTED.getFirst(), INVERTED.getLast());
-      }
-      if (level < ClusterVersions.OUT_OF_LINE_VALUES) {
-        refusedUntilFinalized(sql, OF_LEVEL_SIX.toArray(String[]::new));
-      }
-      if (level < ClusterVersions.DEFERRALS) {
-        refusedUntilFinalized(
-            sql, OF_LEVEL_SEVEN.stream().map(each -> MARKS + each).toArray(String[]::new));
-      }
-      if (level < ClusterVersions.VIEW_TRIGGERS) {
-        refusedUntilFinalized(sql, OF_LEVEL_EIGHT.toArray(String[]::new));
-      }
-      if (level < ClusterVersions.RANGES) {
-        refusedUntilFinalized(sql, OF_LEVEL_NINE.toArray(String[]::new));
-      }
-      if (level < ClusterVersions.OWNERS_PRIVILEGES) {
-        refusedUntilFinalized(sql, OF_LEVEL_TEN.toArray(String[]::new));
-      }
-      if (level < ClusterVersions.ROW_LOCK_MODES) {
-        refusedUntilFinalized(sql, OF_LEVEL_ELEVEN.toArray(String[]::new));
-      }
-      if (level < ClusterVersions.FAULT_ISOLATION) {
-        sql.update(GRANTS_BEFORE_LEVEL_TWELVE);
-      }
-      if (level < ClusterVersions.SPLITS) {
-        refusedUntilFinalized(sql, LOCAL_INDEX);
-      }
-      if (level < ClusterVersions.PARTITIONS) {
-        refusedUntilFinalized(sql, LevelFourteen.DEFINITIONS.toArray(String[]::new));
-      }
-      if (level < ClusterVersions.PLACEMENT) {
-        refusedUntilFinalized(sql, LevelFifteen.DEFINITIONS.toArray(String[]::new));
-        LevelFifteen.historyIsRefused(cluster);
-      }
+      readFirstLevel(cluster);
+      requireLaterFeaturesRefused(cluster, level);
       if (level < ClusterVersions.LOGICAL_REPLICATION) {
-        refusedUntilFinalized(sql, LevelSeventeen.DEFINITIONS.toArray(String[]::new));
         finalizeUpgrade(cluster);
-        sql = cluster.client().sql();
-        LevelSeventeen.write(sql);
       }
+      readLaterLevels(cluster, level, true);
+    }
+  }
+
+  private static void readFirstLevel(EmbeddedCluster cluster) {
+    HalcyonClient client = cluster.client().withTimeout(PATIENCE);
+    assertThat(client.scan(Scan.prefix("key")).toList())
+        .extracting(Entry::text)
+        .containsExactlyElementsOf(
+            IntStream.range(0, KEYS).filter(i -> i % 10 != 0).mapToObj(i -> "second" + i).toList());
+    assertThat(client.increment("counter", 1).value()).isEqualTo(43);
+
+    SqlClient sql = cluster.client().sql();
+    assertThat(sql.query("SELECT row_to_json(k)::text FROM kinds k ORDER BY id"))
+        .extracting(row -> row.getString(0))
+        .containsExactly(
+            "{\"id\":1,\"b\":true,\"i\":-7,\"l\":9223372036854775807,\"d\":0.5,\"n\":12.3400,\"t\":\"häß\","
+                + "\"by\":\"\\\\x00ff\",\"u\":\"00000000-0000-0000-0000-000000000001\",\"da\":\"1999-12-31\","
+                + "\"ts\":\"2024-01-02T03:04:05.000006\",\"tz\":\"2024-02-29T12:00:00+00:00\","
+                + "\"iv\":\"1 mon 2 days 03:00:00\",\"j\":{\"k\": [1, null]},\"a\":[1,null,3],\"m\":\"sad\"}",
+            "{\"id\":2,\"b\":null,\"i\":null,\"l\":null,\"d\":null,\"n\":null,\"t\":null,\"by\":null,\"u\":null,"
+                + "\"da\":null,\"ts\":null,\"tz\":null,\"iv\":null,\"j\":null,\"a\":null,\"m\":null}");
+    // Check the index, the view and the constraints.
+    assertThat(sql.query("SELECT count(*) FROM orders WHERE customer = 'c7' AND total > 0"))
+        .singleElement()
+        .satisfies(row -> assertThat(row.getLong(0)).isEqualTo(10));
+    assertThat(sql.query("SELECT customer FROM spenders ORDER BY 1 LIMIT 1"))
+        .singleElement()
+        .satisfies(row -> assertThat(row.getString(0)).isEqualTo("c0"));
+    sql.update("INSERT INTO orders (customer, total) VALUES ('c7', 1)");
+    assertThat(sql.query("SELECT max(id) FROM orders"))
+        .singleElement()
+        .satisfies(row -> assertThat(row.getLong(0)).isGreaterThan(100));
+    assertThatThrownBy(() -> cluster.client().sql().update("INSERT INTO kinds (id) VALUES (2)"))
+        .hasMessageContaining("duplicate key");
+  }
+
+  private static void requireLaterFeaturesRefused(EmbeddedCluster cluster, int level) {
+    SqlClient sql = cluster.client().sql();
+    if (level < ClusterVersions.DATABASES) {
+      databasesWaitForTheirLevel(sql);
+    }
+    if (level < ClusterVersions.INVERTED_INDEXES) {
+      refusedUntilFinalized(sql, INVERTED.getFirst(), INVERTED.getLast());
+    }
+    if (level < ClusterVersions.OUT_OF_LINE_VALUES) {
+      refusedUntilFinalized(sql, OF_LEVEL_SIX.toArray(String[]::new));
+    }
+    if (level < ClusterVersions.DEFERRALS) {
+      refusedUntilFinalized(
+          sql, OF_LEVEL_SEVEN.stream().map(each -> MARKS + each).toArray(String[]::new));
+    }
+    if (level < ClusterVersions.VIEW_TRIGGERS) {
+      refusedUntilFinalized(sql, OF_LEVEL_EIGHT.toArray(String[]::new));
+    }
+    if (level < ClusterVersions.RANGES) {
+      refusedUntilFinalized(sql, OF_LEVEL_NINE.toArray(String[]::new));
+    }
+    if (level < ClusterVersions.OWNERS_PRIVILEGES) {
+      refusedUntilFinalized(sql, OF_LEVEL_TEN.toArray(String[]::new));
+    }
+    if (level < ClusterVersions.ROW_LOCK_MODES) {
+      refusedUntilFinalized(sql, OF_LEVEL_ELEVEN.toArray(String[]::new));
+    }
+    if (level < ClusterVersions.FAULT_ISOLATION) {
+      sql.update(GRANTS_BEFORE_LEVEL_TWELVE);
+    }
+    if (level < ClusterVersions.SPLITS) {
+      refusedUntilFinalized(sql, LOCAL_INDEX);
+    }
+    if (level < ClusterVersions.PARTITIONS) {
+      refusedUntilFinalized(sql, LevelFourteen.DEFINITIONS.toArray(String[]::new));
+    }
+    if (level < ClusterVersions.PLACEMENT) {
+      refusedUntilFinalized(sql, LevelFifteen.DEFINITIONS.toArray(String[]::new));
+      LevelFifteen.historyIsRefused(cluster);
+    }
+    if (level < ClusterVersions.LOGICAL_REPLICATION) {
+      refusedUntilFinalized(sql, LevelSeventeen.DEFINITIONS.toArray(String[]::new));
+    }
+  }
+
+  /// Reads what each cluster version has added to the archive.
+  ///
+  /// @param completes whether to write and read the data of later versions too
+  private static void readLaterLevels(EmbeddedCluster cluster, int level, boolean completes) {
+    SqlClient sql = cluster.client().sql();
+    // Writes a version's data if the archive lacks it, and returns whether it is there.
+    BiPredicate<Integer, Runnable> has =
+        (version, write) -> {
+          if (level < version && completes) {
+            write.run();
+          }
+          return level >= version || completes;
+        };
+    if (has.test(ClusterVersions.LOGICAL_REPLICATION, () -> LevelSeventeen.write(sql))) {
       LevelSeventeen.read(sql);
-      if (level < ClusterVersions.INTENT_BATCHES) {
-        LevelSixteen.write(sql);
-      }
+    }
+    if (has.test(ClusterVersions.INTENT_BATCHES, () -> LevelSixteen.write(sql))) {
       LevelSixteen.read(sql);
-      if (level < ClusterVersions.PARTITIONS) {
-        LevelFourteen.write(sql);
-      }
+    }
+    if (has.test(ClusterVersions.PARTITIONS, () -> LevelFourteen.write(sql))) {
       LevelFourteen.read(sql);
-      if (level < ClusterVersions.SPLITS) {
-        writeLevelThirteen(cluster);
-      }
+    }
+    if (has.test(ClusterVersions.SPLITS, () -> writeLevelThirteen(cluster))) {
       readLevelThirteen(cluster);
-      if (level < ClusterVersions.PLACEMENT) {
-        LevelFifteen.write(cluster);
-      } else {
-        LevelFifteen.readErasure(cluster);
-      }
+    }
+    if (level >= ClusterVersions.PLACEMENT) {
+      LevelFifteen.readErasure(cluster);
+    }
+    if (has.test(ClusterVersions.PLACEMENT, () -> LevelFifteen.write(cluster))) {
       LevelFifteen.read(cluster);
-      if (level < ClusterVersions.FAULT_ISOLATION) {
-        writeLevelTwelve(sql);
-      }
+    }
+    if (has.test(ClusterVersions.FAULT_ISOLATION, () -> writeLevelTwelve(sql))) {
       readLevelTwelve(sql);
+    }
+    if (has.test(ClusterVersions.ROW_LOCK_MODES, () -> writeLevelEleven(sql))) {
       if (level < ClusterVersions.ROW_LOCK_MODES) {
-        writeLevelEleven(sql);
         writeLease(cluster.client());
       }
       readLease(cluster.client());
       readLevelEleven(sql);
-      if (level < ClusterVersions.OWNERS_PRIVILEGES) {
-        OF_LEVEL_TEN.forEach(sql::update);
-      }
+    }
+    if (has.test(ClusterVersions.OWNERS_PRIVILEGES, () -> OF_LEVEL_TEN.forEach(sql::update))) {
       readLevelTen(sql);
-      if (level < ClusterVersions.RANGES) {
-        OF_LEVEL_NINE.forEach(sql::update);
-      }
-      if (level < ClusterVersions.VIEW_TRIGGERS) {
-        OF_LEVEL_EIGHT.forEach(sql::update);
-      }
+    }
+    boolean hasNine = has.test(ClusterVersions.RANGES, () -> OF_LEVEL_NINE.forEach(sql::update));
+    boolean hasEight =
+        has.test(ClusterVersions.VIEW_TRIGGERS, () -> OF_LEVEL_EIGHT.forEach(sql::update));
+    if (hasNine) {
       readLevelNine(sql);
-      assertThat(
-              sql.query("INSERT INTO spenders VALUES ('x') RETURNING twice(sum)::text")
-                  .getFirst()
-                  .getString(0))
-          .isEqualTo("{5,5}");
-      sql.query("SELECT bt_index_check('documents_pkey')");
-      assertThat(sql.query("SELECT FROM documents WHERE j = '{\"a\": [1.50, true, null, \"s\"]}'"))
-          .hasSize(1);
-      if (level < ClusterVersions.DEFERRALS) {
-        writeLevelSeven(sql);
-      }
-      if (level < ClusterVersions.OUT_OF_LINE_VALUES) {
-        writeLevelSix(sql);
-      }
+    }
+    if (hasEight) {
+      readLevelEight(sql);
+    }
+    boolean hasSeven = has.test(ClusterVersions.DEFERRALS, () -> writeLevelSeven(sql));
+    boolean hasSix = has.test(ClusterVersions.OUT_OF_LINE_VALUES, () -> writeLevelSix(sql));
+    if (hasSeven) {
       readLevelSeven(sql);
-      if (level < ClusterVersions.INVERTED_INDEXES) {
-        INVERTED.forEach(sql::update);
-      }
+    }
+    boolean hasFive =
+        has.test(ClusterVersions.INVERTED_INDEXES, () -> INVERTED.forEach(sql::update));
+    if (hasSix) {
       readLevelSix(sql);
-      if (level < ClusterVersions.DATABASES) {
-        writeDatabase(sql);
-      }
+    }
+    if (hasFive) {
       sql.query("SELECT bt_index_check('terms')");
       assertThat(sql.query("CALL find(3, NULL)").getFirst().getLong(0)).isOne();
+    }
+    if (has.test(ClusterVersions.DATABASES, () -> writeDatabase(sql))) {
       assertThat(
-              cluster
-                  .client()
-                  .sql()
-                  .with(SHOP)
+              sql.with(SHOP)
                   .query("UPDATE t SET a = a RETURNING current_setting('lock_timeout') || a"))
           .extracting(row -> row.getString(0))
           .containsExactly("3sx!");
     }
+  }
+
+  private static void readLevelEight(SqlClient sql) {
+    assertThat(
+            sql.query("INSERT INTO spenders VALUES ('x') RETURNING twice(sum)::text")
+                .getFirst()
+                .getString(0))
+        .isEqualTo("{5,5}");
+    sql.query("SELECT bt_index_check('documents_pkey')");
+    assertThat(sql.query("SELECT FROM documents WHERE j = '{\"a\": [1.50, true, null, \"s\"]}'"))
+        .hasSize(1);
   }
 
   /// The last statement is large enough to be ingested, and leaves staged files in the logs.

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that the intents of a crashed router are resolved even if their keys are never read.
-@Tag("slow")
+@Tag("release")
 class AbandonedIntentsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final int KEYS = 2_500;

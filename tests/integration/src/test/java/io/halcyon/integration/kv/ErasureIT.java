@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /// Erases on three nodes, and searches their decompressed files.
 @HalcyonTest(nodes = 3, shards = 1)
-@Tag("slow")
+@Tag("release")
 class ErasureIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests that repeated scans of a table use the shards' scan cache and return the same results
 /// (docs/internals/mvcc-storage.md#scan-cache).
-@Tag("slow")
+@Tag("release")
 class RepeatedScansIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int ROWS = 20_000;

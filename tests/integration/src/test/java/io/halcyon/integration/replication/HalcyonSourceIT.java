@@ -8,10 +8,12 @@ import io.halcyon.client.SqlRow;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.SharedCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What a subscription makes of Halcyon's own changes. The subscriber is a second database.
+@Tag("smoke")
 class HalcyonSourceIT {
   @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
 

@@ -154,7 +154,7 @@ class ReplicationSlotsIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void aRouterThatIsCutOffContinuesOnlyTheStreamsThatWereNotTakenOver() throws SQLException {
     create("orphan");
     create("paused");

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// A parent goes while a child comes: whatever the isolations and the order, no orphan is left.
 @Timeout(120)
-@Tag("slow")
+@Tag("release")
 class ConcurrentForeignKeysIT {
   private static final List<String> ISOLATIONS =
       List.of("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED");

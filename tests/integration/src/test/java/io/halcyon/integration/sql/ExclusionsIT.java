@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Whatever the isolations and the order, no room is booked twice
 /// (docs/internals/sql-execution.md#constraints).
 @Timeout(180)
-@Tag("slow")
+@Tag("release")
 class ExclusionsIT {
   private static final List<String> ISOLATIONS =
       List.of("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED");

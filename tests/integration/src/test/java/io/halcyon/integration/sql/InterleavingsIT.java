@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// The build goes by what PostgreSQL has answered. `bench/differential.sh --interleavings` asks a
 /// running one about any seeds, and with `--record` writes its answers.
+@Tag("smoke")
 @Timeout(120)
 class InterleavingsIT {
   private static final Path RECORDED =

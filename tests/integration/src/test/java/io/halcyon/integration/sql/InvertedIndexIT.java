@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// `-Dhalcyon.inverted.rounds=N` runs more rounds, and `-Dhalcyon.seed=N` replays a run.
 @Timeout(600)
-@Tag("slow")
+@Tag("release")
 class InvertedIndexIT {
   private static final int ROWS = 3_000;
 

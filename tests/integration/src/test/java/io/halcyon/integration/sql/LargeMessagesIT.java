@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Statements of which routers and shards would have more to say than a message holds
 /// (docs/internals/admission-control.md#large-transactions).
-@Tag("slow")
+@Tag("release")
 class LargeMessagesIT {
   @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
 

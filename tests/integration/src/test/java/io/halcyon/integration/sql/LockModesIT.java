@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Which rows a statement locks, in which mode and for how long. All of it holds for PostgreSQL,
 /// which `-Dhalcyon.differential.postgres=PORT` asks instead.
 @Timeout(120)
-@Tag("slow")
+@Tag("release")
 class LockModesIT {
   private static final String RC = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
   private static final List<String> ISOLATIONS =

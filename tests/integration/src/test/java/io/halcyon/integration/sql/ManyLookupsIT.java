@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Tests batched lookups of many values in a non-unique index, on real shards.
 @Timeout(120)
-@Tag("slow")
+@Tag("release")
 class ManyLookupsIT {
   private static final String JOINED =
       "SELECT count(*) || ' ' || sum(o.total) FROM users u JOIN orders o ON o.user_id = u.id"

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// (docs/internals/two-phase-commit.md#contention).
 ///
 /// One node, because gates are lost when their shard gets another leader.
-@Tag("slow")
+@Tag("release")
 class ScansAmongWritersIT {
   /// Lets others come between a statement's snapshot and its commit.
   private static final String SLOWLY = "(select pg_sleep(0.2)::text) = ''";

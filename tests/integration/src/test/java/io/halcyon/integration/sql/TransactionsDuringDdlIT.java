@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// serialization failure (ADR 48).
 ///
 /// Uses one node, because metadata locks are lost when their shard's leader changes.
-@Tag("slow")
+@Tag("release")
 class TransactionsDuringDdlIT {
   private static final String LOST = "40001";
   private static final String LOCK_TIMEOUT = "55P03";

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// What triggers write is part of their statement's transaction, on whichever shards it is.
+@Tag("smoke")
 @Timeout(120)
 class TriggersIT {
   private static final List<String> ISOLATIONS =
@@ -76,7 +77,7 @@ class TriggersIT {
 
   @ParameterizedTest
   @MethodSource("isolations")
-  @Tag("slow")
+  @Tag("release")
   void noChangeIsLostOrBookedTwice(String ofOne, String ofOther) {
     for (String order : ORDERS) {
       for (String change : CHANGES) {
@@ -151,7 +152,7 @@ class TriggersIT {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("release")
   void triggersOfAViewLoseNoUpdate() {
     sql.update(
         """

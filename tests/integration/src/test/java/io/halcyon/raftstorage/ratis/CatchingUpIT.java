@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// purges, and failing or slow checkpoint fetches. Odd seeds use five voters and even seeds three.
 /// Afterwards every replica must catch up without a further write. `-Dhalcyon.seeds=N` runs more
 /// seeds, starting at `-Dhalcyon.seed`.
-@Tag("slow")
+@Tag("release")
 class CatchingUpIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int STEPS = 30;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Logs far below their bounds are purged once their shard is idle.
-@Tag("slow")
+@Tag("release")
 class IdleLogIT {
   private static final List<NodeId> VOTERS = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
   private static final long IDLE_BYTES_MAX = 200 * 1024;

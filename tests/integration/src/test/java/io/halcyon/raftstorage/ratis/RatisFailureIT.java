@@ -46,6 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// One replica's failures stay its own, and are told.
+@Tag("smoke")
 class RatisFailureIT {
   private static final NodeId NODE = new NodeId(1);
   private static final List<NodeId> ALONE = List.of(NODE);

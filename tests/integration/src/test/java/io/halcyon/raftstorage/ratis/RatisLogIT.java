@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The contract of the replicated log, kept by Ratis.
+@Tag("smoke")
 class RatisLogIT extends ReplicatedLogContract {
   @TempDir static Path shared;
   private static RatisNodes nodes;

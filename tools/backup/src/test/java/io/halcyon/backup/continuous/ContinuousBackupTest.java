@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("large")
+@Tag("slow")
 class ContinuousBackupTest implements ContinuousBackup.Listener {
   private static final Duration DAY = Duration.ofDays(1);
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A bucket's store with servers that fail, or that differ from Amazon's.
-@Tag("slow")
+@Tag("release")
 class BucketFaultsTest {
   private static final byte[] SMALL = {1, 2, 3};
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What every store does, with a directory and with an S3 server.
-@Tag("large")
+@Tag("slow")
 class StoreTest {
   @SuppressWarnings("NullAway.Init") // set before all tests
   private static S3Proxy server;

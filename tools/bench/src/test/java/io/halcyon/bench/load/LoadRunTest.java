@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("large")
+@Tag("slow")
 class LoadRunTest {
   private static final PrintStream SILENT = new PrintStream(OutputStream.nullOutputStream());
   private static final int RECORDS = 500;

@@ -22,7 +22,7 @@ import picocli.CommandLine;
 
 /// All tests share one small database and leave it consistent.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("release")
 class TpccTest {
   private static final Scale SCALE = Scale.of(2, Scale.SHRINK_MAX);
 

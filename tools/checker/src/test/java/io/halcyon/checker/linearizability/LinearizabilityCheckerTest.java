@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Each history is a sequence of `from..to` intervals on one key unless said otherwise.
-@Tag("large")
+@Tag("slow")
 class LinearizabilityCheckerTest {
   private static final LinearizabilityChecker CHECKER = new LinearizabilityChecker();
   private long process;

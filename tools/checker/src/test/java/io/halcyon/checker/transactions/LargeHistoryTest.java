@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The size that a chaos run of some minutes records, in the heap that tests have.
-@Tag("slow")
+@Tag("release")
 class LargeHistoryTest {
   private static final int TRANSACTIONS = 100_000;
 

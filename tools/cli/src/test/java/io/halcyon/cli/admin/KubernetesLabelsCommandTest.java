@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The command against a mock of Kubernetes' API server.
-@Tag("large")
+@Tag("slow")
 class KubernetesLabelsCommandTest {
   private static final Duration VALIDITY = Duration.ofDays(1);
   private static final String NODE =

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("large")
+@Tag("slow")
 class CertificateCommandTest {
   @TempDir private Path directory;
   private final ByteArrayOutputStream errors = new ByteArrayOutputStream();

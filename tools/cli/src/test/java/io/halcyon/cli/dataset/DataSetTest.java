@@ -8,7 +8,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("large")
+@Tag("slow")
 class DataSetTest {
   @Test
   void unicodeHasMoreThanAHundredThousandRecordsAndNoKeyTwice() {

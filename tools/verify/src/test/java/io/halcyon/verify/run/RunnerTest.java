@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs end at a number of operations here, so that nothing depends on time.
-@Tag("large")
+@Tag("slow")
 class RunnerTest {
   private static final HistoryChecker JUDGE = new HistoryChecker(256L << 20);
   private static final int OPERATIONS = 300;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Each workload, its clients interleaved by seed, finds the defects that it is there for and
 /// accuses no correct database.
-@Tag("large")
+@Tag("slow")
 class WorkloadsTest {
   private static final int CLIENTS = 5;
   private static final int STEPS = 120;

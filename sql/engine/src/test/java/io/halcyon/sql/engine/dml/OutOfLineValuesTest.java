@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests rows that are too large for a shard (docs/internals/mvcc-storage.md#large-values). Clients
 /// must see no difference, and no pieces may be orphaned.
-@Tag("large")
+@Tag("slow")
 class OutOfLineValuesTest {
   private static final int LARGE = 1_200_000;
   private static final int PIECE_BYTES = 512 << 10;

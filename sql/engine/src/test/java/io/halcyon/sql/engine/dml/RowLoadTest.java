@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Many rows of new tables and indexes are written beside their transaction, and belong to it.
-@Tag("large")
+@Tag("slow")
 class RowLoadTest {
   private static final int ROWS = 12_000;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Few rows among many are found by the shards: also in an order, to be locked, and by a
 /// transaction that has written to the table (docs/internals/sql-execution.md#ordered-scans).
-@Tag("large")
+@Tag("slow")
 class LongSearchesTest {
   private static final int ROWS = 20_000;
   private static final EngineRunner SQL = new EngineRunner();

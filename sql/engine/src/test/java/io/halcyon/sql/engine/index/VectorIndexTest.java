@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// What vector searches find and read, on seeded, uniformly distributed vectors.
 @Timeout(300)
-@Tag("large")
+@Tag("slow")
 class VectorIndexTest {
   private static final int ROWS = 5_400;
   private static final int QUERIES = 10;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Calls nest 500 deep on a virtual thread, and what is nested without end fails with 54001.
-@Tag("large")
+@Tag("slow")
 class CallDepthTest {
   private final SessionRunner sql = new SessionRunner();
 

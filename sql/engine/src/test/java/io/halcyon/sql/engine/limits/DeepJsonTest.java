@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// What is stored can be read, however deep it is; on a virtual thread, as sessions are.
-@Tag("large")
+@Tag("slow")
 class DeepJsonTest {
   private final SessionRunner session = new SessionRunner();
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Whatever a statement says, it is answered or refused with a reason: never with XX000.
-@Tag("large")
+@Tag("slow")
 class InternalErrorsTest {
   private static final Path CORPUS = Path.of("../syntax/src/test/resources/corpus");
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Flat lists may be long, and end where PostgreSQL's do.
-@Tag("large")
+@Tag("slow")
 class LongListsTest {
   private final SessionRunner session = new SessionRunner();
 

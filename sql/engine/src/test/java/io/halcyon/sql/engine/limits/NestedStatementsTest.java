@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Short statements in which each level uses the one below twice are answered or refused; to write
 /// them out would take the heap, or for ever. `@` stands for the level below.
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("large")
+@Tag("slow")
 class NestedStatementsTest {
   private static final int LEVELS = 40;
 

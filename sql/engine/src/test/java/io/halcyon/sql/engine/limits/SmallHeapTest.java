@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /// No statement ends its process for lack of heap: it is answered, or refused. The statements run
 /// in a JVM of their own, with the heap of a server that `halcyon cluster start` starts.
-@Tag("slow")
+@Tag("release")
 public class SmallHeapTest {
   private static final Pattern REPEATED = Pattern.compile("\\{\\{(.*)\\*(\\d+)}}");
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Statements that have hardly any memory answer as those that have enough.
-@Tag("large")
+@Tag("slow")
 class SpillTest {
   private static final int ROWS = 6_000;
   private static final long STATEMENT_BYTES = 64 << 10;

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Statistics of tables that are too large to be read in full.
-@Tag("large")
+@Tag("slow")
 class AnalyzeSampleTest {
   private static final EngineRunner SQL = new EngineRunner();
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Subqueries that look at the row around them, run for many of these at once or as joins, have the
 /// rows that they have when they are run for each. In the queries, `~` ends them: nothing, or what
 /// has no effect but on how they can be run.
-@Tag("large")
+@Tag("slow")
 class CorrelatedSubqueryTest {
   private static final String REMEMBERED = " offset (select 0)";
   private static final String ROW_BY_ROW = " offset 0 * random()::int";

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Joins by `<`, `OR` and `= ANY` answer as they do if every pair is tried, without trying them.
-@Tag("large")
+@Tag("slow")
 class JoinsWithoutEqualityTest {
   private static final EngineRunner SQL = new EngineRunner();
   private static final EngineRunner LARGE = new EngineRunner();

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which of a transaction's writes a pushed-down scan sees.
-@Tag("large")
+@Tag("slow")
 class OwnWritesPushdownTest {
   private static final SessionRunner SQL = new SessionRunner();
   private static final String TOTALS = "select count(*), sum(n) from t";

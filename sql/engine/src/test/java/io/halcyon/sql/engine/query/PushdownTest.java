@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What shards evaluate gives what the router would have given.
-@Tag("large")
+@Tag("slow")
 class PushdownTest {
   private static final EngineRunner SQL = new EngineRunner();
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /// Calls every function that there is, also those that only casts and operators are meant to call,
 /// with the most awkward values of its types. It may refuse them; it must not break, nor ask for
 /// more memory than there is, which would end its server.
-@Tag("large")
+@Tag("slow")
 class EveryFunctionTest {
   private static final int CALLS_FOR_EACH_ARGUMENT = 8;
 

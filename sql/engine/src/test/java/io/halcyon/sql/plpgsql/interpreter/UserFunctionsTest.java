@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Where functions and triggers end, and whose rights they have. What they answer is in the
 /// recorded sessions `routines` and `triggers`.
-@Tag("large")
+@Tag("slow")
 class UserFunctionsTest {
   private final SessionRunner session = new SessionRunner();
 

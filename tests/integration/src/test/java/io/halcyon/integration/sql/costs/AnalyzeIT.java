@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// `ANALYZE` of a table that real shards sample.
-@Tag("slow")
+@Tag("release")
 class AnalyzeIT {
   @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
 

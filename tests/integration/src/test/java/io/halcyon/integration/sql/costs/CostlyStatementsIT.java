@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests that statements that would compute for hours can be cancelled and do not starve other
 /// sessions.
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("slow")
+@Tag("release")
 class CostlyStatementsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int CORES = Runtime.getRuntime().availableProcessors();

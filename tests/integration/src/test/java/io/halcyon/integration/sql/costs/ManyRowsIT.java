@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /// Rows that are loaded beside transactions, and read by the shards themselves, on real shards.
-@Tag("slow")
+@Tag("release")
 class ManyRowsIT {
   private static final int ROWS = 30_000;
 

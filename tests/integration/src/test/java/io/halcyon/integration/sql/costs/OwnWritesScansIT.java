@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// Temporary copies of the tables give the expected answers, because their scans are never pushed
 /// down. In the statements, `$t` and `$u` stand for either pair of tables.
-@Tag("slow")
+@Tag("release")
 @ParameterizedClass(name = "{0} shards")
 @ValueSource(ints = {1, 3})
 @SuppressWarnings("NullAway.Init") // start() runs before the tests of each layout

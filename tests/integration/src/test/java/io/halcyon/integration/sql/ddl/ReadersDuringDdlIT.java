@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `CREATE INDEX CONCURRENTLY` and `COMMENT` neither wait for the readers of a table nor abort
 /// them. The reader is on another router than the DDL.
 @Timeout(120)
-@Tag("slow")
+@Tag("release")
 class ReadersDuringDdlIT {
   private static final String INDEX = "create index concurrently t_v on t (v)";
 

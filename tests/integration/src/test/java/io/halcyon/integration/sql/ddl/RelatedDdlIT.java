@@ -207,7 +207,7 @@ class RelatedDdlIT {
     run(first, "commit");
   }
 
-  @Tag("slow")
+  @Tag("release")
   @ParameterizedTest
   @ValueSource(strings = {"create table b ()", "update t set n = 2"})
   void oneSideOfADeadlockFails(String other) throws Exception {

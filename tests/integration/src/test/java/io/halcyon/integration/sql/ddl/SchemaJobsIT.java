@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 /// transaction lifetime, and survives the loss of its router (ADR 50).
 ///
 /// Uses one node, because metadata locks are lost when their shard's leader changes.
-@Tag("slow")
+@Tag("release")
 class SchemaJobsIT {
   private static final int ROWS = 30_000;
 

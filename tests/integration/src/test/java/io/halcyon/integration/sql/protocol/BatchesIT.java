@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /// What drivers send in the extended protocol without waiting for answers: batches, and statements
 /// with a limit on their rows (docs/internals/sql-execution.md#batches).
-@Tag("slow")
+@Tag("release")
 class BatchesIT {
   private static final int ROUNDS = 12;
 

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.util.PGobject;
 
 /// PostgreSQL's protocol where drivers differ, and from clients that are none.
+@Tag("smoke")
 class WireProtocolIT {
   private static final int DAMAGED_SESSIONS = 400;
   private static final int VALUES_OF_EACH_TYPE = 60;
@@ -264,7 +265,7 @@ class WireProtocolIT {
 
   /// Whatever bytes are taken for a value, it can be written as a text that means the same.
   @SeededTest(runs = 2)
-  @Tag("slow")
+  @Tag("release")
   void noBinaryValueBreaksAStatement(RandomGenerator random) throws IOException {
     short one = 1;
     Map<String, byte[]> sound = new TreeMap<>();
@@ -294,7 +295,7 @@ class WireProtocolIT {
   }
 
   @SeededTest(runs = 2)
-  @Tag("slow")
+  @Tag("release")
   void noDamagedMessageBreaksASession(RandomGenerator random) throws IOException {
     short one = 1;
     List<byte[]> messages =

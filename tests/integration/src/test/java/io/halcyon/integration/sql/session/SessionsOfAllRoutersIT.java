@@ -62,7 +62,7 @@ import org.postgresql.core.QueryExecutorBase;
 /// Tests listing, cancelling and terminating one router's sessions from another router
 /// (docs/internals/read-write-path.md#router-fan-out).
 @Timeout(300)
-@Tag("slow")
+@Tag("release")
 class SessionsOfAllRoutersIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int FAR_CONNECTIONS_MAX = 4;

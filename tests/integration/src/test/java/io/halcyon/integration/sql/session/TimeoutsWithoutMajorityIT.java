@@ -27,7 +27,7 @@ import org.postgresql.PGConnection;
 /// While no shard has a majority, timeouts and cancels still end statements, whatever these wait
 /// for: else a pool's connections would all hang for as long as a transaction may live.
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("slow")
+@Tag("release")
 class TimeoutsWithoutMajorityIT {
   private static final String TIMEOUT = "set statement_timeout = 200";
   private static final List<String> STATEMENTS =

@@ -41,7 +41,7 @@ import org.postgresql.PGConnection;
 
 /// Statements whose writes are more than the router may buffer, and whose rows are more than a
 /// statement may hold.
-@Tag("slow")
+@Tag("release")
 class LargeTransactionsIT {
   private static final String SETTINGS =
       """

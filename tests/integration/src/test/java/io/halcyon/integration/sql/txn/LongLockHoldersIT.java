@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// A transaction holds its locks for longer than the retry window and the retention of history.
 @Timeout(180)
-@Tag("slow")
+@Tag("release")
 class LongLockHoldersIT {
   private static final String NODE =
       "node:\n  replica:\n    retry-window: 10s\n    gc-window: 5s\n";

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Reads and loads that take longer than the gc window, and than a transaction with locks may.
-@Tag("slow")
+@Tag("release")
 class LongTransactionsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int WINDOW_SECONDS = 8;

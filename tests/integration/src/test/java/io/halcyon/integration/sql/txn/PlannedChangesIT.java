@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 /// Planned changes of a shard's leader abort no transaction.
 @Timeout(180)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("slow")
+@Tag("release")
 class PlannedChangesIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Raft over the peer transport: replication, elections, catching up, partitions.
-@Tag("slow")
+@Tag("release")
 class HalcyonRpcIT {
   @TempDir Path directory;
 
