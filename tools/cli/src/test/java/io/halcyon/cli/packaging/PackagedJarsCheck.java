@@ -62,7 +62,11 @@ class PackagedJarsCheck {
     try (Stream<Path> files = Files.list(PROGRAMS)) {
       programs = files.filter(file -> file.toString().endsWith(".jar")).sorted().toList();
     }
-    assertThat(programs).contains(PROGRAMS.resolve("0.1.0.jar"), PROGRAMS.resolve("0.2.0.jar"));
+    assertThat(programs)
+        .contains(
+            PROGRAMS.resolve("0.1.0.jar"),
+            PROGRAMS.resolve("0.2.0.jar"),
+            PROGRAMS.resolve("0.3.0.jar"));
     List<Path> clientFirst = classPath();
     try (EmbeddedCluster cluster =
         Halcyon.cluster(1).shards(1).tls().readyWithin(Duration.ofMinutes(2)).start()) {
