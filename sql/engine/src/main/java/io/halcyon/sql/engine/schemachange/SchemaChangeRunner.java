@@ -16,6 +16,7 @@ import io.halcyon.sql.ddl.DdlExecutor;
 import io.halcyon.sql.ddl.edit.DdlReadSet;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.engine.dml.RowLoad;
+import io.halcyon.sql.engine.transaction.DdlLocks;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.WriteAccess;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -59,12 +60,11 @@ public record SchemaChangeRunner(
     }
   }
 
-  /// Takes the metadata locks that the statement needs; see {@link
-  /// EngineTransaction#lockTablesExclusive}.
+  /// Takes the metadata locks that the statement needs; see {@link DdlLocks#lockTables}.
   void lockTablesExclusive(Collection<Integer> tables, Runnable beforeAttempt) {
     boolean onlyWriters =
         statement instanceof TableStatement.CreateIndex create && create.concurrently();
-    transaction.lockTablesExclusive(tables, onlyWriters, beforeAttempt);
+    transaction.ddlLocks().lockTables(tables, onlyWriters, transaction.timeout(), beforeAttempt);
   }
 
   /// Only a serializable transaction can advance its snapshot to see rows loaded outside it.

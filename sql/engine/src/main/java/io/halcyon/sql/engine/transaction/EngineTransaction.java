@@ -13,10 +13,8 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.store.AffectedTables;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogStore;
-import io.halcyon.sql.catalog.store.Footprint;
 import io.halcyon.sql.catalog.store.ObjectIds;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StatisticsStore;
@@ -28,7 +26,6 @@ import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.ExclusiveMetadataLocks;
 import io.halcyon.sql.engine.catalog.LayoutCache;
-import io.halcyon.sql.engine.catalog.SchemaChangeBarrier.WaitPolicy;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
 import io.halcyon.sql.engine.lock.ObjectLocks;
@@ -384,72 +381,9 @@ public final class EngineTransaction implements DdlTransaction {
         && !exclusiveLocks.holds(MetadataLocks.writerLocks(List.of(table)));
   }
 
-  /// Takes exclusive metadata locks on tables, waiting until no other transaction uses them, and
-  /// then advances the snapshot.
-  ///
-  /// @param onlyWriters whether readers may continue
-  /// @param beforeAttempt runs before each lock attempt
-  public void lockTablesExclusive(
-      Collection<Integer> ids, boolean onlyWriters, Runnable beforeAttempt) {
-    lockTablesExclusive(ids, onlyWriters, timeout(), beforeAttempt);
-  }
-
-  private void lockTablesExclusive(
-      Collection<Integer> ids,
-      boolean onlyWriters,
-      LockWaitTimeout timeout,
-      Runnable beforeAttempt) {
-    List<Integer> shared = sharedWithAncestors(ids);
-    List<Integer> wanted = onlyWriters ? writerLocks(shared) : shared;
-    if (!wanted.isEmpty() && !exclusiveLocks.holds(wanted)) {
-      // DDL that is ahead in the queue would wait for them.
-      storage.releaseSharedLocks(wanted);
-      var _ = ddlSerializer().lock(DdlSerializer.ofDefinitions(shared), timeout);
-      acquireExclusive(wanted, waitPolicy(timeout, beforeAttempt), timeout);
-    }
-  }
-
-  /// Statements reach a partition through its ancestors, and lock only the table that they name.
-  private List<Integer> sharedWithAncestors(Collection<Integer> ids) {
-    CatalogSnapshot seen = committed.snapshot();
-    return ids.stream()
-        .filter(id -> isShared(seen, id))
-        .flatMap(id -> seen.partitions().withAncestors(seen.table(id)).stream())
-        .map(TableDescriptor::id)
-        .distinct()
-        .toList();
-  }
-
-  /// DDL that backs off releases its other locks, because a table's user may be waiting for them.
-  private WaitPolicy waitPolicy(LockWaitTimeout timeout, Runnable beforeAttempt) {
-    return new WaitPolicy(
-        storage.hasLocked(),
-        hasSnapshotPerStatement(),
-        () -> {
-          var _ = ddlSerializer().lock(new Footprint(), timeout);
-          beforeAttempt.run();
-        },
-        () -> {
-          ddlSerializer().suspend();
-          storage.releaseSharedLocks();
-        });
-  }
-
-  /// Routers of older releases do not take the writers' lock.
-  private List<Integer> writerLocks(List<Integer> tables) {
-    return cluster.clusterVersion() >= CatalogVersionGate.INCREMENTAL
-        ? MetadataLocks.writerLocks(tables)
-        : tables;
-  }
-
-  /// Returns the metadata locks that must be held exclusively to commit the catalog changes.
-  private List<Integer> locksNeededToCommit(AffectedTables affected) {
-    List<Integer> wanted = new ArrayList<>(affected.forReaders());
-    wanted.addAll(
-        writerLocks(
-            Lists.filter(affected.tables(), table -> !affected.forReaders().contains(table))));
-    wanted.addAll(affected.accessIds());
-    return wanted;
+  /// Returns the part of the transaction that takes exclusive metadata locks.
+  public DdlLocks ddlLocks() {
+    return new DdlLocks(this, storage, exclusiveLocks);
   }
 
   /// Returns whether the transaction has requested row locks or exclusive metadata locks.
@@ -457,21 +391,9 @@ public final class EngineTransaction implements DdlTransaction {
     return storage.hasLocked() || exclusiveLocks.mayBeHeld();
   }
 
-  /// Blocks the writers of tables until the commit. Waits for only a second, and returns false if
-  /// the transaction then proceeds like any other writer.
-  ///
-  /// @param expected the expected duration of the transaction; the locks are released soon after it
+  /// See {@link DdlLocks#tryLockForRetry}.
   boolean tryLockTablesForRetry(List<Integer> tables, Duration expected) {
-    acquireExclusive(
-        writerLocks(sharedWithAncestors(tables)),
-        new WaitPolicy(true, false, () -> {}, () -> {}),
-        timeout());
-    if (exclusiveLocks.barrier().hasGivenUp()) {
-      exclusiveLocks.close();
-      return false;
-    }
-    exclusiveLocks.holdForRetry(expected);
-    return true;
+    return ddlLocks().tryLockForRetry(tables, expected);
   }
 
   /// Runs `LOCK TABLE` as a schema change that leaves the tables unchanged
@@ -480,7 +402,7 @@ public final class EngineTransaction implements DdlTransaction {
   /// fail.
   public void runLockTable(List<Integer> ids, boolean nowait) {
     explicitLocks = true;
-    lockTablesExclusive(ids, false, nowait ? timeout().noWait() : timeout(), () -> {});
+    ddlLocks().lockTables(ids, false, nowait ? timeout().noWait() : timeout(), () -> {});
     var _ = switchToLatestCatalog();
     beginDdl();
     long since = now();
@@ -491,11 +413,8 @@ public final class EngineTransaction implements DdlTransaction {
     catalogChanged();
   }
 
-  private void acquireExclusive(List<Integer> tables, WaitPolicy policy, LockWaitTimeout timeout) {
-    // Give up the lease and the shared locks, so that the transaction does not wait for itself.
-    storage.rereadCatalogVersion();
-    storage.releaseSharedLocks(tables);
-    exclusiveLocks.barrier().lockExclusive(tables, policy, timeout);
+  /// After a wait for exclusive locks, advances the snapshot past the commits that it waited for.
+  void catchUp() {
     advanceSnapshot();
     if (!ddlStarted) {
       var _ = switchToLatestCatalog();
@@ -519,10 +438,7 @@ public final class EngineTransaction implements DdlTransaction {
     storage.endSnapshot();
     var _ = ddlSerializer().lock(edit.footprint(), timeout());
     int level = cluster.clusterVersion();
-    AffectedTables affected = edit.affected(level);
-    List<Integer> needed = locksNeededToCommit(affected);
-    storage.releaseSharedLocks(needed);
-    exclusiveLocks.barrier().lockExclusive(needed, waitPolicy(timeout(), () -> {}), timeout());
+    ddlLocks().lockToCommit(edit.affected(level));
     Duration age = Duration.ofNanos(clock.monotonicNanos() - begunNanos);
     exclusiveLocks.barrier().fenceAndAwaitLeases(age);
     if (CatalogStore.lockVersion(storage) != committed.snapshot().version()) {

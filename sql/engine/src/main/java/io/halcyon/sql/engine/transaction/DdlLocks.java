@@ -1,0 +1,122 @@
+package io.halcyon.sql.engine.transaction;
+
+import static io.halcyon.sql.engine.transaction.SchemaBoundTransaction.isShared;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.AffectedTables;
+import io.halcyon.sql.catalog.store.Footprint;
+import io.halcyon.sql.engine.catalog.ExclusiveMetadataLocks;
+import io.halcyon.sql.engine.catalog.SchemaChangeBarrier.WaitPolicy;
+import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import io.halcyon.sql.engine.lock.MetadataLocks;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/// Decides which exclusive metadata locks a transaction takes, and how it waits for them
+/// (docs/internals/catalog-and-ddl.md#metadata-locks). Owned by the session's thread.
+public final class DdlLocks {
+  private final EngineTransaction transaction;
+  private final SchemaBoundTransaction storage;
+  private final ExclusiveMetadataLocks locks;
+
+  DdlLocks(
+      EngineTransaction transaction, SchemaBoundTransaction storage, ExclusiveMetadataLocks locks) {
+    this.transaction = transaction;
+    this.storage = storage;
+    this.locks = locks;
+  }
+
+  /// Locks tables, waiting until no other transaction uses them, and then advances the snapshot.
+  ///
+  /// @param onlyWriters whether readers may continue
+  /// @param beforeAttempt runs before each lock attempt
+  public void lockTables(
+      Collection<Integer> ids,
+      boolean onlyWriters,
+      LockWaitTimeout timeout,
+      Runnable beforeAttempt) {
+    List<Integer> shared = sharedWithAncestors(ids);
+    List<Integer> wanted = onlyWriters ? writerLocks(shared) : shared;
+    if (!wanted.isEmpty() && !locks.holds(wanted)) {
+      // DDL that is ahead in the queue would wait for them.
+      storage.releaseSharedLocks(wanted);
+      var _ = transaction.ddlSerializer().lock(DdlSerializer.ofDefinitions(shared), timeout);
+      acquire(wanted, waitPolicy(timeout, beforeAttempt), timeout);
+    }
+  }
+
+  /// Blocks the writers of tables until the commit. Waits for only a second, and returns false if
+  /// the transaction then proceeds like any other writer.
+  ///
+  /// @param expected the expected duration of the transaction; the locks are released soon after it
+  boolean tryLockForRetry(List<Integer> tables, Duration expected) {
+    acquire(
+        writerLocks(sharedWithAncestors(tables)),
+        new WaitPolicy(true, false, () -> {}, () -> {}),
+        transaction.timeout());
+    if (locks.barrier().hasGivenUp()) {
+      locks.close();
+      return false;
+    }
+    locks.holdForRetry(expected);
+    return true;
+  }
+
+  /// Takes the locks that the commit of the transaction's catalog changes needs.
+  void lockToCommit(AffectedTables affected) {
+    List<Integer> wanted = new ArrayList<>(affected.forReaders());
+    wanted.addAll(
+        writerLocks(
+            Lists.filter(affected.tables(), table -> !affected.forReaders().contains(table))));
+    wanted.addAll(affected.accessIds());
+    storage.releaseSharedLocks(wanted);
+    LockWaitTimeout timeout = transaction.timeout();
+    locks.barrier().lockExclusive(wanted, waitPolicy(timeout, () -> {}), timeout);
+  }
+
+  private void acquire(List<Integer> lockIds, WaitPolicy policy, LockWaitTimeout timeout) {
+    // Give up the lease and the shared locks, so that the transaction does not wait for itself.
+    storage.rereadCatalogVersion();
+    storage.releaseSharedLocks(lockIds);
+    locks.barrier().lockExclusive(lockIds, policy, timeout);
+    transaction.catchUp();
+  }
+
+  /// Statements reach a partition through its ancestors, and lock only the table that they name.
+  private List<Integer> sharedWithAncestors(Collection<Integer> ids) {
+    CatalogSnapshot seen = transaction.storedCatalog();
+    return ids.stream()
+        .filter(id -> isShared(seen, id))
+        .flatMap(id -> seen.partitions().withAncestors(seen.table(id)).stream())
+        .map(TableDescriptor::id)
+        .distinct()
+        .toList();
+  }
+
+  /// Routers of older releases do not take the writers' lock.
+  private List<Integer> writerLocks(List<Integer> tables) {
+    return transaction.engineStorage().clusterVersion() >= CatalogVersionGate.INCREMENTAL
+        ? MetadataLocks.writerLocks(tables)
+        : tables;
+  }
+
+  /// DDL that backs off releases its other locks, because a table's user may be waiting for them.
+  private WaitPolicy waitPolicy(LockWaitTimeout timeout, Runnable beforeAttempt) {
+    return new WaitPolicy(
+        storage.hasLocked(),
+        transaction.hasSnapshotPerStatement(),
+        () -> {
+          var _ = transaction.ddlSerializer().lock(new Footprint(), timeout);
+          beforeAttempt.run();
+        },
+        () -> {
+          transaction.ddlSerializer().suspend();
+          storage.releaseSharedLocks();
+        });
+  }
+}
