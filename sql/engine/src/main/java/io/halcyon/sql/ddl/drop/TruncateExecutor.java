@@ -82,6 +82,7 @@ public record TruncateExecutor(CatalogEditor editor) {
 
   private void restartSequences(TableDescriptor table) {
     for (SequenceDescriptor sequence : editor.snapshot().sequencesOf(table.id())) {
+      editor.transaction().lockSequenceExclusive(sequence.id());
       editor.transaction().edit().put(editor.withNewCounter(sequence, null));
     }
   }

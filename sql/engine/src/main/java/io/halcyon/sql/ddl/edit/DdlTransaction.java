@@ -20,6 +20,10 @@ public interface DdlTransaction extends CatalogTransaction {
 
   TableModifier tableModifier();
 
+  /// Keeps other transactions from taking or setting a sequence's values until this one ends, and
+  /// waits for those that have done so. Check the user's privileges first.
+  void lockSequenceExclusive(int id);
+
   /// Returns the session's temporary tables.
   Temporary temporary();
 

@@ -108,6 +108,7 @@ public final class SequenceDdlExecutor {
               SqlState.WRONG_OBJECT_TYPE,
               "\"%s\" is not a sequence".formatted(alter.name().last()));
     }
+    editor.privilegeChecker().requireOwner(sequence.id());
     SequenceDescriptor altered =
         withOwnedBy(withOptions(sequence, alter.options()), alter.options());
     if (altered.ownerTable() != sequence.ownerTable()
@@ -118,8 +119,9 @@ public final class SequenceDdlExecutor {
     return "ALTER SEQUENCE";
   }
 
-  /// Returns the sequence with the options applied.
+  /// Locks the sequence, and returns it with the options applied.
   public SequenceDescriptor withOptions(SequenceDescriptor sequence, List<Option> options) {
+    editor.transaction().lockSequenceExclusive(sequence.id());
     SqlType type = typeOf(options);
     SequenceDescriptor typed = type == null ? sequence : retyped(sequence, type);
     SequenceDescriptor changed = typed.giving(new SequenceOptions(typed.values()).values(options));

@@ -78,6 +78,9 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private long notAfter;
   private boolean commitAmbiguous;
 
+  // Locks that are held until the end, even while the DDL waits for a row.
+  private final List<MetadataLocks> strictLocks = new ArrayList<>();
+
   // This field and the next two are guarded by this. `fence` is the stored expiry; 0 if no fence is
   // stored.
   private final List<MetadataLocks> exclusiveLocks = new ArrayList<>();
@@ -144,21 +147,30 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     return lockedIds.contains(lockId) || lockedIds.contains(MetadataLocks.table(lockId));
   }
 
+  /// When a transaction that cannot back off stops waiting.
+  public enum WaitLimit {
+    /// It proceeds without the locks after a second.
+    ONE_SECOND,
+    /// It proceeds without the locks once it is in a deadlock.
+    DEADLOCK,
+    /// It never proceeds without the locks, nor releases them early. A deadlock fails one side.
+    STRICT
+  }
+
   /// How DDL waits for metadata locks.
   ///
   /// @param holdsRows whether the transaction may have locked rows
-  /// @param untilDeadlock whether DDL that cannot back off waits until it finds a deadlock, instead
-  ///   of for a second
   /// @param beforeAttempt runs before each attempt
   /// @param onBackOff releases whatever else the tables' users may be waiting for
   public record WaitPolicy(
-      boolean holdsRows, boolean untilDeadlock, Runnable beforeAttempt, Runnable onBackOff) {}
+      boolean holdsRows, WaitLimit limit, Runnable beforeAttempt, Runnable onBackOff) {}
 
   /// Locks tables exclusively until {@link #close}, waiting until no other transaction uses them.
   /// While it waits for a long transaction, it backs off and lets the others run most of the time.
   ///
   /// DDL that may hold a lock which those transactions need would wait forever. It therefore tries
-  /// once and then proceeds without the locks; one side will get a serialization failure.
+  /// once, up to its {@link WaitLimit}. If it proceeds without the locks, one side will get a
+  /// serialization failure.
   ///
   /// @param tables the tables' locks, or only their {@linkplain MetadataLocks#writerLocks writers'
   ///   locks}
@@ -185,6 +197,9 @@ public final class SchemaChangeBarrier implements AutoCloseable {
       lockWithBackoff(missing, once, waiting, policy, timeout);
       lockedIds.addAll(missing);
       tableUses.record(this, TableUses.Kind.CHANGES, lockedIds);
+      if (policy.limit() == WaitLimit.STRICT) {
+        tableUses.record(strictLocks.getLast(), TableUses.Kind.CHANGES, missing);
+      }
     } finally {
       tableUses.remove(missing);
     }
@@ -203,15 +218,19 @@ public final class SchemaChangeBarrier implements AutoCloseable {
       DeadlockWatch watch = timeout.watchForDeadlock();
       BooleanSupplier inTime = waitAtMost(span, waiting);
       BooleanSupplier keepWaiting =
-          once && policy.untilDeadlock()
+          once && policy.limit() != WaitLimit.ONE_SECOND
               ? () -> {
                 waiting.run();
+                if (policy.limit() == WaitLimit.STRICT) {
+                  watch.failIfDue();
+                  return true;
+                }
                 return !watch.isDue(DeadlockWatch.Remedy.PROCEED_WITHOUT_LOCK);
               }
               : () ->
                   inTime.getAsBoolean()
                       && !(watch.isExact() && watch.isDue(DeadlockWatch.Remedy.BACK_OFF));
-      boolean locked = tryLock(missing, keepWaiting);
+      boolean locked = tryLock(missing, policy.limit(), keepWaiting);
       if (locked || once) {
         gaveUp |= !locked;
         return;
@@ -231,7 +250,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     };
   }
 
-  private boolean tryLock(List<Integer> tables, BooleanSupplier keepWaiting) {
+  private boolean tryLock(List<Integer> tables, WaitLimit limit, BooleanSupplier keepWaiting) {
     MetadataLocks taken = new MetadataLocks(storage, LockStrength.UPDATE);
     // DDL that blocks only writers shares the table's lock like a reader, so that it still excludes
     // other DDL.
@@ -247,7 +266,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     } finally {
       if (all) {
         synchronized (this) {
-          exclusiveLocks.add(taken);
+          (limit == WaitLimit.STRICT ? strictLocks : exclusiveLocks).add(taken);
           sharedLocks.add(shared);
         }
       } else {
@@ -356,6 +375,8 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   public void close() {
     ended.countDown();
     releaseLocks();
+    strictLocks.forEach(tableUses::remove);
+    strictLocks.forEach(MetadataLocks::close);
     if (!commitAmbiguous) {
       removeFence();
     }

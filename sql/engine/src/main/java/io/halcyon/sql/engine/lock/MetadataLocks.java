@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 /// any time: they decide only who waits, and correctness never depends on them (docs/adr/0048).
 ///
 /// A table has two locks. All its users share the one with the table's id; its writers also share
-/// the {@linkplain #writerLocks writers' lock}.
+/// the {@linkplain #writerLocks writers' lock}. The users of a sequence share only the latter.
 ///
 /// Owned by one thread at a time.
 public final class MetadataLocks implements AutoCloseable {

@@ -28,7 +28,7 @@ public final class CatalogVersionCheck {
     if (storage.isLeaseUnconfirmed() && deferring) {
       due = true;
     } else if (storage.isLeaseUnconfirmed()) {
-      storage.rereadCatalogVersion();
+      storage.confirmLease();
       requireUnchanged();
     }
   }

@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.AffectedTables;
 import io.halcyon.sql.catalog.store.Footprint;
 import io.halcyon.sql.engine.catalog.ExclusiveMetadataLocks;
+import io.halcyon.sql.engine.catalog.SchemaChangeBarrier.WaitLimit;
 import io.halcyon.sql.engine.catalog.SchemaChangeBarrier.WaitPolicy;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
@@ -46,7 +47,19 @@ public final class DdlLocks {
       // DDL that is ahead in the queue would wait for them.
       storage.releaseSharedLocks(wanted);
       var _ = transaction.ddlSerializer().lock(DdlSerializer.ofDefinitions(shared), timeout);
-      acquire(wanted, waitPolicy(timeout, beforeAttempt), timeout);
+      acquire(wanted, waitPolicy(limitForTables(), timeout, beforeAttempt), timeout);
+    }
+  }
+
+  /// Blocks `nextval` and `setval`, and waits for the transactions that have called them. No commit
+  /// validates a sequence's values, so the wait is strict.
+  void lockSequence(int id) {
+    List<Integer> wanted = MetadataLocks.writerLocks(List.of(id));
+    if (transaction.storedCatalog().find(id) != null && !locks.holds(wanted)) {
+      LockWaitTimeout timeout = transaction.timeout();
+      var _ = transaction.ddlSerializer().lock(DdlSerializer.ofDefinitions(List.of(id)), timeout);
+      storage.releaseSharedLocks(wanted);
+      locks.barrier().lockExclusive(wanted, waitPolicy(WaitLimit.STRICT, timeout, () -> {}), timeout);
     }
   }
 
@@ -57,7 +70,7 @@ public final class DdlLocks {
   boolean tryLockForRetry(List<Integer> tables, Duration expected) {
     acquire(
         writerLocks(sharedWithAncestors(tables)),
-        new WaitPolicy(true, false, () -> {}, () -> {}),
+        new WaitPolicy(true, WaitLimit.ONE_SECOND, () -> {}, () -> {}),
         transaction.timeout());
     if (locks.barrier().hasGivenUp()) {
       locks.close();
@@ -76,7 +89,7 @@ public final class DdlLocks {
     wanted.addAll(affected.accessIds());
     storage.releaseSharedLocks(wanted);
     LockWaitTimeout timeout = transaction.timeout();
-    locks.barrier().lockExclusive(wanted, waitPolicy(timeout, () -> {}), timeout);
+    locks.barrier().lockExclusive(wanted, waitPolicy(limitForTables(), timeout, () -> {}), timeout);
   }
 
   private void acquire(List<Integer> lockIds, WaitPolicy policy, LockWaitTimeout timeout) {
@@ -105,11 +118,15 @@ public final class DdlLocks {
         : tables;
   }
 
+  private WaitLimit limitForTables() {
+    return transaction.hasSnapshotPerStatement() ? WaitLimit.DEADLOCK : WaitLimit.ONE_SECOND;
+  }
+
   /// DDL that backs off releases its other locks, because a table's user may be waiting for them.
-  private WaitPolicy waitPolicy(LockWaitTimeout timeout, Runnable beforeAttempt) {
+  private WaitPolicy waitPolicy(WaitLimit limit, LockWaitTimeout timeout, Runnable beforeAttempt) {
     return new WaitPolicy(
         storage.hasLocked(),
-        transaction.hasSnapshotPerStatement(),
+        limit,
         () -> {
           var _ = transaction.ddlSerializer().lock(new Footprint(), timeout);
           beforeAttempt.run();

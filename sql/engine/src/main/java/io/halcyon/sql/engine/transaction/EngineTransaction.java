@@ -75,8 +75,9 @@ public final class EngineTransaction implements DdlTransaction {
 
   private final ExclusiveMetadataLocks exclusiveLocks;
   private final CatalogVersionCheck catalogCheck;
-  // This field and the next two are created lazily; a query needs none.
+  // This field and the next three are created lazily; a query needs none.
   private @Nullable DdlSerializer ddlSerializer;
+  private @Nullable SequenceLocks sequenceLocks;
   private @Nullable TableModifier tableModifier;
   private @Nullable ShadowStorageLeases shadowStorage;
   private final List<Runnable> endActions = new ArrayList<>();
@@ -367,6 +368,23 @@ public final class EngineTransaction implements DdlTransaction {
   public boolean lockSharedForWrite(TableDescriptor table) {
     Set<Integer> reached = snapshot().reachedFrom(table.id());
     return lockTablesShared(reached, reached, false);
+  }
+
+  /// Takes a sequence's shared metadata lock, as {@link #lockTablesShared} does for a table. The
+  /// statement keeps its snapshot and its catalog.
+  ///
+  /// @return a catalog with the sequence's current definition
+  /// @throws io.halcyon.sql.error.SqlError 40001 if the sequence has been dropped meanwhile
+  public CatalogSnapshot lockSequenceShared(int id) {
+    if (sequenceLocks == null) {
+      sequenceLocks = new SequenceLocks(this, storage, exclusiveLocks, catalogs);
+    }
+    return sequenceLocks.lockShared(id);
+  }
+
+  @Override
+  public void lockSequenceExclusive(int id) {
+    ddlLocks().lockSequence(id);
   }
 
   public LockWaitTimeout timeout() {

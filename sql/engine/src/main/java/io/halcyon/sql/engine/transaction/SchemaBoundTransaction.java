@@ -151,6 +151,19 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   /// @throws io.halcyon.sql.error.SqlError 40001 if a table that the transaction has used has
   ///   changed
   void rereadCatalogVersion() {
+    readCatalogVersion();
+    replaceLeaseByLocks();
+  }
+
+  /// Like {@link #rereadCatalogVersion}, but keeps a lease that covers the snapshot.
+  void confirmLease() {
+    readCatalogVersion();
+    if (readUntil > catalogValidUntil()) {
+      replaceLeaseByLocks();
+    }
+  }
+
+  private void readCatalogVersion() {
     LayoutCache current = catalogs.apply(inner).inDatabase(database);
     if (current.snapshot().version() != latest.snapshot().version()) {
       for (int table : used) {
@@ -160,6 +173,9 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     }
     latest = current;
     readUntil = inner.readTimestamp();
+  }
+
+  private void replaceLeaseByLocks() {
     if (lease != null) {
       sharedLocks.acquireAvailable();
       leaveLease();
@@ -244,15 +260,8 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   /// @return whether it acquired locks, in which case DDL may have committed just before
   boolean lockTablesShared(
       Collection<Integer> tables, LockWaitTimeout timeout, boolean mayDeadlock) {
-    if (!sharedLocks.register(tables)) {
+    if (!registerSharedLocks(tables)) {
       return false;
-    }
-    if (lease != null) {
-      // Register before checking the clock, because the lease may be expiring right now.
-      lease.registerLocks(sharedLocks);
-      if (hasValidLease()) {
-        return false;
-      }
     }
     Runnable waiting = timeout.startWait();
     DeadlockWatch watch = timeout.watchForDeadlock();
@@ -265,6 +274,24 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
       inner.newSnapshot();
     });
     return true;
+  }
+
+  /// Records that the transaction needs shared metadata locks, and returns whether it must acquire
+  /// any now. Under a valid lease it need not.
+  boolean registerSharedLocks(Collection<Integer> lockIds) {
+    if (!sharedLocks.register(lockIds)) {
+      return false;
+    }
+    if (lease != null) {
+      // Register before checking the clock, because the lease may be expiring right now.
+      lease.registerLocks(sharedLocks);
+    }
+    return !hasValidLease();
+  }
+
+  /// See {@link SharedMetadataLocks#acquireAll}.
+  void acquireSharedLocks(Runnable waiting) {
+    sharedLocks.acquireAll(waiting);
   }
 
   void releaseSharedLocks() {
