@@ -575,9 +575,15 @@ public final class DistributedSessionServices extends CatalogServices
     return current;
   }
 
+  /// Waits for DDL on a sequence, and returns a catalog with its current definition.
+  private CatalogSnapshot lockSequence(long oid) {
+    CatalogSnapshot seen = view().snapshot();
+    return currentTransaction == null ? seen : currentTransaction.lockSequenceShared((int) oid);
+  }
+
   @Override
   public long[] nextValues(long oid, int count) {
-    CatalogSnapshot current = view().snapshot();
+    CatalogSnapshot current = lockSequence(oid);
     return sequences.next(
         current,
         oid,
@@ -627,7 +633,7 @@ public final class DistributedSessionServices extends CatalogServices
   @Override
   public void setValue(long oid, long value, boolean called) {
     inputs().preventReplay("it has called setval");
-    sequences.set(view().snapshot(), oid, new SequencePosition(value, called), privilegeChecker);
+    sequences.set(lockSequence(oid), oid, new SequencePosition(value, called), privilegeChecker);
   }
 
   @Override
