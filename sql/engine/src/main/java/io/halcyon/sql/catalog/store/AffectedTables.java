@@ -35,12 +35,7 @@ public record AffectedTables(
     List<DescriptorDiff> changes = DescriptorDiff.between(before, after);
     SortedSet<Integer> tables = redefinedBy(changes, before, after);
     SortedSet<Integer> forReaders =
-        redefinedBy(
-            Lists.filter(
-                changes,
-                each -> !ReadVersions.isReadCompatible(each.oldDescriptor(), each.newDescriptor())),
-            before,
-            after);
+        redefinedBy(Lists.filter(changes, AffectedTables::concernsReaders), before, after);
     Revocations revocations =
         new Revocations(before, after, Lists.map(changes, each -> each.latest().id()));
     Set<Access> lost = revocations.forDml();
@@ -54,6 +49,13 @@ public record AffectedTables(
     }
     return new AffectedTables(
         tables, forReaders, lost.stream().map(Access::id).distinct().toList());
+  }
+
+  /// A new table that is no partition concerns only the writers of the tables that it references.
+  private static boolean concernsReaders(DescriptorDiff change) {
+    return change.oldDescriptor() == null && change.latest() instanceof TableDescriptor created
+        ? created.partition() != null
+        : !ReadVersions.isReadCompatible(change.oldDescriptor(), change.newDescriptor());
   }
 
   /// Returns the ids of the tables whose definition some changes affect.

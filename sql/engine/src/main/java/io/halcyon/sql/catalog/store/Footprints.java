@@ -175,7 +175,8 @@ public final class Footprints {
         || (now instanceof TableDescriptor table
             && !table.partitioned()
             && table.partition() == null
-            && ReadVersions.isReadCompatible(old, now));
+            && old instanceof TableDescriptor was
+            && ReadVersions.addsOnlyIndexesAndComments(was, table));
   }
 
   private void addNames(@Nullable Descriptor old, @Nullable Descriptor now) {

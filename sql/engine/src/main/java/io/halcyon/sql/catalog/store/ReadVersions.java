@@ -4,9 +4,13 @@ import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableReplication;
+import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -15,8 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a transaction that has only read a table commit after a new index or comment on that table
-/// (docs/adr/0048). Every other change of a table also writes its *read version*, which such a
+/// Lets a transaction that has only read a table commit after a change that concerns only its
+/// writers (docs/adr/0048). Every other change of a table also writes its *read version*, which such a
 /// transaction validates instead of the descriptor.
 ///
 /// Keys: `table 1 | index 22 | table (4)`, with a catalog version (8). They are written at every
@@ -72,18 +76,43 @@ public final class ReadVersions {
     }
   }
 
-  /// Returns whether a table or type differs at most by new indexes or changed comments.
+  /// Returns whether a change of a table or type concerns only writers: it adds indexes, foreign
+  /// keys or triggers, validates constraints, or changes triggers, index names, comments or
+  /// publications.
   static boolean isReadCompatible(@Nullable Descriptor old, @Nullable Descriptor now) {
     if (old instanceof TableDescriptor was && now instanceof TableDescriptor is) {
-      List<IndexDescriptor> kept =
-          Lists.filter(is.indexes(), index -> index.number() < was.nextIndex());
-      return was.uncommented()
-          .unversioned()
-          .equals(is.withIndexes(kept, was.nextIndex()).uncommented().unversioned());
+      return Lists.map(is.foreignKeys(), ForeignKeyDescriptor::id)
+              .containsAll(Lists.map(was.foreignKeys(), ForeignKeyDescriptor::id))
+          && Lists.map(is.triggers(), TriggerDescriptor::id)
+              .containsAll(Lists.map(was.triggers(), TriggerDescriptor::id))
+          && addsOnlyIndexesAndComments(forReaders(was), forReaders(is));
     }
     return old instanceof UserDefinedType was
         && now instanceof UserDefinedType is
         && was.commented(null).equals(is.commented(null));
+  }
+
+  /// Returns whether a table differs at most by new indexes or changed comments.
+  static boolean addsOnlyIndexesAndComments(TableDescriptor was, TableDescriptor is) {
+    List<IndexDescriptor> kept =
+        Lists.filter(is.indexes(), index -> index.number() < was.nextIndex());
+    return was.uncommented()
+        .unversioned()
+        .equals(is.withIndexes(kept, was.nextIndex()).uncommented().unversioned());
+  }
+
+  /// Returns a table without the parts on which no query's result depends.
+  private static TableDescriptor forReaders(TableDescriptor table) {
+    TableDescriptor plain =
+        table
+            .withForeignKeys(List.of())
+            .withChecks(Lists.map(table.checks(), CheckDescriptor::valid))
+            .withIndexes(Lists.map(table.indexes(), index -> index.named("")), table.nextIndex())
+            .withReplication(TableReplication.DEFAULT);
+    for (TriggerDescriptor trigger : table.triggers()) {
+      plain = plain.replacing(trigger, null);
+    }
+    return plain;
   }
 
   private static byte[] key(int table) {

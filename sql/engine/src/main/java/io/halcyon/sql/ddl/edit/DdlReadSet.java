@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
@@ -46,6 +47,8 @@ public final class DdlReadSet {
     switch (statement) {
       case TableStatement.CreateIndex create ->
           read.table(create.table().name(), user::requireOwner);
+      case RoutineStatement.CreateTrigger create ->
+          read.table(create.table(), id -> user.require(Privilege.TRIGGER, id));
       case TableStatement.CreateTable create when create.partitionOf() != null ->
           read.parent(create.partitionOf().parent());
       case TableStatement.AlterTable alter
@@ -76,6 +79,27 @@ public final class DdlReadSet {
       }
     }
     return List.copyOf(read.ids);
+  }
+
+  /// Returns whether the tables may be read during the statement. PostgreSQL locks them in a mode
+  /// below `ACCESS EXCLUSIVE` then.
+  public static boolean allowsReaders(Statement statement) {
+    return statement instanceof TableStatement.CreateIndex
+        || statement instanceof RoutineStatement.CreateTrigger
+        || (statement instanceof TableStatement.AlterTable alter
+            && alter.kind() == ObjectKind.TABLE
+            && alter.actions().stream().allMatch(DdlReadSet::allowsReaders));
+  }
+
+  private static boolean allowsReaders(AlterAction action) {
+    return switch (action) {
+      case AlterAction.AddConstraint add -> add.constraint().body() instanceof Constraint.ForeignKey;
+      case AlterAction.Simple simple ->
+          simple.action().equals("VALIDATE CONSTRAINT") || simple.action().contains(" TRIGGER");
+      case AlterAction.ColumnChange change -> change.action().matches("RESET|SET( STATISTICS)?");
+      case AlterAction.Options _ -> true;
+      default -> false;
+    };
   }
 
   /// Returns the table whose rows the statement may need to backfill or validate, or null if there

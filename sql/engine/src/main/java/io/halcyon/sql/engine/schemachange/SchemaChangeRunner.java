@@ -2,7 +2,6 @@ package io.halcyon.sql.engine.schemachange;
 
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.sql.ast.Statement;
-import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.auth.check.Audit;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -62,8 +61,7 @@ public record SchemaChangeRunner(
 
   /// Takes the metadata locks that the statement needs; see {@link DdlLocks#lockTables}.
   void lockTablesExclusive(Collection<Integer> tables, Runnable beforeAttempt) {
-    boolean onlyWriters =
-        statement instanceof TableStatement.CreateIndex create && create.concurrently();
+    boolean onlyWriters = DdlReadSet.allowsReaders(statement);
     transaction.ddlLocks().lockTables(tables, onlyWriters, transaction.timeout(), beforeAttempt);
   }
 
