@@ -22,6 +22,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.expression.ScannedRelations;
+import io.halcyon.sql.engine.lock.TableLockMode;
 import io.halcyon.sql.engine.transaction.StatementStack;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -125,7 +126,7 @@ public record PreparedStatement(
   /// `LOCK TABLE`. In a weak mode it only takes the shared metadata locks that any statement takes.
   ///
   /// @param exclusive the ids of the tables to lock exclusively
-  public record OfLock(List<Integer> exclusive) implements BoundForm {}
+  public record OfLock(TableLockMode mode, List<Integer> exclusive) implements BoundForm {}
 
   public record OfDdl(Statement statement) implements BoundForm {}
 

@@ -25,6 +25,7 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.relation.Materializer;
+import io.halcyon.sql.engine.lock.TableLockMode;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -33,7 +34,6 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
 
 /// Binds a statement against one catalog version, and checks the user's privileges.
@@ -192,10 +192,8 @@ public final class StatementPreparer {
         dmlChecker.written());
   }
 
-  /// The modes that queries and DML take conflict only with DDL, which already waits for a table's
-  /// users. All other modes are equivalent: they block all users of the table.
   private PreparedStatement lock(DataStatement.Lock lock) {
-    boolean exclusive = !Set.of("ACCESS SHARE", "ROW SHARE", "ROW EXCLUSIVE").contains(lock.mode());
+    TableLockMode mode = TableLockMode.of(lock.mode());
     for (TableRef.Relation table : lock.tables()) {
       String name = QuotedName.joined(table.name().parts());
       var _ =
@@ -206,10 +204,23 @@ public final class StatementPreparer {
     }
     dmlChecker.require(List.of());
     List<Integer> closed =
-        exclusive
+        mode.isExclusive()
             ? lock.tables().stream().flatMap(each -> lockable(each).stream()).toList()
             : List.of();
-    return withoutRows(lock, List.of(), new PreparedStatement.OfLock(closed));
+    // Two statements that first shared the lock would wait for each other.
+    List<Integer> shared = mode.isExclusive() ? List.of() : dmlChecker.tables();
+    return new PreparedStatement(
+        lock,
+        declared,
+        transaction.snapshot(),
+        PreparedStatement.BindingKey.of(context),
+        List.of(),
+        List.of(),
+        false,
+        new PreparedStatement.OfLock(mode, closed),
+        dmlChecker.uses(),
+        shared,
+        mode == TableLockMode.WRITE ? shared : List.of());
   }
 
   private List<Integer> lockable(TableRef.Relation named) {
@@ -257,6 +268,6 @@ public final class StatementPreparer {
         meaning,
         dmlChecker.uses(),
         dmlChecker.tables(),
-        meaning instanceof PreparedStatement.OfLock ? dmlChecker.tables() : dmlChecker.written());
+        dmlChecker.written());
   }
 }

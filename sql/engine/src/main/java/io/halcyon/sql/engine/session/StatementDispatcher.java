@@ -13,6 +13,7 @@ import io.halcyon.sql.engine.dml.MaterializeRunner;
 import io.halcyon.sql.engine.dml.WriteStrategy;
 import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
+import io.halcyon.sql.engine.prepare.StatementPreparer;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.HalloweenProtection;
@@ -110,6 +111,23 @@ record StatementDispatcher(
           .confinedTo(transaction.snapshot().owner(view).name(), sessionContext, work);
     } finally {
       var _ = session.withServices(sessionContext, transaction);
+    }
+  }
+
+  /// Runs `LOCK TABLE` in an exclusive mode. DDL that it waits for may give the names to other
+  /// tables, so it binds them again.
+  private static void lockExclusive(
+      PreparedStatement statement, EngineTransaction transaction, SessionContext context) {
+    WriteAccess.require(transaction.mode(), "LOCK TABLE");
+    PreparedStatement.BoundForm locked = null;
+    PreparedStatement.BoundForm wanted = statement.bound();
+    while (!wanted.equals(locked) && wanted instanceof PreparedStatement.OfLock lock) {
+      transaction.runLockTable(lock.exclusive(), lock.mode(), statement.nowait());
+      locked = lock;
+      wanted =
+          new StatementPreparer(List.of(), context, transaction)
+              .prepare(statement.statement())
+              .bound();
     }
   }
 
@@ -219,10 +237,9 @@ record StatementDispatcher(
           throw new SqlError(
               SqlState.NO_ACTIVE_SQL_TRANSACTION,
               "LOCK TABLE can only be used in transaction blocks");
-      case PreparedStatement.OfLock(var exclusive) -> {
-        if (!exclusive.isEmpty()) {
-          WriteAccess.require(transaction.mode(), "LOCK TABLE");
-          transaction.runLockTable(exclusive, statement.nowait());
+      case PreparedStatement.OfLock lock -> {
+        if (lock.mode().isExclusive()) {
+          lockExclusive(statement, transaction, context);
         }
         yield Outcome.of("LOCK TABLE");
       }

@@ -44,8 +44,7 @@ public final class DdlLocks {
     List<Integer> shared = sharedWithAncestors(ids);
     List<Integer> wanted = onlyWriters ? writerLocks(shared) : shared;
     if (!wanted.isEmpty() && !locks.holds(wanted)) {
-      // DDL that is ahead in the queue would wait for them.
-      storage.releaseSharedLocks(wanted);
+      // The shared locks stay until other DDL is excluded, which would invalidate their tables' use.
       var _ = transaction.ddlSerializer().lock(DdlSerializer.ofDefinitions(shared), timeout);
       acquire(wanted, waitPolicy(limitForTables(), timeout, beforeAttempt), timeout);
     }

@@ -29,6 +29,7 @@ import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
 import io.halcyon.sql.engine.lock.ObjectLocks;
+import io.halcyon.sql.engine.lock.TableLockMode;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.fragment.Fragment;
@@ -414,14 +415,24 @@ public final class EngineTransaction implements DdlTransaction {
     return ddlLocks().tryLockForRetry(tables, expected);
   }
 
-  /// Runs `LOCK TABLE` as a schema change that leaves the tables unchanged
-  /// (docs/internals/catalog-and-ddl.md#metadata-locks). If the metadata locks are lost or
-  /// released, this transaction fails if another has written meanwhile; otherwise the later writers
-  /// fail.
-  public void runLockTable(List<Integer> ids, boolean nowait) {
+  /// Runs `LOCK TABLE` in an exclusive mode. A mode that blocks writers is a schema change that
+  /// leaves the tables unchanged (docs/internals/catalog-and-ddl.md#metadata-locks). If the
+  /// metadata locks are lost or released, this transaction fails if another has written meanwhile;
+  /// otherwise the later writers fail.
+  public void runLockTable(List<Integer> ids, TableLockMode lockMode, boolean nowait) {
     explicitLocks = true;
-    ddlLocks().lockTables(ids, false, nowait ? timeout().noWait() : timeout(), () -> {});
-    var _ = switchToLatestCatalog();
+    LockWaitTimeout limit = nowait ? timeout().noWait() : timeout();
+    if (lockMode == TableLockMode.BLOCK_DDL) {
+      var _ = ddlSerializer().lockUpFront(DdlSerializer.ofDefinitions(ids), limit);
+    } else {
+      ddlLocks().lockTables(ids, lockMode == TableLockMode.BLOCK_WRITERS, limit, () -> {});
+      var _ = switchToLatestCatalog();
+    }
+    // Revocations wait for these locks.
+    var _ = lockTablesShared(ids, List.of(), nowait);
+    if (lockMode == TableLockMode.BLOCK_DDL) {
+      return;
+    }
     beginDdl();
     long since = now();
     for (int id : Lists.filter(ids, each -> isShared(committed.snapshot(), each))) {
