@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TransactionsDuringDdlIT {
   private static final String LOST = "40001";
   private static final String LOCK_TIMEOUT = "55P03";
+  private static final String LOCK_ROW = "select from b where id = 1 for update";
 
   /// More rows than an index build handles inside a transaction.
   private static final int MANY = 6_000;
@@ -185,9 +186,9 @@ class TransactionsDuringDdlIT {
   }
 
   @Test
-  void ddlThatHoldsRowLocksCommitsAndTheOpenTransactionFails() throws SQLException {
+  void ddlInADeadlockCommitsAndTheOpenTransactionFails() throws SQLException {
     run(block, "begin; insert into a values (3, 1)");
-    run(changer, "begin; update b set v = 0 where id = 1; create unique index on a (v); commit");
+    DeadlockedDdl.commit(changer, "create unique index on a (v)", block, LOCK_ROW);
     assertFails(LOST, () -> run(block, "commit"));
     assertThat(ask(third, "select id from a where v = 1")).isEqualTo("1");
   }
@@ -195,9 +196,7 @@ class TransactionsDuringDdlIT {
   @Test
   void deletingAParentFailsIfAForeignKeyWasAddedConcurrently() throws SQLException {
     run(block, "begin isolation level repeatable read; delete from a where v = 1");
-    run(
-        changer,
-        "begin; update b set v = 0 where id = 1; create table c (a int references a); commit");
+    DeadlockedDdl.commit(changer, "create table c (a int references a)", block, LOCK_ROW);
     run(third, "set lock_timeout = 50");
     assertFails(LOCK_TIMEOUT, () -> run(third, "insert into c values (1)"));
     // Without this read, the delete could be serialized before the foreign key, and commit.
@@ -256,7 +255,7 @@ class TransactionsDuringDdlIT {
   void aTransactionWhoseDdlFailedDoesNotWaitForItsOwnMetadataLock() throws SQLException {
     run(block, "set lock_timeout = '10s'");
     run(block, "begin; select * from a; savepoint s");
-    run(changer, "begin; select * from b where id = 1 for update; alter table a add z int; commit");
+    DeadlockedDdl.commit(changer, "alter table a add z int", block, LOCK_ROW);
     assertFails(LOST, () -> run(block, "create index on a (v)"));
     run(block, "rollback to s");
 

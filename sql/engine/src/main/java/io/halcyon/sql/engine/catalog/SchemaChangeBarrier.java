@@ -161,9 +161,10 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   ///
   /// @param holdsRows whether the transaction may have locked rows
   /// @param beforeAttempt runs before each attempt
+  /// @param whileWaiting runs periodically
   /// @param onBackOff releases whatever else the tables' users may be waiting for
   public record WaitPolicy(
-      boolean holdsRows, WaitLimit limit, Runnable beforeAttempt, Runnable onBackOff) {}
+      boolean holdsRows, WaitLimit limit, Runnable beforeAttempt, Runnable whileWaiting, Runnable onBackOff) {}
 
   /// Locks tables exclusively until {@link #close}, waiting until no other transaction uses them.
   /// While it waits for a long transaction, it backs off and lets the others run most of the time.
@@ -193,6 +194,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
           () -> {
             timer.waiting();
             checkTimeout.run();
+            policy.whileWaiting().run();
           };
       lockWithBackoff(missing, once, waiting, policy, timeout);
       lockedIds.addAll(missing);

@@ -46,7 +46,7 @@ public final class DdlLocks {
     if (!wanted.isEmpty() && !locks.holds(wanted)) {
       // The shared locks stay until other DDL is excluded, which would invalidate their tables' use.
       var _ = transaction.ddlSerializer().lock(DdlSerializer.ofDefinitions(shared), timeout);
-      acquire(wanted, waitPolicy(limitForTables(), timeout, beforeAttempt), timeout);
+      acquire(wanted, waitPolicy(WaitLimit.DEADLOCK, timeout, beforeAttempt), timeout);
     }
   }
 
@@ -69,7 +69,7 @@ public final class DdlLocks {
   boolean tryLockForRetry(List<Integer> tables, Duration expected) {
     acquire(
         writerLocks(sharedWithAncestors(tables)),
-        new WaitPolicy(true, WaitLimit.ONE_SECOND, () -> {}, () -> {}),
+        new WaitPolicy(true, WaitLimit.ONE_SECOND, () -> {}, () -> {}, () -> {}),
         transaction.timeout());
     if (locks.barrier().hasGivenUp()) {
       locks.close();
@@ -88,7 +88,7 @@ public final class DdlLocks {
     wanted.addAll(affected.accessIds());
     storage.releaseSharedLocks(wanted);
     LockWaitTimeout timeout = transaction.timeout();
-    locks.barrier().lockExclusive(wanted, waitPolicy(limitForTables(), timeout, () -> {}), timeout);
+    locks.barrier().lockExclusive(wanted, waitPolicy(WaitLimit.DEADLOCK, timeout, () -> {}), timeout);
   }
 
   private void acquire(List<Integer> lockIds, WaitPolicy policy, LockWaitTimeout timeout) {
@@ -117,10 +117,6 @@ public final class DdlLocks {
         : tables;
   }
 
-  private WaitLimit limitForTables() {
-    return transaction.hasSnapshotPerStatement() ? WaitLimit.DEADLOCK : WaitLimit.ONE_SECOND;
-  }
-
   /// DDL that backs off releases its other locks, because a table's user may be waiting for them.
   private WaitPolicy waitPolicy(WaitLimit limit, LockWaitTimeout timeout, Runnable beforeAttempt) {
     return new WaitPolicy(
@@ -130,6 +126,7 @@ public final class DdlLocks {
           var _ = transaction.ddlSerializer().lock(new Footprint(), timeout);
           beforeAttempt.run();
         },
+        transaction::keepAlive,
         () -> {
           transaction.ddlSerializer().suspend();
           storage.releaseSharedLocks();

@@ -74,7 +74,7 @@ class PartitionsIT {
     }
   }
 
-  /// DDL that holds a row lock goes ahead without its metadata locks, so only validation is left.
+  /// DDL in a deadlock goes ahead without its metadata locks, so only validation is left.
   /// `DETACH` and `DROP` read no rows: unless a query does, the writer may be serialized before
   /// them.
   @ParameterizedTest
@@ -89,10 +89,13 @@ class PartitionsIT {
           job      | a | ALTER TABLE job DETACH PARTITION job_a; COMMIT; BEGIN; TABLE job_a
           job      | a | TABLE job_a; DROP TABLE job_a
           """)
-  void aWriterCannotCommitByTheOldBounds(String table, String queue, String ddl) {
+  void aWriterCannotCommitByTheOldBounds(String table, String queue, String ddl) throws Exception {
     two.ok("CREATE TABLE IF NOT EXISTS held AS SELECT 1 AS id");
     one.ok(BEGIN + "INSERT INTO %s VALUES (5, '%s')".formatted(table, queue));
-    two.ok("BEGIN; SELECT FROM held FOR UPDATE; " + ddl + "; COMMIT");
+    two.ok("BEGIN; SELECT FROM held FOR UPDATE");
+    CompletableFuture<String> waiting = one.startWaiting("SELECT id FROM held FOR UPDATE");
+    two.ok(ddl + "; COMMIT");
+    assertThat(waiting.get()).isEqualTo("1");
     assertThat(one.run("COMMIT")).isEqualTo("!40001");
     assertThat(two.run("SELECT count(*) FROM job WHERE id = 5")).isEqualTo("0");
   }

@@ -5,6 +5,7 @@ import static io.halcyon.testkit.Jdbc.rows;
 import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.integration.sql.DeadlockedDdl;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
@@ -168,7 +169,6 @@ class ReadersDuringDdlIT {
     failsWith("55P03", () -> run(ddl, "lock table t in " + wanted + " mode nowait"));
   }
 
-  /// DDL that holds a row lock stops waiting for metadata locks after a second.
   @ParameterizedTest
   @CsvSource({
     "revoke select on t from public, table t",
@@ -184,14 +184,12 @@ class ReadersDuringDdlIT {
         "grant all on other to " + role);
     run(reader, "set role " + role);
     run(reader, "begin isolation level read committed", "insert into other select id from t");
-    run(
+    run(ddl, "reset lock_timeout");
+    DeadlockedDdl.commit(
         ddl,
-        "reset lock_timeout",
-        "begin",
-        "select from other where id = 0 for update",
-        "comment on table t is 'a'",
-        change,
-        "commit");
+        "comment on table t is 'a'; " + change,
+        reader,
+        "select from other where id = 0 for update");
     pushReadersCommit();
 
     failsWith("40001", () -> run(reader, next));

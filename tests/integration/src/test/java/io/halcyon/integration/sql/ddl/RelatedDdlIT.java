@@ -6,6 +6,7 @@ import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.integration.sql.DeadlockedDdl;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -179,7 +180,6 @@ class RelatedDdlIT {
     assertThat(outcome.get()).isEqualTo(SUCCESS);
   }
 
-  /// DDL that holds a row lock stops waiting after a second, except at READ COMMITTED.
   @ParameterizedTest
   @CsvSource({
     "read committed, revoke #_group from #_user",
@@ -188,10 +188,10 @@ class RelatedDdlIT {
   })
   void aRevocationThatStopsWaitingFailsTheRolesCommit(String isolation, String revocation)
       throws SQLException {
-    send(observer, "insert into u values (1)");
+    send(observer, "insert into u values (1); grant all on u to public");
     send(first, "set role #_user");
     send(first, "begin isolation level " + isolation + "; insert into t values (2, 2)");
-    send(second, "begin; select from u for update; " + revocation + "; commit");
+    DeadlockedDdl.commit(second, revocation.replace("#", name), first, "select from u for update");
     // Without this read, the insert could be serialized before the revocation.
     assertThat(rows(observer, "select id from t")).containsExactly("1");
 
