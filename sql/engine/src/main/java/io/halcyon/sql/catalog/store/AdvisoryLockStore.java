@@ -4,6 +4,8 @@ import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.KeyType.Scalar;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// Keys: `table 1 | index 12 | space (4) | number (8)`, with `holder (8) | exclusive (1) | until
 /// (8)` for each holder. A holder's entry expires after its `until` timestamp.
 ///
+/// A lock's queue is `table 1 | index 18 | space (4) | number (8)`, with such an entry for each
+/// waiter, in order. It decides only who is next, so releases that do not know it exclude the same.
+///
 /// A session that has waited for a long time publishes the lock that it waits for: `table 1 | index
 /// 18 | process id (4)`, with `space (4) | number (8) | exclusive (1) | since (8)`. That record
 /// expires unless it is renewed.
@@ -30,9 +35,9 @@ public final class AdvisoryLockStore {
 
   private AdvisoryLockStore() {}
 
-  /// One holder of a lock.
+  /// One holder of a lock, or one waiter in its queue.
   ///
-  /// @param until the last timestamp at which it holds the lock
+  /// @param until the last timestamp at which it holds the lock, or its place
   public record Holder(long id, boolean exclusive, long until) {
     /// Returns a new id for a session: its process id, then random bits.
     public static long idFor(int processId) {
@@ -93,6 +98,34 @@ public final class AdvisoryLockStore {
     return unexpired(transaction.getValidated(key(space, number)), transaction);
   }
 
+  /// The holders of a lock, and its waiters in order.
+  public record State(List<Holder> holders, List<Holder> queue) {}
+
+  /// Returns the holders and waiters of a lock, which are read together.
+  ///
+  /// @param transaction serializable, if it relies on them at its commit
+  public static State state(StorageTransaction transaction, int space, long number) {
+    List<byte @Nullable []> values =
+        transaction.get(List.of(key(space, number), queueKey(space, number)));
+    return new State(
+        unexpired(values.getFirst(), transaction), unexpired(values.getLast(), transaction));
+  }
+
+  /// Waits for the other transactions that have locked a queue in order to change it.
+  public static void lockQueue(StorageTransaction transaction, int space, long number) {
+    var _ = transaction.lock(List.of(queueKey(space, number)), LockStrength.UPDATE, LockWait.WAIT);
+  }
+
+  /// @param life at least that of each entry
+  public static void writeQueue(
+      StorageTransaction transaction, int space, long number, List<Holder> queue, Duration life) {
+    if (queue.isEmpty()) {
+      transaction.delete(queueKey(space, number));
+    } else {
+      transaction.putWithTtl(queueKey(space, number), encode(queue), life);
+    }
+  }
+
   /// A lock with one of its holders.
   ///
   /// @param kind as for {@link #space}
@@ -138,17 +171,29 @@ public final class AdvisoryLockStore {
       StorageTransaction transaction, int space, long number, List<Holder> holders) {
     if (holders.isEmpty()) {
       transaction.delete(key(space, number));
-      return;
+    } else {
+      transaction.put(key(space, number), encode(holders));
     }
+  }
+
+  private static byte[] encode(List<Holder> holders) {
     ByteBuffer buffer = ByteBuffer.allocate(HOLDER_BYTES * holders.size());
     for (Holder holder : holders) {
       buffer.putLong(holder.id()).put((byte) (holder.exclusive() ? 1 : 0)).putLong(holder.until());
     }
-    transaction.put(key(space, number), buffer.array());
+    return buffer.array();
   }
 
   private static byte[] key(int space, long number) {
-    return CatalogIndex.ADVISORY_LOCKS
+    return key(CatalogIndex.ADVISORY_LOCKS, space, number);
+  }
+
+  private static byte[] queueKey(int space, long number) {
+    return key(CatalogIndex.ADVISORY_WAITS, space, number);
+  }
+
+  private static byte[] key(CatalogIndex index, int space, long number) {
+    return index
         .key()
         .appendInt4(space, KeyOrder.ASC_NULLS_LAST)
         .appendInt8(number, KeyOrder.ASC_NULLS_LAST)

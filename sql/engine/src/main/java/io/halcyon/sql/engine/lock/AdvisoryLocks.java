@@ -44,7 +44,6 @@ public final class AdvisoryLocks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AdvisoryLocks.class);
   private static final Duration LEASE_DURATION = Duration.ofSeconds(30);
   private static final long LEASE_TICKS = HlcTimestamp.packMillis(LEASE_DURATION.toMillis());
-  private static final long PAUSE_MILLIS_MAX = 100;
   private static final int TRIES = 50;
 
   private final Storage storage;
@@ -72,8 +71,6 @@ public final class AdvisoryLocks implements AutoCloseable {
   private final List<AdvisoryLock> acquiredSinceMark = new ArrayList<>();
   private boolean irreversible;
   private boolean reverted;
-  // The process ids of the sessions that blocked the last lock attempt.
-  private List<Integer> blockers = List.of();
 
   private record Name(int space, long number) {}
 
@@ -134,33 +131,75 @@ public final class AdvisoryLocks implements AutoCloseable {
     }
   }
 
-  /// Acquires a lock, waiting until no other session holds it in a conflicting mode.
+  /// Acquires a lock, waiting for the sessions that hold it or asked earlier in a conflicting mode.
   ///
   /// @param giveUp polled while waiting; may throw
   /// @return false if `giveUp` ended the wait
   /// @throws SqlError 40P01 if waiting would deadlock
   public boolean lock(AdvisoryLock lock, SessionServices session, BooleanSupplier giveUp) {
     Name name = name(lock);
-    Wait wanted = new Wait(name.space(), name.number(), !lock.shared(), clock.millis());
-    try (AdvisoryWait wait =
-            new AdvisoryWait(storage, session.sessions(), clock, session.processId(), wanted);
-        WaitTimer timer = storage.waitTimer()) {
-      for (long pause = 1;
-          !tryLock(lock, session.processId());
-          pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
-        if (giveUp.getAsBoolean()) {
-          return false;
-        }
-        timer.waiting(
-            new ClusterLocks.AdvisoryWait(lock.space(), lock.number(), lock.shared(), blockers));
-        wait.requireNoDeadlock();
-        pause(pause);
-      }
+    id = id == 0 ? Holder.idFor(session.processId()) : id;
+    AdvisoryRequest request = new AdvisoryRequest(name.space(), name.number(), id, !lock.shared());
+    if (tryLock(lock, request)) {
       return true;
+    }
+    if (giveUp.getAsBoolean()) {
+      return false;
+    }
+    boolean granted = false;
+    try {
+      granted = await(lock, request, session, giveUp);
+      return granted;
     } catch (SqlError e) {
       // A retry of the statement would cause the same deadlock.
       irreversible |= e.sqlState().equals(SqlState.DEADLOCK_DETECTED);
       throw e;
+    } finally {
+      if (!granted) {
+        leaveQueue(name, request);
+      }
+    }
+  }
+
+  private boolean await(
+      AdvisoryLock lock, AdvisoryRequest request, SessionServices session, BooleanSupplier giveUp) {
+    Name name = name(lock);
+    Wait wanted = new Wait(name.space(), name.number(), !lock.shared(), clock.millis());
+    DeadlockWatch watch = new DeadlockWatch(session, clock);
+    try (AdvisoryWait wait =
+            new AdvisoryWait(storage, session.sessions(), clock, session.processId(), wanted);
+        WaitTimer timer = storage.waitTimer()) {
+      request.startWaiting();
+      while (!tryLock(lock, request)) {
+        if (giveUp.getAsBoolean()) {
+          return false;
+        }
+        timer.waiting(
+            new ClusterLocks.AdvisoryWait(
+                lock.space(), lock.number(), lock.shared(), request.blockers()));
+        // A cycle that only the order of the queue closes needs no victim.
+        if (request.isBlockedOnlyByWaiters() && watch.isDue(DeadlockWatch.Remedy.SKIP_QUEUE)) {
+          request.skipQueue();
+        }
+        wait.requireNoDeadlock();
+        pause(request.nextPauseMillis());
+      }
+      return true;
+    }
+  }
+
+  private void leaveQueue(Name name, AdvisoryRequest request) {
+    try {
+      var _ =
+          transactWithRetries(
+              name,
+              transaction -> {
+                request.leaveQueue(transaction);
+                return true;
+              });
+    } catch (HalcyonException e) {
+      // The place will expire.
+      log.atDebug().addKeyValue("problem", e.getMessage()).log("a waiter's place was left behind");
     }
   }
 
@@ -178,12 +217,11 @@ public final class AdvisoryLocks implements AutoCloseable {
     return new Name(AdvisoryLockStore.space(database, lock.space()), lock.number());
   }
 
-  private synchronized boolean tryLock(AdvisoryLock lock, int processId) {
-    id = id == 0 ? Holder.idFor(processId) : id;
+  private synchronized boolean tryLock(AdvisoryLock lock, AdvisoryRequest request) {
     Name name = name(lock);
     HoldCounts known = held.get(name);
     boolean enough = known != null && (lock.shared() || known.isExclusive());
-    if (!enough && !take(name, !lock.shared())) {
+    if (!enough && !take(name, request)) {
       return false;
     }
     held.computeIfAbsent(name, _ -> new HoldCounts()).add(lock, 1);
@@ -195,28 +233,17 @@ public final class AdvisoryLocks implements AutoCloseable {
     return true;
   }
 
-  private boolean take(Name name, boolean exclusive) {
+  private boolean take(Name name, AdvisoryRequest request) {
     long requestedNanos = clock.monotonicNanos();
-    boolean taken =
-        updateHolders(
-            name,
-            (holders, until) -> {
-              blockers =
-                  holders.stream()
-                      .filter(holder -> holder.id() != id && (exclusive || holder.exclusive()))
-                      .map(Holder::processId)
-                      .toList();
-              boolean free = blockers.isEmpty();
-              if (free) {
-                holders.removeIf(holder -> holder.id() == id);
-                holders.add(new Holder(id, exclusive, until));
-              }
-              return free;
-            });
-    if (taken && !renewing) {
+    long until = transactWithRetries(name, transaction -> request.attempt(transaction, LEASE_TICKS));
+    if (until == 0) {
+      return false;
+    }
+    leaseExpiries.put(name, until);
+    if (!renewing) {
       renewedNanos = requestedNanos;
     }
-    return taken;
+    return true;
   }
 
   /// An update of a lock's list of holders.
@@ -228,7 +255,7 @@ public final class AdvisoryLocks implements AutoCloseable {
 
   private boolean updateHolders(Name name, HolderUpdate change) {
     OptionalLong term =
-        transactWithRetries(transaction -> {
+        transactWithRetries(name, transaction -> {
           List<Holder> holders =
               new ArrayList<>(AdvisoryLockStore.holders(transaction, name.space(), name.number()));
           long until = transaction.readTimestamp() + LEASE_TICKS;
@@ -242,10 +269,17 @@ public final class AdvisoryLocks implements AutoCloseable {
     return term.isPresent();
   }
 
-  private <R> R transactWithRetries(Function<StorageTransaction, R> work) {
+  /// A retry locks the queue, so that many sessions take turns instead of aborting each other.
+  private <R> R transactWithRetries(Name name, Function<StorageTransaction, R> work) {
     for (int attempt = 1; ; attempt++) {
+      boolean retry = attempt > 1;
       try {
-        return storage.transact(work);
+        return storage.transact(transaction -> {
+          if (retry) {
+            AdvisoryLockStore.lockQueue(transaction, name.space(), name.number());
+          }
+          return work.apply(transaction);
+        });
       } catch (HalcyonException e) {
         boolean conflicted =
             e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
