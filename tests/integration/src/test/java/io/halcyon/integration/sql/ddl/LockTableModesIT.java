@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The conflicts between the modes of `LOCK TABLE`.
 @Timeout(120)
-class LockTableIT {
+class LockTableModesIT {
   private static final String BEGIN = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
   private static final String APPEND = "INSERT INTO receipt SELECT max(n) + 1 FROM receipt";
   private static final List<String> MODES =
