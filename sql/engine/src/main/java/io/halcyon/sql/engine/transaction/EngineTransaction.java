@@ -94,6 +94,7 @@ public final class EngineTransaction implements DdlTransaction {
 
   private boolean restartable = true;
   private boolean explicitLocks;
+  private boolean ended;
 
   /// @param timeout supplies the current statement's lock timeout
   /// @param cluster the storage, for work outside this transaction
@@ -377,6 +378,10 @@ public final class EngineTransaction implements DdlTransaction {
   /// @return a catalog with the sequence's current definition
   /// @throws io.halcyon.sql.error.SqlError 40001 if the sequence has been dropped meanwhile
   public CatalogSnapshot lockSequenceShared(int id) {
+    // A portal without tables can outlive its transaction, and nothing would release its lock.
+    if (ended) {
+      return snapshot();
+    }
     if (sequenceLocks == null) {
       sequenceLocks = new SequenceLocks(this, storage, exclusiveLocks, catalogs);
     }
@@ -500,6 +505,7 @@ public final class EngineTransaction implements DdlTransaction {
 
   /// Ends the transaction, rolling it back unless it has committed.
   public void end() {
+    ended = true;
     if (shadowStorage != null) {
       shadowStorage.close();
     }
