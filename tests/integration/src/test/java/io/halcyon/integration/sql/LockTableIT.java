@@ -79,17 +79,26 @@ class LockTableIT {
     assertThat(sql.query("SELECT DISTINCT n FROM t")).hasSize(3);
   }
 
-  /// Except at READ COMMITTED, one that holds rows does not wait for long: the other might be
-  /// waiting for these.
+  /// In a deadlock, one that holds rows goes ahead without the lock. Terminating a third session
+  /// then ends the other's wait while the locker's transaction is open.
   @Test
-  void itLosesIfAnotherHasWrittenAllTheSame() {
+  void itLosesIfAnotherHasWrittenAllTheSame() throws Exception {
+    sql.update("CREATE TABLE second AS SELECT 1 AS a");
     try (SqlSession locker = sql.open();
-        SqlSession other = sql.open()) {
-      other.update("BEGIN ISOLATION LEVEL READ COMMITTED; " + NEXT);
-      locker.update("BEGIN; SELECT FROM other FOR UPDATE; LOCK t; " + NEXT);
+        JdbcSession other = new JdbcSession(CLUSTER.jdbcUrl("test"));
+        JdbcSession third = new JdbcSession(CLUSTER.jdbcUrl("test"))) {
+      String pid = third.run("SELECT pg_backend_pid()");
+      other.ok("BEGIN ISOLATION LEVEL READ COMMITTED; " + NEXT);
+      third.ok("BEGIN ISOLATION LEVEL READ COMMITTED; SELECT FROM second FOR UPDATE");
+      locker.update("BEGIN; SELECT FROM other FOR UPDATE");
+      var _ = third.startWaiting("SELECT FROM other FOR UPDATE");
+      Future<String> waiting = other.startWaiting("SELECT a FROM second FOR UPDATE");
+      locker.update("LOCK t; " + NEXT);
+      sql.query("SELECT pg_terminate_backend(" + pid + ")");
+      assertThat(waiting.get()).isEqualTo("1");
       // A replay cannot repeat this result.
       assertThat(locker.query("TABLE t")).hasSize(1);
-      other.update("COMMIT");
+      other.ok("COMMIT");
 
       failsWith("40001", () -> locker.update("COMMIT"));
     }
