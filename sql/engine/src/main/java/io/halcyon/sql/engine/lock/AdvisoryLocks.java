@@ -80,6 +80,7 @@ public final class AdvisoryLocks implements AutoCloseable {
     private int shared;
     private int exclusiveOfTransaction;
     private int sharedOfTransaction;
+    private boolean storedAsExclusive;
 
     private void add(AdvisoryLock lock, int count) {
       if (lock.ofTransaction()) {
@@ -224,7 +225,9 @@ public final class AdvisoryLocks implements AutoCloseable {
     if (!enough && !take(name, request)) {
       return false;
     }
-    held.computeIfAbsent(name, _ -> new HoldCounts()).add(lock, 1);
+    HoldCounts counts = held.computeIfAbsent(name, _ -> new HoldCounts());
+    counts.add(lock, 1);
+    counts.storedAsExclusive |= !lock.shared();
     (lock.ofTransaction() ? ofTransaction : acquiredSinceMark).add(lock);
     if (!renewing) {
       renewing = true;
@@ -301,7 +304,7 @@ public final class AdvisoryLocks implements AutoCloseable {
     }
     known.add(lock, -1);
     irreversible |= !acquiredSinceMark.remove(lock);
-    releaseIfFree(name, known);
+    releaseUnused(name, known);
     return true;
   }
 
@@ -328,7 +331,7 @@ public final class AdvisoryLocks implements AutoCloseable {
         .forEach((name, known) -> {
           known.exclusive = 0;
           known.shared = 0;
-          releaseIfFree(name, known);
+          releaseUnused(name, known);
         });
   }
 
@@ -370,29 +373,37 @@ public final class AdvisoryLocks implements AutoCloseable {
         AdvisoryLock lock = ofTransaction.removeLast();
         HoldCounts known = Objects.requireNonNull(held.get(name(lock)));
         known.add(lock, -1);
-        releaseIfFree(name(lock), known);
+        releaseUnused(name(lock), known);
       }
     }
   }
 
-  private void releaseIfFree(Name name, HoldCounts known) {
-    if (!known.isFree()) {
+  /// Releases a lock, or downgrades it if only shared holds are left.
+  private void releaseUnused(Name name, HoldCounts known) {
+    boolean free = known.isFree();
+    if (known.isExclusive() || !(free || known.storedAsExclusive)) {
       return;
     }
-    held.remove(name);
+    known.storedAsExclusive = false;
+    if (free) {
+      held.remove(name);
+    }
     try {
-      // While an ambiguous commit may still happen, the lock stays until its lease expires.
+      // While an ambiguous commit may still happen, the lock stays as it is.
       var _ =
           updateHolders(
               name,
               (holders, until) ->
                   until - LEASE_TICKS > ambiguousCommitUntil
-                      && holders.removeIf(holder -> holder.id() == id));
+                      && holders.removeIf(holder -> holder.id() == id)
+                      && (free || holders.add(new Holder(id, false, until))));
     } catch (HalcyonException e) {
       // The lock's lease will expire.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("an advisory lock was left behind");
     } finally {
-      leaseExpiries.remove(name);
+      if (free) {
+        leaseExpiries.remove(name);
+      }
     }
   }
 

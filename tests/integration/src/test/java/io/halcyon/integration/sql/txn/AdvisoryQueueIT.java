@@ -92,6 +92,18 @@ class AdvisoryQueueIT {
   }
 
   @Test
+  void aHolderThatKeepsOnlyItsSharedLockAdmitsSharedWaiters() throws Exception {
+    JdbcSession holder = holder(exclusive + ";" + shared);
+    JdbcSession reader = session();
+    CompletableFuture<String> reading = reader.startWaiting(shared);
+
+    holder.ok("SELECT pg_advisory_unlock(" + key + ")");
+
+    assertThat(reading.get()).isEqualTo("got");
+    assertThat(reader.run("SELECT pg_try_advisory_lock(" + key + ")")).isEqualTo("f");
+  }
+
+  @Test
   void aWaiterThatTimesOutOrIsCancelledLeavesTheQueue() throws Exception {
     JdbcSession holder = holder(shared);
     JdbcSession waiter = session();
