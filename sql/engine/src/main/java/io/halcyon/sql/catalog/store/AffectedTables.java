@@ -53,9 +53,10 @@ public record AffectedTables(
 
   /// A new table that is no partition concerns only the writers of the tables that it references.
   private static boolean concernsReaders(DescriptorDiff change) {
-    return change.oldDescriptor() == null && change.latest() instanceof TableDescriptor created
-        ? created.partition() != null
-        : !ReadVersions.isReadCompatible(change.oldDescriptor(), change.newDescriptor());
+    if (change.oldDescriptor() == null && change.latest() instanceof TableDescriptor created) {
+      return created.partition() != null;
+    }
+    return !ReadVersions.isReadCompatible(change.oldDescriptor(), change.newDescriptor());
   }
 
   /// Returns the ids of the tables whose definition some changes affect.

@@ -20,8 +20,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a transaction that has only read a table commit after a change that concerns only its
-/// writers (docs/adr/0048). Every other change of a table also writes its *read version*, which such a
-/// transaction validates instead of the descriptor.
+/// writers (docs/adr/0048). Every other change of a table also writes its *read version*, which
+/// such a transaction validates instead of the descriptor.
 ///
 /// Keys: `table 1 | index 22 | table (4)`, with a catalog version (8). They are written at every
 /// cluster version, because routers learn of a new one at different times; older releases never

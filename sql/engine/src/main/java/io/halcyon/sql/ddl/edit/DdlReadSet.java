@@ -93,7 +93,8 @@ public final class DdlReadSet {
 
   private static boolean allowsReaders(AlterAction action) {
     return switch (action) {
-      case AlterAction.AddConstraint add -> add.constraint().body() instanceof Constraint.ForeignKey;
+      case AlterAction.AddConstraint add ->
+          add.constraint().body() instanceof Constraint.ForeignKey;
       case AlterAction.Simple simple ->
           simple.action().equals("VALIDATE CONSTRAINT") || simple.action().contains(" TRIGGER");
       case AlterAction.ColumnChange change -> change.action().matches("RESET|SET( STATISTICS)?");

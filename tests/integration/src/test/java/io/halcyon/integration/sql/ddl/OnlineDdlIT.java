@@ -65,7 +65,8 @@ class OnlineDdlIT {
     user.ok(READ.replace("READ COMMITTED", isolation) + "; INSERT INTO log VALUES (1)");
 
     changer.ok("ALTER TABLE child VALIDATE CONSTRAINT positive");
-    changer.ok("ALTER TABLE child ADD CONSTRAINT fk FOREIGN KEY (parent) REFERENCES parent NOT VALID");
+    changer.ok(
+        "ALTER TABLE child ADD CONSTRAINT fk FOREIGN KEY (parent) REFERENCES parent NOT VALID");
     changer.ok("ALTER TABLE child VALIDATE CONSTRAINT fk");
     changer.ok("ALTER TABLE part ADD FOREIGN KEY (id) REFERENCES parent");
     changer.ok("CREATE TABLE other (parent int REFERENCES parent)");
