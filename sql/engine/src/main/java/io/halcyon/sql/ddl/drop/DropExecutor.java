@@ -228,12 +228,15 @@ public final class DropExecutor {
     }
     editor
         .cascadeEffects()
-        .runDrop(found.id(), found.schema(), () -> {
-          if (found instanceof SequenceDescriptor) {
-            editor.transaction().lockSequenceExclusive(found.id());
-          }
-          remove(found, drop.cascade(), droppedTogether);
-        });
+        .runDrop(
+            found.id(),
+            found.schema(),
+            () -> {
+              if (found instanceof SequenceDescriptor) {
+                editor.transaction().lockSequenceExclusive(found.id());
+              }
+              remove(found, drop.cascade(), droppedTogether);
+            });
   }
 
   /// Removes a relation with its partitions and owned sequences.

@@ -44,7 +44,8 @@ public final class DdlLocks {
     List<Integer> shared = sharedWithAncestors(ids);
     List<Integer> wanted = onlyWriters ? writerLocks(shared) : shared;
     if (!wanted.isEmpty() && !locks.holds(wanted)) {
-      // The shared locks stay until other DDL is excluded, which would invalidate their tables' use.
+      // The shared locks stay until other DDL is excluded, which would invalidate their tables'
+      // use.
       var _ = transaction.ddlSerializer().lock(DdlSerializer.ofDefinitions(shared), timeout);
       acquire(wanted, waitPolicy(WaitLimit.DEADLOCK, timeout, beforeAttempt), timeout);
     }
@@ -58,7 +59,9 @@ public final class DdlLocks {
       LockWaitTimeout timeout = transaction.timeout();
       var _ = transaction.ddlSerializer().lock(DdlSerializer.ofDefinitions(List.of(id)), timeout);
       storage.releaseSharedLocks(wanted);
-      locks.barrier().lockExclusive(wanted, waitPolicy(WaitLimit.STRICT, timeout, () -> {}), timeout);
+      locks
+          .barrier()
+          .lockExclusive(wanted, waitPolicy(WaitLimit.STRICT, timeout, () -> {}), timeout);
     }
   }
 
@@ -88,7 +91,9 @@ public final class DdlLocks {
     wanted.addAll(affected.accessIds());
     storage.releaseSharedLocks(wanted);
     LockWaitTimeout timeout = transaction.timeout();
-    locks.barrier().lockExclusive(wanted, waitPolicy(WaitLimit.DEADLOCK, timeout, () -> {}), timeout);
+    locks
+        .barrier()
+        .lockExclusive(wanted, waitPolicy(WaitLimit.DEADLOCK, timeout, () -> {}), timeout);
   }
 
   private void acquire(List<Integer> lockIds, WaitPolicy policy, LockWaitTimeout timeout) {

@@ -19,10 +19,11 @@ class SequenceCostsIT {
             new JdbcSession(
                 "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test")) {
       session.ok("CREATE SEQUENCE s; CREATE TABLE t (id int PRIMARY KEY)");
+      session.ok("PREPARE draw AS SELECT nextval('s')");
       // This returns once the router has a lease.
       var _ = costs.least(() -> session.ok("TABLE t"));
 
-      Costs.Cost cost = costs.measure(() -> session.ok("SELECT nextval('s')"));
+      Costs.Cost cost = costs.measure(() -> session.ok("EXECUTE draw"));
 
       assertThat(cost.calls()).hasSize(2);
     }
