@@ -164,7 +164,11 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   /// @param whileWaiting runs periodically
   /// @param onBackOff releases whatever else the tables' users may be waiting for
   public record WaitPolicy(
-      boolean holdsRows, WaitLimit limit, Runnable beforeAttempt, Runnable whileWaiting, Runnable onBackOff) {}
+      boolean holdsRows,
+      WaitLimit limit,
+      Runnable beforeAttempt,
+      Runnable whileWaiting,
+      Runnable onBackOff) {}
 
   /// Locks tables exclusively until {@link #close}, waiting until no other transaction uses them.
   /// While it waits for a long transaction, it backs off and lets the others run most of the time.

@@ -74,9 +74,8 @@ class PartitionsIT {
     }
   }
 
-  /// DDL in a deadlock goes ahead without its metadata locks, so only validation is left.
-  /// `DETACH` and `DROP` read no rows: unless a query does, the writer may be serialized before
-  /// them.
+  /// DDL in a deadlock goes ahead without its metadata locks, so only validation is left. `DETACH`
+  /// and `DROP` read no rows: unless a query does, the writer may be serialized before them.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
