@@ -238,7 +238,8 @@ public final class AdvisoryLocks implements AutoCloseable {
 
   private boolean take(Name name, AdvisoryRequest request) {
     long requestedNanos = clock.monotonicNanos();
-    long until = transactWithRetries(name, transaction -> request.attempt(transaction, LEASE_TICKS));
+    long until =
+        transactWithRetries(name, transaction -> request.attempt(transaction, LEASE_TICKS));
     if (until == 0) {
       return false;
     }
@@ -258,16 +259,19 @@ public final class AdvisoryLocks implements AutoCloseable {
 
   private boolean updateHolders(Name name, HolderUpdate change) {
     OptionalLong term =
-        transactWithRetries(name, transaction -> {
-          List<Holder> holders =
-              new ArrayList<>(AdvisoryLockStore.holders(transaction, name.space(), name.number()));
-          long until = transaction.readTimestamp() + LEASE_TICKS;
-          boolean changed = change.apply(holders, until);
-          if (changed) {
-            AdvisoryLockStore.write(transaction, name.space(), name.number(), holders);
-          }
-          return changed ? OptionalLong.of(until) : OptionalLong.empty();
-        });
+        transactWithRetries(
+            name,
+            transaction -> {
+              List<Holder> holders =
+                  new ArrayList<>(
+                      AdvisoryLockStore.holders(transaction, name.space(), name.number()));
+              long until = transaction.readTimestamp() + LEASE_TICKS;
+              boolean changed = change.apply(holders, until);
+              if (changed) {
+                AdvisoryLockStore.write(transaction, name.space(), name.number(), holders);
+              }
+              return changed ? OptionalLong.of(until) : OptionalLong.empty();
+            });
     term.ifPresent(until -> leaseExpiries.put(name, until));
     return term.isPresent();
   }

@@ -14,9 +14,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 
-/// Looks once a second for a deadlock through one wait for a metadata lock, or in an advisory lock's
-/// queue. No transaction of the waiter holds those locks, so only the wait-for graph of sessions shows such a cycle. Its edges are not
-/// read atomically, so a cycle counts by how often it has been seen. Owned by the session's thread.
+/// Looks once a second for a deadlock through one wait for a metadata lock, or in an advisory
+/// lock's queue. No transaction of the waiter holds those locks, so only the wait-for graph of
+/// sessions shows such a cycle. Its edges are not read atomically, so a cycle counts by how often
+/// it has been seen. Owned by the session's thread.
 public final class DeadlockWatch {
   /// After how many sightings a waiter acts. Those whose remedy costs least act first.
   public enum Remedy {
