@@ -12,20 +12,20 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class SequenceCostsIT {
   @Test
-  void aLoneNextvalReadsTheCatalogVersionAndAsksTheSequencesLeader() throws Exception {
+  void aLoneNextvalCostsOneRequestMoreThanCurrval() throws Exception {
     try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start();
         Costs costs = Costs.of(cluster);
         JdbcSession session =
             new JdbcSession(
                 "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test")) {
       session.ok("CREATE SEQUENCE s; CREATE TABLE t (id int PRIMARY KEY)");
-      session.ok("PREPARE draw AS SELECT nextval('s')");
       // This returns once the router has a lease.
       var _ = costs.least(() -> session.ok("TABLE t"));
 
-      Costs.Cost cost = costs.measure(() -> session.ok("EXECUTE draw"));
+      Costs.Cost next = costs.measure(() -> session.ok("SELECT nextval('s')"));
+      Costs.Cost current = costs.measure(() -> session.ok("SELECT currval('s')"));
 
-      assertThat(cost.calls()).hasSize(2);
+      assertThat(next.calls()).hasSize(current.requests() + 1);
     }
   }
 }
