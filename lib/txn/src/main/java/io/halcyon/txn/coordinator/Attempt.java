@@ -34,6 +34,8 @@ final class Attempt {
   private TxnRowCache rows = new TxnRowCache();
   // Covers all attempts, because locks survive a restart.
   private final Set<ShardId> lockShards = new LinkedHashSet<>();
+  // The keys that earlier attempts may have locked, whether or not the commit verifies them.
+  private final Set<Key> inheritedLocks = new LinkedHashSet<>();
   private final Set<Key> contended = new LinkedHashSet<>();
   // Written keys that certainly have no intent of this attempt and will never get one.
   private final Set<Key> withoutIntent = new HashSet<>();
@@ -156,6 +158,21 @@ final class Attempt {
 
   Set<ShardId> lockShards() {
     return lockShards;
+  }
+
+  /// Returns the keys on which this attempt or an earlier one may have a lock.
+  Set<Key> possiblyLockedKeys() {
+    Set<Key> keys = new LinkedHashSet<>(inheritedLocks);
+    locks.forEach((key, _) -> keys.add(key));
+    keys.addAll(reads.lockedKeys());
+    keys.addAll(speculative.keys());
+    return keys;
+  }
+
+  /// Records that all shards have been told to release the transaction's locks.
+  void onLocksReleased() {
+    lockShards.clear();
+    inheritedLocks.clear();
   }
 
   /// Returns whether an earlier attempt wrote `key` and failed, so that a read should lock the key.
@@ -388,6 +405,14 @@ final class Attempt {
   void restart(boolean replay) {
     if (!replay) {
       contended.addAll(writes.keys());
+    }
+    if (!lockShards.isEmpty()) {
+      locks.forEach((key, _) -> inheritedLocks.add(key));
+      inheritedLocks.addAll(reads.lockedKeys());
+      if (commitVariants > 0 && !preparing) {
+        // A rejected one-phase commit keeps the locks of its writes.
+        inheritedLocks.addAll(writes.keys());
+      }
     }
     if (replay && !preparing && !superseded) {
       locks.release(0);

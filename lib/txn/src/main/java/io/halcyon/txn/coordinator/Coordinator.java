@@ -511,9 +511,11 @@ public final class Coordinator {
         committing = null;
         if (attempt.superseded()) {
           context.releaseLocks(step);
-          attempt.lockShards().clear();
+          attempt.onLocksReleased();
         }
         attempt.restart(restart.replay());
+        // The next tick's heartbeat passes the inherited locks to the new attempt.
+        lastHeartbeatMillis = step.millis() - context.config().heartbeatMillis();
         context.returnResult(step, new TxnResult.Done());
       }
     }

@@ -138,7 +138,7 @@ final class CoordinatorContext {
             releaseLocks(
                 resolved,
                 released -> {
-                  attempt.lockShards().clear();
+                  attempt.onLocksReleased();
                   reportConflict(released, conflict);
                 }));
   }
@@ -234,8 +234,7 @@ final class CoordinatorContext {
   /// Adds the shards to which locks have moved with their tokens.
   void followMovedLocks() {
     if (routing.ringEpoch() != locksEpoch) {
-      attempt.locks().forEach((key, _) -> attempt.lockShards().add(routing.shardOf(key)));
-      attempt.speculative().keys().forEach(key -> attempt.lockShards().add(routing.shardOf(key)));
+      attempt.possiblyLockedKeys().forEach(key -> attempt.lockShards().add(routing.shardOf(key)));
       // A running command may still add locks that were granted before the move.
       locksEpoch = isBusy ? locksEpoch : routing.ringEpoch();
     }

@@ -232,7 +232,12 @@ final class Pusher {
     List<TxnRef> blockers = waiting.blockers().stream().map(Blocker::txn).toList();
     context.waitsFor(blockers);
     context.waitsOn(waiting.key());
-    heartbeatAnchor(step, self);
+    if (context.attempt().restarts() == 0) {
+      heartbeatAnchor(step, self);
+    } else {
+      // A cycle through an inherited lock is visible only once that lock names this attempt.
+      heartbeat(step, self);
+    }
     DeadlockCheck chase = new DeadlockCheck(self, waiting, then);
     for (TxnRef blocker : blockers) {
       chase.visit(step, blocker, self.id(), blocker);

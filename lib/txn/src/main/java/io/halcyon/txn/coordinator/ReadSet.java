@@ -91,6 +91,10 @@ final class ReadSet {
     return locks.get(key);
   }
 
+  Set<Key> lockedKeys() {
+    return locks.keySet();
+  }
+
   /// Returns how many keys are locked.
   int locks() {
     return locks.size();

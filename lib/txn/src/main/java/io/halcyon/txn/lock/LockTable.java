@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
 /// request, and later requests are younger, so no request starves.
 ///
 /// An owner is a coordinator's transaction across all its attempts, so a restart keeps its locks
-/// and queue positions. This class does not notify waiters; {@link #release} returns the keys whose
-/// waiters should retry.
+/// and queue positions. Each lock names one attempt, whose liveness and wait-for edges its waiters
+/// look up; a heartbeat [passes][#touch] it to the current attempt. This class does not notify
+/// waiters; {@link #release} returns the keys whose waiters should retry.
 ///
 /// | state of (owner, key) | input | next |
 /// |---|---|---|
@@ -48,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 /// | queued | `acquire` again | queued; the position's timeout restarts |
 /// | queued | `acquire` again, no conflicting holder or older waiter | holder |
 /// | queued | `expire`, no recent request or the deadline has passed | none |
+/// | holder | `touch` by a later attempt | holder, in that attempt's name |
 /// | holder | `expire`, no recent heartbeat or the deadline has passed | none |
 /// | holder, queued | `unlock` | holder in a weaker mode, or none |
 /// | any | `release` | none |
@@ -79,11 +81,15 @@ public final class LockTable {
     }
 
     void renew(TxnRef by, long nowMillis, long until) {
-      // A late duplicate from an earlier attempt must not let that attempt's release remove the
-      // lock.
-      txn = by.id().attempt() < txn.id().attempt() ? txn : by;
+      passTo(by);
       requestedMillis = nowMillis;
       deadlineMillis = until;
+    }
+
+    /// A late duplicate from an earlier attempt must not let that attempt's release remove the
+    /// lock.
+    void passTo(TxnRef attempt) {
+      txn = attempt.id().attempt() < txn.id().attempt() ? txn : attempt;
     }
   }
 
@@ -136,6 +142,8 @@ public final class LockTable {
     // The keys with a queue position or a deadline, which can expire while the owner is alive.
     private final Set<Key> timed = new LinkedHashSet<>();
     private long heartbeatMillis;
+    // No held lock names an earlier attempt, so most heartbeats need not visit the keys.
+    private int earliestAttempt = Integer.MAX_VALUE;
 
     OwnerLocks(long nowMillis) {
       heartbeatMillis = nowMillis;
@@ -195,7 +203,7 @@ public final class LockTable {
     if (held != null && mayQueue) {
       // The queued upgrade keeps this lock, so deadlock detection must follow the attempt that
       // waits.
-      held.renew(owner, held.requestedMillis, held.deadlineMillis);
+      held.passTo(owner);
     }
     if (waiting != null) {
       waiting.renew(owner, nowMillis, untilMillis);
@@ -214,6 +222,9 @@ public final class LockTable {
     OwnerLocks owned = byOwner.computeIfAbsent(owner, _ -> new OwnerLocks(nowMillis));
     owned.keys.add(key);
     Claim held = entry.holders.get(owner);
+    if (held != null) {
+      owned.earliestAttempt = Math.min(owned.earliestAttempt, held.txn.id().attempt());
+    }
     if (held == null || held.deadlineMillis != Long.MAX_VALUE || entry.waiting(owner) != null) {
       owned.timed.add(key);
     } else {
@@ -427,12 +438,24 @@ public final class LockTable {
     }
   }
 
-  /// Extends an owner's locks after a heartbeat. Its queue positions are not extended, because it
-  /// may have abandoned them.
-  public void touch(Owner owner, long nowMillis) {
+  /// Extends an owner's locks after a heartbeat, and passes those of its earlier attempts to `txn`.
+  /// An earlier attempt sends no heartbeats, so a waiter would see none of its wait-for edges and
+  /// finally abort it. Queue positions are left alone, because the owner may have abandoned them.
+  public void touch(TxnRef txn, long nowMillis) {
+    Owner owner = txn.id().owner();
     OwnerLocks owned = byOwner.get(owner);
-    if (owned != null) {
-      owned.heartbeatMillis = nowMillis;
+    if (owned == null) {
+      return;
+    }
+    owned.heartbeatMillis = nowMillis;
+    if (owned.earliestAttempt < txn.id().attempt()) {
+      owned.earliestAttempt = txn.id().attempt();
+      for (Key key : owned.keys) {
+        Claim held = Objects.requireNonNull(entries.get(key)).holders.get(owner);
+        if (held != null) {
+          held.passTo(txn);
+        }
+      }
     }
   }
 

@@ -314,7 +314,7 @@ public final class Participant {
       case Request.Release release -> release(step, call, release);
       case Request.Unlock unlock -> unlock(step, call, unlock);
       case Request.Touch touch -> {
-        locks.touch(touch.txn().id().owner(), step.millis());
+        locks.touch(touch.txn(), step.millis());
         yield step.reply(call, new Response.Done(), 0);
       }
     };

@@ -330,7 +330,8 @@ public sealed interface Request {
     }
   }
 
-  /// Extends a transaction's locks on a shard. It does not report the transaction's state, which
+  /// Extends a transaction's locks on a shard, and passes those of its earlier attempts to this
+  /// one, as a `Heartbeat` does at the anchor. It does not report the transaction's state, which
   /// only the anchor knows. Response: `Done`.
   record Touch(TxnRef txn) implements Request {}
 

@@ -113,7 +113,7 @@ final class TxnRecords {
     }
     heard.remove(txn.id());
     putHeartbeat(txn.id(), new LastHeartbeat(step.millis(), heartbeat.waitsFor(), step.millis()));
-    context.locks().touch(txn.id().owner(), step.millis());
+    context.locks().touch(txn, step.millis());
     return step.reply(call, new Response.Done(), 0);
   }
 

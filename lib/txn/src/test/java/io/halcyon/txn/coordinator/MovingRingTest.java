@@ -111,6 +111,18 @@ class MovingRingTest {
         .isEqualTo(SHARDS);
   }
 
+  @Test
+  void heartbeatsFollowAnInheritedLockToItsNewShard() {
+    List<Key> keys = List.of(Key.of("a"), MOVING);
+    say(new TxnCommand.Lock(keys, LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT));
+    List<Row> rows = keys.stream().map(key -> new Row(key, Version.ABSENT)).toList();
+    answer(new Response.Locked(5, rows, List.of(), List.of(), 7));
+    say(new TxnCommand.Restart());
+    version++;
+
+    assertThat(shardsAsked(txn.step(new Input.Tick(), 1_000))).isEqualTo(SHARDS);
+  }
+
   private TxnRef splitUnderACommit() {
     say(TestCommands.put("a", "x"));
     say(TestCommands.put("m", "y"));

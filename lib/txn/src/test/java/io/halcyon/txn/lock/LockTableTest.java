@@ -213,7 +213,7 @@ class LockTableTest {
     has(1, LockMode.EXCLUSIVE);
     has(2, LockMode.EXCLUSIVE);
     locks.acquire(txn(3), KEY, LockMode.EXCLUSIVE, true, 100, NEVER);
-    locks.touch(txn(1).id().owner(), 100);
+    locks.touch(txn(1), 100);
 
     assertThat(locks.expire(50, 50, 0)).containsExactly(KEY);
 
