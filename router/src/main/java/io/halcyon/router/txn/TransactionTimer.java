@@ -47,6 +47,7 @@ final class TransactionTimer {
           TxnCommand.SwapSnapshot _,
           TxnCommand.EndSnapshot _,
           TxnCommand.Advance _,
+          TxnCommand.VerifyLocks _,
           TxnCommand.Savepoint _,
           TxnCommand.RollbackTo _,
           TxnCommand.ReleaseSavepoint _,

@@ -310,7 +310,10 @@ final class TxnOracle {
   /// Checks that a validation starts at or before the timestamp at which a shard last confirmed the
   /// key.
   void validates(TxnDriver driver, Request.Refresh refresh) {
-    if (driver.committing() && driver.isolation() == Isolation.SERIALIZABLE) {
+    // A commit that has failed only looks for lost locks.
+    boolean onlyLocks =
+        refresh.upTo() == 0 && refresh.checks().stream().allMatch(Request.Check::keyOnly);
+    if (driver.committing() && driver.isolation() == Isolation.SERIALIZABLE && !onlyLocks) {
       check(
           driver.seen().stream().allMatch(seen -> seen.readAt() <= refresh.upTo()),
           "a commit's validation ends before its snapshot",

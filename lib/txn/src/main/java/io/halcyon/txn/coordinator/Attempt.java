@@ -63,6 +63,7 @@ final class Attempt {
   private boolean mayStillCommit;
   private @Nullable Conflict doom;
   private boolean superseded;
+  private boolean lockLost;
 
   Attempt(
       RequestId request,
@@ -280,6 +281,7 @@ final class Attempt {
     return patched == null
         ? !(command instanceof TxnCommand.Patch patch && writes.contains(patch.key()))
         : command instanceof TxnCommand.Commit
+            || command instanceof TxnCommand.VerifyLocks
             || command instanceof TxnCommand.Rollback
             || command instanceof TxnCommand.Restart;
   }
@@ -345,6 +347,13 @@ final class Attempt {
     return end == null ? null : writes.batches(end);
   }
 
+  /// Returns whether a key is written, and its write was prepared or is being prepared.
+  boolean isPrepareStarted(Key key) {
+    return preparing
+        && (!writes.hasSpilled() || (preparedBelow != null && key.compareTo(preparedBelow) < 0))
+        && writes.contains(key);
+  }
+
   /// Returns the keys that may have intents. For spilled writes see [#takePrepared].
   List<Key> possibleIntentKeys() {
     return preparing && !writes.hasSpilled()
@@ -390,6 +399,22 @@ final class Attempt {
     return doom;
   }
 
+  /// Records that a shard no longer has a lock that the session may rely on.
+  void onLockLost() {
+    lockLost = true;
+  }
+
+  boolean hasLostLocks() {
+    return lockLost || (doom != null && doom.kind().losesLocks());
+  }
+
+  /// Stops verifying the locks that are held now. A failed commit releases some of them, and lets
+  /// waiters take the others if it records an abort.
+  void stopVerifyingLocks() {
+    locks.forEach((key, _) -> inheritedLocks.add(key));
+    locks.clear();
+  }
+
   /// Records that another attempt of the request has committed.
   void supersede() {
     superseded = true;
@@ -407,17 +432,18 @@ final class Attempt {
       contended.addAll(writes.keys());
     }
     if (!lockShards.isEmpty()) {
-      locks.forEach((key, _) -> inheritedLocks.add(key));
       inheritedLocks.addAll(reads.lockedKeys());
       if (commitVariants > 0 && !preparing) {
         // A rejected one-phase commit keeps the locks of its writes.
         inheritedLocks.addAll(writes.keys());
       }
     }
-    if (replay && !preparing && !superseded) {
+    if (superseded) {
+      locks.clear();
+    } else if (replay) {
       locks.release(0);
     } else {
-      locks.clear();
+      stopVerifyingLocks();
     }
     number++;
     restarts++;
@@ -438,6 +464,7 @@ final class Attempt {
     commitVariants = 0;
     mayStillCommit = false;
     doom = null;
+    lockLost = false;
   }
 
   /// Groups writes by shard, each with the timestamp from which it is validated.

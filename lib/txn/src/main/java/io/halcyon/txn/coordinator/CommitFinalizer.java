@@ -6,6 +6,12 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
+import io.halcyon.txn.record.Write;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Finishes a {@link CommitTask}: returns the result to the session and cleans up intents and
@@ -14,15 +20,32 @@ import java.util.function.Consumer;
 /// Once a commit request has been sent, a duplicate may still be in flight. To give up after that,
 /// the coordinator must first record an abort at the anchor, and may learn that the commit
 /// succeeded instead.
+///
+/// A conflict may come before some locks are verified, and the cleanup releases them. They are
+/// therefore verified first, so that a replay cannot hide that one was lost.
 final class CommitFinalizer {
   private final CoordinatorContext context;
+  private final Refresher refresher;
   private final TxnCommand.Commit commit;
+  // The writes whose prepare or commit request has not succeeded, and so not verified their locks.
+  private final Set<List<Write>> unconfirmed = Collections.newSetFromMap(new IdentityHashMap<>(4));
   // Whether the response to a commit request was missed.
   private boolean responseMissed;
 
-  CommitFinalizer(CoordinatorContext context, TxnCommand.Commit commit) {
+  CommitFinalizer(CoordinatorContext context, Refresher refresher, TxnCommand.Commit commit) {
     this.context = context;
+    this.refresher = refresher;
     this.commit = commit;
+  }
+
+  /// Records writes that are sent as a prepare, or will be sent with the commit request.
+  void onWritesPending(List<Write> writes) {
+    unconfirmed.add(writes);
+  }
+
+  /// Records that pending writes were prepared, or replaced by their parts.
+  void onWritesSettled(List<Write> writes) {
+    unconfirmed.remove(writes);
   }
 
   /// Records that the response to a commit request will not be received.
@@ -116,6 +139,21 @@ final class CommitFinalizer {
 
   /// Fails the attempt with a conflict. The session may restart.
   void abandon(CoordinatorStep step, Conflict conflict) {
+    if (conflict.kind().losesLocks()) {
+      fail(step, conflict);
+      return;
+    }
+    context.requests().cancelCommand();
+    Set<Key> open = new HashSet<>();
+    unconfirmed.forEach(writes -> writes.forEach(write -> open.add(write.key())));
+    refresher.findLostLocks(
+        step,
+        key -> !open.contains(key) && context.attempt().isPrepareStarted(key),
+        next -> fail(next, conflict));
+  }
+
+  private void fail(CoordinatorStep step, Conflict conflict) {
+    context.attempt().stopVerifyingLocks();
     abort(step, PendingRequests.Scope.COMMAND, next -> context.failAttempt(next, conflict));
   }
 

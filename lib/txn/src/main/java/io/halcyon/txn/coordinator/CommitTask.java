@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// | decide, with the writes on the anchor's shard | `Ended` committed | return the result; resolve intents in the background |
 /// | no writes, verifying locks | `Done` from all | return the result |
 /// | any | `Changed`, `WriteConflict`, `LockLost`, deadlock | abandon |
+/// | abandon, no lock is known to be lost | | verify the locks first |
 /// | abandon, a commit may still happen | | record an abort at the anchor; the attempt fails |
 /// | abandon otherwise | | the attempt fails |
 /// | any | `Ended` aborted | the attempt fails |
@@ -70,7 +71,7 @@ final class CommitTask {
     this.refresher = refresher;
     this.commit = commit;
     this.checks = new CommitChecks(context, commit);
-    this.finalizer = new CommitFinalizer(context, commit);
+    this.finalizer = new CommitFinalizer(context, refresher, commit);
   }
 
   void start(CoordinatorStep step) {
@@ -298,6 +299,7 @@ final class CommitTask {
         context.attempt().lockShards().add(context.routing().shardOf(chunk.getFirst().key())));
     writesWithCommit = again ? List.of() : context.writesWithCommit(txn, chunks);
     context.attempt().markWithoutIntent(writesWithCommit);
+    finalizer.onWritesPending(writesWithCommit);
     List<List<Write>> prepared = new ArrayList<>(chunks);
     prepared.remove(writesWithCommit);
     if (!again && context.routing().storesBatches() && isLarge(prepared)) {
@@ -339,6 +341,7 @@ final class CommitTask {
 
   private void prepareOne(CoordinatorStep step, TxnRef txn, List<Write> chunk) {
     BatchedShards batched = context.attempt().batchedShards();
+    finalizer.onWritesPending(chunk);
     context
         .requests()
         .send(
@@ -374,6 +377,7 @@ final class CommitTask {
     if (parts.size() == 1) {
       return false;
     }
+    finalizer.onWritesSettled(chunk);
     pendingChunks += parts.size() - 1;
     parts.forEach(part -> prepareOne(step, txn, part));
     return true;
@@ -386,6 +390,7 @@ final class CommitTask {
     }
     if (response instanceof Response.Prepared prepared) {
       commitTimestamp = Math.max(commitTimestamp, prepared.at());
+      finalizer.onWritesSettled(chunk);
       pendingChunks--;
       proceed(step, txn);
     } else if (response instanceof Response.Waiting waiting) {

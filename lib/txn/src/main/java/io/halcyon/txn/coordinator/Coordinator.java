@@ -129,6 +129,9 @@ public final class Coordinator {
     if (wasBusy && !context.isBusy()) {
       lastCommandMillis = nowMillis; // waiting for a result does not count as idle
     }
+    if (!context.isBusy()) {
+      committing = null;
+    }
     return step.effects();
   }
 
@@ -242,10 +245,9 @@ public final class Coordinator {
   }
 
   /// Returns whether the transaction is known to hold its locks no longer, for another reason than
-  /// a failed commit.
+  /// a failed commit. A commit that fails has verified them, whatever its conflict.
   public boolean hasLostLocks() {
-    Conflict failure = context.attempt().failure();
-    return context.hasEnded() || (failure != null && failure.kind().losesLocks());
+    return context.hasEnded() || context.attempt().hasLostLocks();
   }
 
   /// Returns whether a commit is in progress.
@@ -302,7 +304,7 @@ public final class Coordinator {
   /// @param store may deliver a `Tick` between two appends
   /// @return the bytes of memory that all spilled writes still need
   public long spill(SpillStore store, SpillConfig config) {
-    return committing != null || context.hasEnded()
+    return committing != null || context.attempt().preparing() || context.hasEnded()
         ? 0
         : context.attempt().writes().spill(store, config);
   }
@@ -387,9 +389,7 @@ public final class Coordinator {
       return;
     }
     Conflict failure = context.attempt().failure();
-    boolean restartOrRollback =
-        command instanceof TxnCommand.Restart || command instanceof TxnCommand.Rollback;
-    if (failure != null && !restartOrRollback) {
+    if (failure != null && !mayFollowConflict(command)) {
       context.returnResult(step, new TxnResult.MustRestart(failure));
       return;
     }
@@ -401,6 +401,12 @@ public final class Coordinator {
     } else {
       execute(step, command);
     }
+  }
+
+  private static boolean mayFollowConflict(TxnCommand command) {
+    return command instanceof TxnCommand.Restart
+        || command instanceof TxnCommand.Rollback
+        || command instanceof TxnCommand.VerifyLocks;
   }
 
   /// Handles a rollback that a closing session sends while a command is in progress. That command
@@ -490,6 +496,9 @@ public final class Coordinator {
         attempt.endSnapshot();
         context.returnResult(step, new TxnResult.Done());
       }
+      case TxnCommand.VerifyLocks _ ->
+          refresher.findLostLocks(
+              step, _ -> false, next -> context.returnResult(next, new TxnResult.Done()));
       case TxnCommand.Savepoint savepoint -> {
         attempt.writes().savepoint(savepoint.name());
         attempt.locks().savepoint();
@@ -508,7 +517,6 @@ public final class Coordinator {
       }
       case TxnCommand.Restart restart -> {
         context.releaseSpeculative(step);
-        committing = null;
         if (attempt.superseded()) {
           context.releaseLocks(step);
           attempt.onLocksReleased();

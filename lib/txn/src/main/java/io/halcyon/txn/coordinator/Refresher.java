@@ -6,12 +6,14 @@ import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Validates that a transaction's reads and locked keys are unchanged up to a later timestamp.
@@ -47,6 +49,47 @@ final class Refresher {
     // Otherwise no key has to be unchanged beyond its read timestamp.
     long upTo = defersLockedRows() ? attempt.readAt() : 0;
     refresh(step, upTo, then);
+  }
+
+  /// Asks the shards whether the locks that the session may rely on are still held, and records in
+  /// the attempt if one is not. The values are not validated.
+  ///
+  /// @param verified the keys whose locks need no further verification
+  void findLostLocks(
+      CoordinatorStep step, Predicate<Key> verified, Consumer<CoordinatorStep> then) {
+    refresh(
+        step,
+        0,
+        () -> lockChecks(verified),
+        Set.of(),
+        new RefreshCallback() {
+          @Override
+          public void onUnchanged(CoordinatorStep next) {
+            then.accept(next);
+          }
+
+          @Override
+          public void onChanged(CoordinatorStep next, Conflict conflict) {
+            context.requests().cancelCommand();
+            context.attempt().onLockLost();
+            then.accept(next);
+          }
+        });
+  }
+
+  private Map<ShardId, List<Check>> lockChecks(Predicate<Key> verified) {
+    Attempt attempt = context.attempt();
+    Map<ShardId, List<Check>> byShard = new LinkedHashMap<>();
+    attempt
+        .locks()
+        .forEach((key, grant) -> {
+          if (!attempt.isLockedForInsert(key) && !verified.test(key)) {
+            byShard
+                .computeIfAbsent(context.routing().shardOf(key), _ -> new ArrayList<>())
+                .add(new Check(Span.point(key), Check.KEY_ONLY, grant));
+          }
+        });
+    return byShard;
   }
 
   /// Returns whether a lock advances the snapshot without validating the rows that are already

@@ -227,6 +227,10 @@ public sealed interface TxnCommand {
   /// snapshot, and later ones from the snapshot at which they are made. Result: `Done`.
   record EndSnapshot() implements TxnCommand {}
 
+  /// Asks the shards whether the locks are still held, which {@link Coordinator#hasLostLocks} then
+  /// tells. It may follow a conflict. Result: `Done`.
+  record VerifyLocks() implements TxnCommand {}
+
   /// Creates a savepoint. Result: `Done`.
   record Savepoint(String name) implements TxnCommand {}
 
@@ -271,8 +275,8 @@ public sealed interface TxnCommand {
   ///
   /// @param replay false if the client runs the transaction again; its reads of the keys that the
   ///   previous attempt wrote then take locks. True if the client does not learn of the restart,
-  ///   and so still relies on its locks: the commit verifies them, unless a failed commit has
-  ///   released them.
+  ///   and so still relies on its locks: the commit verifies them, unless a failed commit has done
+  ///   so.
   record Restart(boolean replay) implements TxnCommand {
     public Restart() {
       this(false);

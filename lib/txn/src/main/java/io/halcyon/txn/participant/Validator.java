@@ -82,8 +82,7 @@ final class Validator {
     Waiter waiter = new Waiter(call, listener);
     for (Check check : what.checks()) {
       Key key = check.span().start();
-      if (check.grant() != 0
-          && !context.locks().heldSince(what.txn().owner(), key, check.grant())) {
+      if (context.hasLostLock(what.txn(), key, check.grant())) {
         notifyWaiter(step, waiter, new Response.LockLost(key));
         return false;
       }

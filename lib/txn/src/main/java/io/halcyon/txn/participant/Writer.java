@@ -257,16 +257,11 @@ final class Writer {
     return lostLock(txn, writes);
   }
 
-  /// Returns `LockLost` if the transaction has lost the lock of a written key. Once the attempt has
-  /// written its intent, the intent replaces the lock.
+  /// Returns `LockLost` if the transaction has lost the lock of a written key.
   private @Nullable Response lostLock(TxnRef txn, List<Write> writes) {
     for (Write write : writes) {
-      if (write.grant() != 0
-          && !context.locks().heldSince(txn.id().owner(), write.key(), write.grant())) {
-        Intent intent = context.state().intent(write.key());
-        if (intent == null || !intent.txn().id().equals(txn.id())) {
-          return new Response.LockLost(write.key());
-        }
+      if (context.hasLostLock(txn.id(), write.key(), write.grant())) {
+        return new Response.LockLost(write.key());
       }
     }
     return null;
