@@ -664,8 +664,15 @@ final class DistributedTransaction implements StorageTransaction {
     return new DistributedTransaction(this);
   }
 
+  /// Asks the shards, because a conflict can come before the commit has verified the locks.
   @Override
   public boolean hasLostLocks() {
+    try {
+      txnClient.run(new TxnCommand.VerifyLocks());
+    } catch (HalcyonException _) {
+      // The transaction has ended or was cancelled, so its locks cannot be confirmed.
+      return true;
+    }
     return txnClient.callOnStrand(coordinator::hasLostLocks);
   }
 

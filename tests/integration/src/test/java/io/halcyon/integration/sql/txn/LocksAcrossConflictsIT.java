@@ -1,0 +1,117 @@
+package io.halcyon.integration.sql.txn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.integration.sql.JdbcSession;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.EmbeddedNode;
+import io.halcyon.testkit.Halcyon;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Serializable transactions that hold row locks, or have lost them, when they meet a conflict.
+@Timeout(120)
+class LocksAcrossConflictsIT {
+  private static EmbeddedCluster cluster;
+
+  private JdbcSession first;
+  private JdbcSession second;
+
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = Halcyon.cluster(1).shards(3).readyWithin(Duration.ofMinutes(5)).start();
+    cluster
+        .client()
+        .sql()
+        .update(
+            """
+            CREATE TABLE stock (id int PRIMARY KEY, n int);
+            CREATE TABLE busy (id int PRIMARY KEY, n int)
+            """);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private static JdbcSession connect() throws SQLException {
+    JdbcSession session =
+        new JdbcSession(
+            "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
+    session.ok("SET default_transaction_isolation = serializable");
+    return session;
+  }
+
+  @BeforeEach
+  void fill() throws SQLException {
+    first = connect();
+    second = connect();
+    first.ok(
+        """
+        DELETE FROM stock; INSERT INTO stock VALUES (1, 0), (2, 0), (3, 0);
+        DELETE FROM busy; INSERT INTO busy VALUES (1, 0)
+        """);
+  }
+
+  @AfterEach
+  void disconnect() throws SQLException {
+    first.close();
+    second.close();
+  }
+
+  private static void loseAllLocks() throws IOException {
+    EmbeddedNode node = cluster.nodes().getFirst();
+    node.kill();
+    node.start();
+    cluster.awaitReady(Duration.ofMinutes(1));
+  }
+
+  @Test
+  void aDeadlockThroughALockThatAReplayHasInheritedIsDetected() throws Exception {
+    first.ok(
+        """
+        BEGIN; SELECT count(*) FROM busy;
+        SAVEPOINT s; UPDATE stock SET n = 1 WHERE id = 2; ROLLBACK TO s;
+        SELECT FROM stock WHERE id = 1 FOR UPDATE
+        """);
+    second.ok("BEGIN; UPDATE stock SET n = 2 WHERE id = 2");
+    CompletableFuture<String> waiting =
+        second.startWaiting("SELECT FROM stock WHERE id = 1 FOR UPDATE");
+    try (JdbcSession third = connect()) {
+      third.ok("UPDATE busy SET n = 1; UPDATE stock SET n = 5 WHERE id = 3");
+    }
+
+    assertThat(first.run("UPDATE stock SET n = n + 1 WHERE id = 3 RETURNING n")).isEqualTo("6");
+
+    assertThat(waiting.get()).isEqualTo("!40P01");
+    first.ok("COMMIT");
+  }
+
+  @Test
+  void aConflictIsNotReplayedIfALockWasLost() throws Exception {
+    first.ok(
+        """
+        BEGIN; SELECT FROM stock WHERE id = 1 FOR UPDATE;
+        INSERT INTO stock VALUES (9, 1) ON CONFLICT (id) DO UPDATE SET n = 1
+        """);
+    second.ok("BEGIN; SELECT FROM stock WHERE id = 2 FOR UPDATE; SELECT count(*) FROM busy");
+    loseAllLocks();
+    try (JdbcSession third = connect()) {
+      third.ok(
+          "INSERT INTO stock VALUES (9, 5); UPDATE busy SET n = 1; UPDATE stock SET n = 5 WHERE id = 3");
+    }
+
+    assertThat(first.run("COMMIT")).isEqualTo("!40001");
+    assertThat(second.run("UPDATE stock SET n = 2 WHERE id = 3")).isEqualTo("!40001");
+    assertThat(first.run("SELECT n FROM stock WHERE id = 9")).isEqualTo("5");
+  }
+}
