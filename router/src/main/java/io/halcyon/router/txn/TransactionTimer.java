@@ -47,6 +47,7 @@ final class TransactionTimer {
           TxnCommand.SwapSnapshot _,
           TxnCommand.EndSnapshot _,
           TxnCommand.Advance _,
+          TxnCommand.CheckReads _,
           TxnCommand.VerifyLocks _,
           TxnCommand.Savepoint _,
           TxnCommand.RollbackTo _,

@@ -426,6 +426,7 @@ final class TxnDriver {
           TxnCommand.SwapSnapshot _,
           TxnCommand.EndSnapshot _,
           TxnCommand.Advance _,
+          TxnCommand.CheckReads _,
           TxnCommand.VerifyLocks _,
           TxnCommand.ReleaseSavepoint _,
           TxnCommand.Commit _,

@@ -157,6 +157,12 @@ final class Attempt {
     return reads.checks(routing, upTo, writes::contains, locks);
   }
 
+  /// Returns whether a serializable attempt has a read or a locked row that is not known to be
+  /// unchanged up to the snapshot, or up to a later timestamp.
+  boolean hasUncheckedReads(long upTo) {
+    return isolation == Isolation.SERIALIZABLE && reads.needsChecks(Math.max(readAt, upTo));
+  }
+
   Set<ShardId> lockShards() {
     return lockShards;
   }
@@ -281,6 +287,7 @@ final class Attempt {
     return patched == null
         ? !(command instanceof TxnCommand.Patch patch && writes.contains(patch.key()))
         : command instanceof TxnCommand.Commit
+            || command instanceof TxnCommand.CheckReads
             || command instanceof TxnCommand.VerifyLocks
             || command instanceof TxnCommand.Rollback
             || command instanceof TxnCommand.Restart;

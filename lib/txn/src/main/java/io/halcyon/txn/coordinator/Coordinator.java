@@ -250,6 +250,11 @@ public final class Coordinator {
     return context.hasEnded() || context.attempt().hasLostLocks();
   }
 
+  /// Returns whether a {@link TxnCommand.CheckReads} would have anything to validate.
+  public boolean hasUncheckedReads(long upTo) {
+    return !context.hasEnded() && context.attempt().hasUncheckedReads(upTo);
+  }
+
   /// Returns whether a commit is in progress.
   public boolean committing() {
     return context.isBusy() && committing != null;
@@ -406,6 +411,7 @@ public final class Coordinator {
   private static boolean mayFollowConflict(TxnCommand command) {
     return command instanceof TxnCommand.Restart
         || command instanceof TxnCommand.Rollback
+        || command instanceof TxnCommand.CheckReads
         || command instanceof TxnCommand.VerifyLocks;
   }
 
@@ -496,6 +502,7 @@ public final class Coordinator {
         attempt.endSnapshot();
         context.returnResult(step, new TxnResult.Done());
       }
+      case TxnCommand.CheckReads check -> refresher.checkReads(step, check.upTo());
       case TxnCommand.VerifyLocks _ ->
           refresher.findLostLocks(
               step, _ -> false, next -> context.returnResult(next, new TxnResult.Done()));

@@ -1,6 +1,7 @@
 package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.record.Key;
@@ -106,6 +107,12 @@ final class ReadSet {
 
   boolean hasReads() {
     return !reads.isEmpty();
+  }
+
+  /// Returns whether some read or lock is not known to be unchanged up to `timestamp`.
+  boolean needsChecks(long timestamp) {
+    return Lists.any(locks.values(), from -> from < timestamp)
+        || Lists.any(reads.values(), from -> from < timestamp);
   }
 
   /// Records that all reads and locks are unchanged up to `timestamp`.

@@ -93,10 +93,42 @@ final class Refresher {
   }
 
   /// Returns whether a lock advances the snapshot without validating the rows that are already
-  /// locked. Those rows can change only if their lock is lost, and the commit detects that.
+  /// locked. Those rows can change only if their lock is lost, which the commit or [#checkReads]
+  /// detects.
   boolean defersLockedRows() {
     return context.routing().cachesRows()
         && context.attempt().isolation() == Isolation.SERIALIZABLE;
+  }
+
+  /// See {@link TxnCommand.CheckReads}.
+  void checkReads(CoordinatorStep step, long upTo) {
+    Attempt attempt = context.attempt();
+    if (!attempt.hasUncheckedReads(upTo)) {
+      context.returnResult(step, new TxnResult.Done());
+      return;
+    }
+    long to = Math.max(attempt.readAt(), upTo);
+    boolean afterConflict = attempt.failure() != null;
+    refresh(
+        step,
+        to,
+        () -> attempt.reads().checks(context.routing(), to, _ -> false),
+        Set.of(),
+        new RefreshCallback() {
+          @Override
+          public void onUnchanged(CoordinatorStep next) {
+            context.returnResult(next, new TxnResult.Done());
+          }
+
+          @Override
+          public void onChanged(CoordinatorStep next, Conflict conflict) {
+            if (afterConflict) {
+              context.returnResult(next, new TxnResult.MustRestart(conflict));
+            } else {
+              context.failAttempt(next, conflict);
+            }
+          }
+        });
   }
 
   /// @param due supplies the checks; called again if keys move

@@ -227,6 +227,13 @@ public sealed interface TxnCommand {
   /// snapshot, and later ones from the snapshot at which they are made. Result: `Done`.
   record EndSnapshot() implements TxnCommand {}
 
+  /// Under `SERIALIZABLE`, validates all reads and locked rows up to the snapshot, or up to a later
+  /// timestamp. The session does so before it reports an error, which no commit will validate. It
+  /// may follow a conflict. Result: `Done`.
+  ///
+  /// @param upTo the timestamp of what the error rests on; 0 for the snapshot, which does not move
+  record CheckReads(long upTo) implements TxnCommand {}
+
   /// Asks the shards whether the locks are still held, which {@link Coordinator#hasLostLocks} then
   /// tells. It may follow a conflict. Result: `Done`.
   record VerifyLocks() implements TxnCommand {}
