@@ -246,7 +246,11 @@ public final class BlockingTxnClient {
     return switch (command) {
       case TxnCommand.Get _, TxnCommand.Scan _, TxnCommand.Ranges _, TxnCommand.Advance _ ->
           Phase.READ;
-      case TxnCommand.Lock _, TxnCommand.Prefetch _, TxnCommand.CheckReads _, TxnCommand.VerifyLocks _ -> Phase.READ;
+      case TxnCommand.Lock _,
+          TxnCommand.Prefetch _,
+          TxnCommand.CheckReads _,
+          TxnCommand.VerifyLocks _ ->
+          Phase.READ;
       case TxnCommand.Commit _ -> Phase.WRITE;
       case TxnCommand.Put _,
           TxnCommand.AssumeAbsent _,

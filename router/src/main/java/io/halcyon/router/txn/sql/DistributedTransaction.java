@@ -156,6 +156,13 @@ final class DistributedTransaction implements StorageTransaction {
   }
 
   @Override
+  public void checkReads(long upTo) {
+    if (txnClient.callOnStrand(() -> coordinator.hasUncheckedReads(upTo))) {
+      txnClient.run(new TxnCommand.CheckReads(upTo));
+    }
+  }
+
+  @Override
   public void endSnapshot() {
     txnClient.run(new TxnCommand.EndSnapshot());
   }

@@ -267,6 +267,13 @@ public interface StorageTransaction {
     return null;
   }
 
+  /// Fails with a conflict if something that a serializable transaction has read or locked has
+  /// changed up to its snapshot, or up to a later timestamp. An error that rests on that state
+  /// could otherwise contradict the transaction's own reads.
+  ///
+  /// @param upTo 0 for the snapshot
+  default void checkReads(long upTo) {}
+
   /// Returns whether a conflict has taken the transaction's locks from it, as a deadlock or a
   /// failover does.
   default boolean hasLostLocks() {

@@ -105,6 +105,10 @@ public final class BlindWritePolicy {
   private static @Nullable SqlError findUniqueViolation(
       StorageTransaction snapshot, EngineTransaction transaction) {
     SqlError violation = transaction.tableModifier().blindWrites().checkAbsentKeys(snapshot);
+    if (violation != null) {
+      // The key may come from rows that have changed since, as in `SELECT max(id) + 1`.
+      transaction.storage().checkReads(snapshot.readTimestamp());
+    }
     // No read has confirmed the catalog lease, so the key's index may have been dropped.
     return violation == null || CatalogStore.version(snapshot) == transaction.snapshot().version()
         ? violation

@@ -764,10 +764,25 @@ public final class DistributedEngineSession implements EngineSession, StatementS
     }
   }
 
+  /// Replaces an error by a conflict if the transaction's earlier reads do not hold at the snapshot
+  /// on which the error rests.
+  private <T> T checkingReadsOnError(Supplier<T> work) {
+    try {
+      return runAsUnit(work);
+    } catch (SqlError e) {
+      EngineTransaction transaction = currentTransaction;
+      // Class 40 already asks for a retry, or reports an unknown outcome.
+      if (transaction != null && !cancelled && !e.sqlState().startsWith("40")) {
+        transaction.storage().checkReads(0);
+      }
+      throw e;
+    }
+  }
+
   @Override
   public <T> T translatingErrors(Supplier<T> work) {
     try {
-      return runAsUnit(work);
+      return checkingReadsOnError(work);
     } catch (HalcyonException e) {
       // A client that gets 57014 assumes that nothing was committed.
       if (cancelled && !(e.failure() instanceof Failure.Ambiguous)) {

@@ -131,6 +131,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public void checkReads(long upTo) {
+    inner.checkReads(upTo);
+  }
+
+  @Override
   public boolean hasLostLocks() {
     return inner.hasLostLocks();
   }

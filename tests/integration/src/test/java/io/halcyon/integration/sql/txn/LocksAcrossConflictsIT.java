@@ -97,6 +97,29 @@ class LocksAcrossConflictsIT {
   }
 
   @Test
+  void aNumberFromACounterWhoseLockWasLostIsNoDuplicate() throws Exception {
+    String next = "BEGIN; UPDATE busy SET n = n + 10 WHERE id = 1 RETURNING n";
+    assertThat(first.run(next)).isEqualTo("10");
+    loseAllLocks();
+    assertThat(second.run(next)).isEqualTo("10");
+    second.ok("INSERT INTO stock VALUES (10, 0); COMMIT");
+
+    assertThat(first.run("INSERT INTO stock VALUES (10, 0)")).isEqualTo("!40001");
+  }
+
+  @Test
+  void anAutocommitInsertOfAKeyThatItsReadsShowFreeIsNoDuplicate() throws Exception {
+    first.ok("BEGIN; INSERT INTO stock VALUES (4, 0)");
+    CompletableFuture<String> waiting =
+        second.startWaiting("INSERT INTO stock SELECT max(id) + 1, 0 FROM stock RETURNING id");
+
+    first.ok("COMMIT");
+
+    assertThat(waiting.get()).isEqualTo("5");
+    assertThat(second.run("INSERT INTO stock SELECT max(id), 0 FROM stock")).isEqualTo("!23505");
+  }
+
+  @Test
   void aConflictIsNotReplayedIfALockWasLost() throws Exception {
     first.ok(
         """
