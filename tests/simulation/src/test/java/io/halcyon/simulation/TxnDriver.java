@@ -118,6 +118,13 @@ final class TxnDriver {
     return committing;
   }
 
+  /// Returns whether the last command has asked to check the reads, as before an error.
+  boolean checksReads() {
+    return !committing
+        && next > 0
+        && program.steps().get(next - 1) instanceof TxnProgram.Step.Say(TxnCommand.CheckReads _);
+  }
+
   /// Returns the key whose new value is the commit's response, or null if the commit supplies its
   /// own response.
   @Nullable Key answeredKey() {
@@ -205,6 +212,7 @@ final class TxnDriver {
       case null -> {}
       case TxnResult.Rows rows -> saw(rows.readAt(), rows.rows());
       case TxnResult.Locked locked -> locked(locked);
+      case TxnResult.Done _ when checksReads() -> context.oracle().history().checkedReads(this);
       case TxnResult.Done _, TxnResult.Refused _ -> {}
       case TxnResult.MustRestart _ when program.isProbe() -> {
         end = result;

@@ -50,6 +50,10 @@ final class TxnHeldRows {
     }
     addAccesses(steps, keys, random);
     steps.add(TxnProgram.get(keys.subList(0, 1)));
+    if (request.sequence() % 3 == 0) {
+      // As for a statement that fails, after which the transaction goes on.
+      steps.add(new Step.Say(new TxnCommand.CheckReads(0)));
+    }
     for (Key key : keys.subList(0, random.nextInt(3))) {
       steps.add(random.nextBoolean() ? new Step.Update(key) : new Step.Write(key));
     }

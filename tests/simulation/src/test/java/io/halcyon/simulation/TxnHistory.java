@@ -64,6 +64,25 @@ final class TxnHistory {
             driver.patch()));
   }
 
+  /// Checks that all rows that a serializable transaction has seen belong to its last snapshot, so
+  /// that an error cannot contradict them.
+  void checkedReads(TxnDriver driver) {
+    if (driver.isolation() != Isolation.SERIALIZABLE) {
+      return;
+    }
+    Owner own = driver.coordinator().id().owner();
+    long snapshot = driver.seen().stream().mapToLong(Seen::readAt).max().orElse(0);
+    for (Seen seen : driver.seen()) {
+      for (Row row : seen.rows()) {
+        check(
+            Objects.equals(row.version().value(), model.at(row.key(), snapshot, own).value())
+                && model.readAtBy(row.key(), own) >= snapshot,
+            "an error may rest on a snapshot at which " + row + " was not checked",
+            driver);
+      }
+    }
+  }
+
   /// Returns the number of commits, without probes.
   int count() {
     return (int) committed.stream().filter(each -> !each.program.isProbe()).count();

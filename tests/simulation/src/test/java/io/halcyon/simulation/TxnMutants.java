@@ -166,6 +166,10 @@ final class TxnMutants {
     return switch (request) {
       case Request.Refresh _ when context.hasMutation(TxnMutation.SKIP_REFRESH) || trustsLocks() ->
           new Response.Done();
+      case Request.Refresh _
+          when context.hasMutation(TxnMutation.SKIPPED_ROWS_NOT_CHECKED_BEFORE_ERROR)
+              && driver.checksReads() ->
+          new Response.Done();
       case Request.Push push
           when push.above() > 0 && context.hasMutation(TxnMutation.READ_PASSES_INTENT) ->
           new Response.Pending(push.above(), 0, List.of());
