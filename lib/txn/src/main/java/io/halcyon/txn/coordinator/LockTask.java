@@ -1,6 +1,7 @@
 package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.coordinator.TxnCommand.Lock.Purpose;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
@@ -211,7 +212,7 @@ final class LockTask {
                 probes ? WaitPolicy.NOWAIT : lock.policy(),
                 readAt,
                 sequence,
-                readsIfLocked()),
+                mustLockAll(keys) ? ReadsIfLocked.NONE : readsIfLocked()),
             new PendingRequests.ResponseHandler() {
               @Override
               public void answered(CoordinatorStep next, Response response) {
@@ -231,6 +232,15 @@ final class LockTask {
       case INSERT_IF_ABSENT -> ReadsIfLocked.EXISTING;
       case KEYS, INSERT -> ReadsIfLocked.NONE;
     };
+  }
+
+  /// Returns whether some key keeps its lock whether or not it exists, because it is written. The
+  /// response would not tell if the shard had only read it.
+  private boolean mustLockAll(List<Key> keys) {
+    Attempt attempt = context.attempt();
+    return readsIfLocked() != ReadsIfLocked.NONE
+        && Lists.any(
+            keys, key -> attempt.writes().contains(key) && attempt.locks().mode(key) == null);
   }
 
   /// Splits and resends a chunk whose keys are now on several shards; returns whether it did.
