@@ -62,7 +62,10 @@ final class TxnClient {
   private void next() {
     if (!stopped) {
       RandomGenerator random = cluster.scheduler().random();
-      if (context.writingMany() && random.nextBoolean()) {
+      TxnStalls stalls = context.stalls();
+      if (stalls != null && random.nextInt(4) > 0) {
+        run(stalls.program(nextRequest(), random));
+      } else if (context.writingMany() && random.nextBoolean()) {
         run(TxnProgram.large(nextRequest(), context.keysOfLarge(), random));
       } else if (context.replaying() && random.nextInt(4) > 0) {
         run(TxnReplay.program(nextRequest(), context.locking(), random));
@@ -114,6 +117,10 @@ final class TxnClient {
   /// Backs off over slow links, where attempts that come faster than they end would contend with
   /// each other without limit.
   private long timeout() {
+    if (context.stalls() != null) {
+      // A second try would take the locks of the first.
+      return cluster.scheduler().nanos(cluster.settings().faultMillis());
+    }
     boolean backsOff = cluster.settings().timeScale() > 1 && !cluster.faultsActive();
     return cluster.scheduler().between(150, 1_200) * (backsOff ? 3 : 1);
   }

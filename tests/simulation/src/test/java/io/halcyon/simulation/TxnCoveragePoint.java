@@ -34,6 +34,8 @@ public enum TxnCoveragePoint {
   /// Another attempt of the same request had committed.
   SUPERSEDED,
   DEADLOCK,
+  /// A replay or retry was part of a deadlock in a run without faults.
+  DEADLOCK_AFTER_RESTART,
   RESTARTED,
   AMBIGUOUS,
   TOO_OLD,
@@ -62,6 +64,7 @@ public enum TxnCoveragePoint {
     return switch (this) {
       case LOCK_LOST -> TxnScenario.LOCK_MODES;
       case REPLAY_COMMITTED, REPLAY_DIVERGED -> TxnScenario.REPLAYS;
+      case DEADLOCK_AFTER_RESTART -> TxnScenario.STALLS;
       case MOVED, MOVE_UNDONE -> TxnScenario.MOVES;
       case BATCH_PREPARED, STILL_RESOLVING, BATCH_RESOLVED_BY_HALF, MOVE_AWAITED_BATCH ->
           TxnScenario.BATCHES;

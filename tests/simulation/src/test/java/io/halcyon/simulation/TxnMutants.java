@@ -7,7 +7,9 @@ import io.halcyon.txn.participant.PushResult;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
+import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Write;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,6 +94,13 @@ final class TxnMutants {
               lock.sequence());
       case Request.Heartbeat beat when context.hasMutation(TxnMutation.DEADLOCKS_UNSEEN) ->
           new Request.Heartbeat(beat.txn(), List.of());
+      case Request.Heartbeat(TxnRef txn, _)
+          when context.hasMutation(TxnMutation.WAITS_OF_LATER_ATTEMPTS_UNSEEN)
+              && txn.id().attempt() > 0 ->
+          new Request.Heartbeat(txn, List.of());
+      case Request.Touch(TxnRef(TxnId id, Key anchor))
+          when context.hasMutation(TxnMutation.INHERITED_LOCK_NAMES_EARLIER_ATTEMPT) ->
+          new Request.Touch(new TxnRef(new TxnId(id.request(), id.coordinator(), 0), anchor));
       case Request.Apply _,
           Request.NextValues _,
           Request.Read _,

@@ -82,7 +82,7 @@ public enum TxnMutation {
   /// A commit without writes does not validate the rows that a refresh has skipped.
   SKIPPED_ROWS_NOT_VALIDATED(TxnScenario.HELD_ROWS, 1),
   /// A session reports an error without validating the rows that a refresh has skipped.
-  SKIPPED_ROWS_NOT_CHECKED_BEFORE_ERROR(TxnScenario.HELD_ROWS, 1),
+  SKIPPED_ROWS_NOT_CHECKED_BEFORE_ERROR(TxnScenario.STALLS, 2),
   /// A patch's result is returned, but not stored with the request's outcome.
   PATCH_ANSWER_FORGOTTEN(TxnScenario.HELD_ROWS, 363),
   /// C1: a deposed leader serves a sequence from memory.
@@ -227,6 +227,10 @@ public enum TxnMutation {
 
   /// Liveness: a router does not resend a read that a former leader has refused.
   REFUSED_READ_NOT_RESENT(TxnScenario.BASIC, 1),
+  /// Liveness: a lock keeps the id of the attempt that took it, although a later one holds it.
+  INHERITED_LOCK_NAMES_EARLIER_ATTEMPT(TxnScenario.STALLS, 1),
+  /// Liveness: replays and retries do not report which transactions they wait for.
+  WAITS_OF_LATER_ATTEMPTS_UNSEEN(TxnScenario.STALLS, 1),
   /// Liveness: a leader closes the timestamp that a distant commit has reserved.
   CLOSING_IGNORES_RESERVATIONS(TxnScenario.SLOW_LINKS, 1),
   /// R1: the source serves moving keys until the ring assigns them to the target.

@@ -125,6 +125,10 @@ final class TxnRouter {
     return drivers.isEmpty() && singles.isEmpty();
   }
 
+  Set<Coordinator> coordinators() {
+    return drivers.keySet();
+  }
+
   TxnSimulationContext context() {
     return context;
   }
@@ -215,6 +219,10 @@ final class TxnRouter {
 
   private void onResult(Coordinator coordinator, TxnDriver driver, TxnResult result) {
     count(TxnCoveragePoint.of(result));
+    TxnStalls stalls = context.stalls();
+    if (stalls != null) {
+      stalls.onResult(coordinator, driver, result);
+    }
     TxnReplay replay = driver.replay();
     switch (replay == null ? new TxnReplay.Deliver(result) : replay.onResult(result)) {
       case TxnReplay.Deliver(TxnResult seen) -> deliverResult(coordinator, driver, seen);
@@ -223,7 +231,7 @@ final class TxnRouter {
         if (inNewTransaction) {
           beginAgain(driver);
         }
-        later(() -> issue(driver.coordinator(), driver, command));
+        issueLater(driver.coordinator(), driver, command);
       }
     }
   }
@@ -231,7 +239,7 @@ final class TxnRouter {
   private void deliverResult(Coordinator coordinator, TxnDriver driver, TxnResult result) {
     TxnCommand next = driver.next(result);
     if (next != null) {
-      later(() -> issue(coordinator, driver, next));
+      issueLater(coordinator, driver, next);
       return;
     }
     boolean outlived =
@@ -247,6 +255,12 @@ final class TxnRouter {
     if (client != null) {
       client.accept(result);
     }
+  }
+
+  private void issueLater(Coordinator coordinator, TxnDriver driver, TxnCommand command) {
+    TxnStalls stalls = context.stalls();
+    long delay = stalls == null ? cluster.pause() : stalls.thinkNanos(coordinator);
+    cluster.scheduler().after(delay, process, () -> issue(coordinator, driver, command));
   }
 
   private void later(Runnable step) {

@@ -38,7 +38,9 @@ enum TxnScenario {
   /// Slow links, slow nodes and a watch.
   SLOW_LINKS(20),
   /// Routers replay transactions.
-  REPLAYS(35);
+  REPLAYS(35),
+  /// Replays and retries hold locks for long, and nothing fails.
+  STALLS(20);
 
   private final int seeds;
 
@@ -73,6 +75,7 @@ enum TxnScenario {
       case FOLLOWER_READS -> features.followerReads();
       case SLOW_LINKS -> features.slowLinks();
       case REPLAYS -> features.replays();
+      case STALLS -> features.stalls();
     }
   }
 
@@ -222,6 +225,13 @@ enum TxnScenario {
       } else {
         oneIn(4, context::handOver);
       }
+    }
+
+    void stalls() {
+      context.omitFaults();
+      context.lock();
+      context.replay();
+      oneIn(2, context::holdRows);
     }
 
     /// The mover performs the split, with a handover of the locks.

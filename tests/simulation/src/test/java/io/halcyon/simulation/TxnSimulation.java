@@ -103,12 +103,15 @@ public final class TxnSimulation {
     Settings settings = cluster.settings();
     Scheduler scheduler = cluster.scheduler();
     Faults faults = new Faults(cluster, RARITIES[scheduler.random().nextInt(RARITIES.length)]);
-    faults.start();
-    context.route(ROUTERS);
-    routerFaults = scheduler.chance(0.3) ? 0 : scheduler.random().nextDouble();
-    breakRouters();
-    electionChance = scheduler.chance(0.3) ? 0 : scheduler.random().nextDouble();
-    triggerElections();
+    TxnStalls stalls = context.stalls();
+    if (stalls == null) {
+      startWithFaults(faults);
+    } else {
+      faults.heal();
+      new LivenessCheck(cluster).awaitStability();
+      context.route(ROUTERS);
+      stalls.watch(process);
+    }
     if (context.moving()) {
       moveKeys();
     }
@@ -125,8 +128,18 @@ public final class TxnSimulation {
     } else {
       clients.forEach(TxnClient::start);
     }
-    cluster.runUntil(scheduler.nanos(settings.faultMillis()));
+    cluster.runUntil(scheduler.now() + scheduler.nanos(settings.faultMillis()));
     recover(faults, sequence);
+  }
+
+  private void startWithFaults(Faults faults) {
+    Scheduler scheduler = cluster.scheduler();
+    faults.start();
+    context.route(ROUTERS);
+    routerFaults = scheduler.chance(0.3) ? 0 : scheduler.random().nextDouble();
+    breakRouters();
+    electionChance = scheduler.chance(0.3) ? 0 : scheduler.random().nextDouble();
+    triggerElections();
   }
 
   private void recover(Faults faults, TxnSequence sequence) {

@@ -28,7 +28,7 @@ final class TxnSimulationContext {
   private final Set<TxnMutation> mutations = EnumSet.noneOf(TxnMutation.class);
   private final TxnOracle oracle;
   // Whether requests pass the deduplication horizon within the run.
-  private final boolean forgets;
+  private boolean forgets;
   private final double delayChance;
   private boolean moving;
   private boolean abandoning;
@@ -58,6 +58,7 @@ final class TxnSimulationContext {
   private final TxnRing ring = new TxnRing(KEYS);
   private TxnRing.Version first = ring.current();
   private @Nullable TxnSplit split;
+  private @Nullable TxnStalls stalls;
 
   TxnSimulationContext(SimulatedCluster cluster, Set<TxnMutation> mutations) {
     this.cluster = cluster;
@@ -154,6 +155,17 @@ final class TxnSimulationContext {
 
   boolean replaying() {
     return replaying;
+  }
+
+  /// Leaves out all faults, and checks for stalls: see {@link TxnStalls}.
+  void omitFaults() {
+    stalls = new TxnStalls(this, cluster.scheduler());
+    forgets = false;
+  }
+
+  /// Returns null in a run with faults, and once the liveness check may add one.
+  @Nullable TxnStalls stalls() {
+    return calm ? null : stalls;
   }
 
   /// Enables erasures: see {@link TxnErasure}.
@@ -336,7 +348,7 @@ final class TxnSimulationContext {
   /// transactions run into its intents.
   long commitDelay() {
     Scheduler scheduler = cluster.scheduler();
-    return !calm && scheduler.chance(delayChance) ? scheduler.between(5, 400) : 0;
+    return !calm && stalls == null && scheduler.chance(delayChance) ? scheduler.between(5, 400) : 0;
   }
 
   void calm() {
