@@ -117,6 +117,11 @@ final class SqlTables implements Tables {
   }
 
   @Override
+  public Deposits deposits() {
+    return new SqlDeposits(sql, schema);
+  }
+
+  @Override
   public BulkCounter staleCounter(Duration bound) {
     return new SqlStaleCounter(sql, schema, bound);
   }

@@ -46,6 +46,8 @@ public interface Tables {
 
   BulkCounter bulkCounter();
 
+  Deposits deposits();
+
   /// Only the tables of {@link Database#publishingSession} have one.
   Ledger ledger();
 

@@ -13,6 +13,7 @@ import io.halcyon.checker.workloads.FencingCheck;
 import io.halcyon.checker.workloads.LongForkCheck;
 import io.halcyon.checker.workloads.MonotonicCheck;
 import io.halcyon.checker.workloads.QueueCheck;
+import io.halcyon.checker.workloads.RunningBalanceCheck;
 import io.halcyon.checker.workloads.SequenceCheck;
 import io.halcyon.checker.workloads.SetCheck;
 import io.halcyon.checker.workloads.SubscriberCheck;
@@ -71,6 +72,7 @@ public final class HistoryChecker {
       case QUEUE ->
           List.of(promise(history, new QueueCheck(QueueWorkload.QUEUE, QueueWorkload.TAKEN, true)));
       case SEQUENCE -> List.of(promise(history, new SequenceCheck(SequenceWorkload.GIVEN, true)));
+      case LEDGER -> List.of(ledger(history));
       case FEED, SQL_FEED -> List.of(promise(history, new EmptyListCheck(FeedWorkload.WRONG)));
       case SUBSCRIPTION -> List.of(promise(history, new SubscriberCheck()));
       case FENCING -> List.of(promise(history, new FencingCheck()));
@@ -115,6 +117,14 @@ public final class HistoryChecker {
       verdicts.add(new SequenceCheck(MonotonicWorkload.givenOut(counter), true).check(history));
     }
     return new Finding.WorkloadInvariant(history, merged(WorkloadKind.MONOTONIC, verdicts));
+  }
+
+  private static Finding ledger(TransactionHistory history) {
+    List<WorkloadVerdict> verdicts =
+        List.of(
+            new RunningBalanceCheck(LedgerWorkload.BALANCES).check(history),
+            new SetCheck(LedgerWorkload.DEPOSITS, true).check(history));
+    return new Finding.WorkloadInvariant(history, merged(WorkloadKind.LEDGER, verdicts));
   }
 
   /// Splits the history by set, so that each check scans only its own transactions.

@@ -38,6 +38,7 @@ public enum WorkloadKind {
   TRIGGERS("triggers", "the same as constraints, by a trigger and an inverted index", true),
   BOOKINGS("bookings", "under an exclusion constraint no room is booked twice", true),
   BULK("bulk", "an update of thousands of indexed rows is atomic and is not lost", true),
+  LEDGER("ledger", "a running balance under serial keys counts every deposit once", true),
   FENCING(
       "fencing", "the write of a paused lock holder is refused once it has lost the lock", true),
   STALE_READS("stale-reads", "a stale read sees one snapshot, no older than its bound", true),
@@ -103,6 +104,7 @@ public enum WorkloadKind {
           case CONSTRAINTS, TRIGGERS -> new ConstraintsWorkload(context, this == TRIGGERS);
           case BOOKINGS -> new BookingsWorkload(context);
           case BULK -> new BulkWorkload(context);
+          case LEDGER -> new LedgerWorkload(context);
           case STALE_READS -> new StaleReadsWorkload(context);
           case SUBSCRIPTION -> new SubscriptionWorkload(context);
           case JOBS, PINNED -> new JobsWorkload(new ListAppendWorkload(context));
@@ -148,6 +150,7 @@ public enum WorkloadKind {
           TRIGGERS,
           BOOKINGS,
           BULK,
+          LEDGER,
           STALE_READS,
           SUBSCRIPTION ->
           true;

@@ -1,6 +1,7 @@
 package io.halcyon.verify.memory;
 
 import io.halcyon.verify.database.BulkCounter;
+import io.halcyon.verify.database.Deposits;
 import io.halcyon.verify.database.Ledger;
 import io.halcyon.verify.database.PaddedSession;
 import io.halcyon.verify.database.Session;
@@ -71,6 +72,11 @@ final class MemoryTables implements Tables {
   @Override
   public BulkCounter bulkCounter() {
     return new MemoryBulkCounter(new PaddedSession(session));
+  }
+
+  @Override
+  public Deposits deposits() {
+    return new MemoryDeposits(session, this::next);
   }
 
   @Override

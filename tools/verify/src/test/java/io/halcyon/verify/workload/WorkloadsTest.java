@@ -154,6 +154,8 @@ class WorkloadsTest {
         Arguments.of(WorkloadKind.BULK, Defect.TORN_COMMIT),
         Arguments.of(WorkloadKind.BULK, Defect.STALE_READ),
         Arguments.of(WorkloadKind.BULK, Defect.LOST_UPDATE),
+        Arguments.of(WorkloadKind.LEDGER, Defect.WRITE_SKEW),
+        Arguments.of(WorkloadKind.LEDGER, Defect.COMMITTED_ABORT),
         Arguments.of(WorkloadKind.STALE_READS, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.SUBSCRIPTION, Defect.STALE_READ),
         Arguments.of(WorkloadKind.JOBS, Defect.LOST_UPDATE),
@@ -184,6 +186,7 @@ class WorkloadsTest {
         "CONSTRAINTS",
         "TRIGGERS",
         "BOOKINGS",
+        "LEDGER",
         "FENCING"
       })
   void damagedValuesAreFoundOut(WorkloadKind kind) {
