@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
       "",
       "Workloads: bank, list-append, register, long-fork, write-skew, monotonic, sets,"
           + " causal-reverse (or: comments), feed; each of them over SQL, as sql-bank; queue,"
-          + " sequence, constraints, jobs, scans, pinned, triggers, bookings, bulk,"
+          + " sequence, constraints, jobs, scans, pinned, triggers, bookings, bulk, ledger,"
           + " stale-reads, subscription; fencing.",
       "Faults: kill-node, pause-node, restart-node, kill-router, pause-router, restart-router.",
       "",
