@@ -16,8 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class LocksOfOwnWritesTest {
   private static TxnCommand lock(Purpose purpose) {
-    return new TxnCommand.Lock(
-        List.of(Key.of("a1")), LockMode.EXCLUSIVE, WaitPolicy.WAIT, purpose);
+    return new TxnCommand.Lock(List.of(Key.of("a1")), LockMode.EXCLUSIVE, WaitPolicy.WAIT, purpose);
   }
 
   @ParameterizedTest
