@@ -61,7 +61,6 @@ final class Attempt {
   private boolean preparing;
   private int commitVariants;
   private boolean mayStillCommit;
-  private @Nullable Conflict doom;
   private boolean superseded;
   private boolean lockLost;
 
@@ -397,22 +396,13 @@ final class Attempt {
     return mayStillCommit;
   }
 
-  /// Marks the attempt as failed; the next command returns the conflict.
-  void markFailed(Conflict conflict) {
-    doom = conflict;
-  }
-
-  @Nullable Conflict failure() {
-    return doom;
-  }
-
   /// Records that a shard no longer has a lock that the session may rely on.
   void onLockLost() {
     lockLost = true;
   }
 
-  boolean hasLostLocks() {
-    return lockLost || (doom != null && doom.kind().losesLocks());
+  boolean hasLostLock() {
+    return lockLost;
   }
 
   /// Stops verifying the locks that are held now. A failed commit releases some of them, and lets
@@ -470,7 +460,6 @@ final class Attempt {
     preparing = false;
     commitVariants = 0;
     mayStillCommit = false;
-    doom = null;
     lockLost = false;
   }
 

@@ -25,17 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs one transaction at its router, from the first command until its intents are resolved.
 ///
-/// | state | command or event | next |
-/// |---|---|---|
-/// | open | reads, locks, puts, savepoints | open |
-/// | open | `Commit` | ended: `Committed`, `Failed`, `Ambiguous`; or must restart |
-/// | open, committing | `ClientAbandoned`, while waiting for a lock | ended: `RolledBack` |
-/// | open | conflict, deadlock, or abort by another party | must restart: `MustRestart` |
-/// | open, must restart | `Restart` | open, a new attempt with the same age and locks |
-/// | open, must restart | `Rollback` | ended: `RolledBack` |
-/// | open, must restart | idle timeout or lifetime exceeded | ended |
-/// | open, older than its lifetime | a command that [makes it a writer][#becomesWriterWith] | ended |
-/// | ended | anything | ended; intents are resolved in the background until {@link #isFinished} |
+/// {@link CoordinatorState} has its states and their transitions. A conflict, a deadlock or an
+/// abort by another party fails the attempt, and `Restart` begins a new one with the same age and
+/// locks. `Commit`, `Rollback` and the limits of its {@link Lifetime} end the transaction. Its
+/// intents are then resolved in the background, until {@link #isFinished}.
 ///
 /// A request takes effect at most once. The client chooses the request id. Of all attempts with
 /// that id, on this or another router, at most one commits, and the others return its result.
@@ -46,13 +39,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owned by one thread; not thread-safe.
 public final class Coordinator {
-  /// Cleanup continues for at least this many heartbeat intervals, even with a short lifetime. By
-  /// then other transactions would take it over.
-  private static final int CLEANUP_HEARTBEATS = 10;
-
-  /// The longest wait for an unresponsive shard, even with a long lifetime.
-  private static final long UNANSWERED_MILLIS_MAX = 300_000;
-
   /// A transaction counts as a writer once it has buffered more than one part in this many of its
   /// write limit.
   private static final int WRITER_THRESHOLD_DIVISOR = 64;
@@ -68,14 +54,9 @@ public final class Coordinator {
   private final CoordinatorContext context;
   private final Pusher pusher;
   private final Refresher refresher;
-  private long startMillis;
-  private long lastCommandMillis;
+  private final Lifetime lifetime;
+  // When the last regular heartbeat was sent.
   private long lastHeartbeatMillis;
-  private boolean idleTimedOut;
-  private boolean isWriter;
-  // Whether the transaction is older than the lifetime of a writer.
-  private boolean isPastLifetime;
-  private @Nullable CommitTask committing;
 
   /// @param nowMillis the router's monotonic clock
   public Coordinator(CoordinatorConfig config, Routing routing, Start start, long nowMillis) {
@@ -90,8 +71,7 @@ public final class Coordinator {
     this.context = new CoordinatorContext(config, routing, attempt);
     this.pusher = new Pusher(context);
     this.refresher = new Refresher(context, pusher);
-    this.startMillis = nowMillis;
-    this.lastCommandMillis = nowMillis;
+    this.lifetime = new Lifetime(config, nowMillis);
     this.lastHeartbeatMillis = nowMillis;
   }
 
@@ -127,10 +107,7 @@ public final class Coordinator {
       case Input.Tick _ -> tick(step);
     }
     if (wasBusy && !context.isBusy()) {
-      lastCommandMillis = nowMillis; // waiting for a result does not count as idle
-    }
-    if (!context.isBusy()) {
-      committing = null;
+      lifetime.onActive(nowMillis);
     }
     return step.effects();
   }
@@ -139,15 +116,10 @@ public final class Coordinator {
   public WriteAllowance writeAllowance() {
     Attempt attempt = context.attempt();
     CoordinatorConfig config = context.config();
-    boolean open =
-        !(isWriter && isPastLifetime)
-            && !context.isBusy()
-            && !context.hasEnded()
-            && attempt.failure() == null
-            && !attempt.hasPatch();
+    boolean open = context.state() instanceof CoordinatorState.Open && !attempt.hasPatch();
     return new WriteAllowance(
         open ? Math.min(ALLOWANCE_WRITES_MAX, config.writesMax() - attempt.writes().count()) : 0,
-        (isWriter ? config.writeBytesMax() : writerThresholdBytes()) - attempt.writes().bytes());
+        (isWriter() ? config.writeBytesMax() : writerThresholdBytes()) - attempt.writes().bytes());
   }
 
   /// Buffers a write of the [#writeAllowance] without a step. If the transaction has ended
@@ -196,7 +168,7 @@ public final class Coordinator {
   /// other.
   public boolean becomesWriterWith(TxnCommand command) {
     WriteBuffer writes = context.attempt().writes();
-    return !isWriter
+    return !isWriter()
         && (command instanceof TxnCommand.Lock
             || (command instanceof TxnCommand.Prefetch prefetch && !prefetch.locks().isEmpty())
             || command instanceof TxnCommand.Restart
@@ -212,12 +184,12 @@ public final class Coordinator {
 
   /// Returns whether a command has [made the transaction a writer][#becomesWriterWith].
   public boolean isWriter() {
-    return isWriter;
+    return lifetime.isWriter();
   }
 
   /// Returns whether the transaction is too old to lock or write.
   public boolean isPastLifetime() {
-    return isPastLifetime;
+    return lifetime.isPast();
   }
 
   /// Assigns a new request id and restarts the lifetime. Allowed only if no client can retry the
@@ -226,12 +198,11 @@ public final class Coordinator {
   ///
   /// @throws IllegalStateException if the transaction is already a writer
   public void reassignRequestId(RequestId request, long nowMillis) {
-    if (isWriter) {
+    if (isWriter()) {
       throw new IllegalStateException("shards may know " + id());
     }
     context.attempt().reassignRequestId(request);
-    startMillis = nowMillis;
-    isPastLifetime = false;
+    lifetime.renew(nowMillis);
   }
 
   /// Returns the number of restarts.
@@ -247,7 +218,10 @@ public final class Coordinator {
   /// Returns whether the transaction is known to hold its locks no longer, for another reason than
   /// a failed commit. A commit that fails has verified them, whatever its conflict.
   public boolean hasLostLocks() {
-    return context.hasEnded() || context.attempt().hasLostLocks();
+    Conflict failure = context.failure();
+    return context.hasEnded()
+        || context.attempt().hasLostLock()
+        || (failure != null && failure.kind().losesLocks());
   }
 
   /// Returns whether a {@link TxnCommand.CheckReads} would have anything to validate.
@@ -257,7 +231,7 @@ public final class Coordinator {
 
   /// Returns whether a commit is in progress.
   public boolean committing() {
-    return context.isBusy() && committing != null;
+    return context.state() instanceof CoordinatorState.Committing;
   }
 
   /// Makes later prepares and resolutions a quarter of their usual size. Other transactions wait
@@ -309,7 +283,7 @@ public final class Coordinator {
   /// @param store may deliver a `Tick` between two appends
   /// @return the bytes of memory that all spilled writes still need
   public long spill(SpillStore store, SpillConfig config) {
-    return committing != null || context.attempt().preparing() || context.hasEnded()
+    return committing() || context.attempt().preparing() || context.hasEnded()
         ? 0
         : context.attempt().writes().spill(store, config);
   }
@@ -370,11 +344,11 @@ public final class Coordinator {
   private void onPreempted(Input.Preempted preempted) {
     Attempt attempt = context.attempt();
     boolean mayRestart = attempt.restarts() < context.config().restartsMax();
-    if (mayRestart && !context.isBusy() && attempt.failure() == null) {
+    if (mayRestart && context.state() instanceof CoordinatorState.Open) {
       // The anchor must not depend on whether the conflict was detected here or at a shard.
       Key first = attempt.writes().first();
       attempt.ensureAnchor(first == null ? preempted.key() : first);
-      attempt.markFailed(
+      context.markFailed(
           Conflict.of(Conflict.Kind.WRITE_CHANGED, preempted.by(), preempted.key(), 0));
     }
   }
@@ -387,19 +361,21 @@ public final class Coordinator {
     if (!context.attempt().allows(command)) {
       throw new IllegalStateException("not beside a patch: " + command);
     }
-    lastCommandMillis = step.millis();
-    context.beginCommand();
-    if (context.hasEnded()) {
-      rejectAfterEnd(step);
+    lifetime.onActive(step.millis());
+    if (context.state() instanceof CoordinatorState.Ended ended) {
+      step.add(new Effect.ReturnResult(rejection(ended)));
       return;
     }
-    Conflict failure = context.attempt().failure();
+    context.beginCommand();
+    Conflict failure = context.failure();
     if (failure != null && !mayFollowConflict(command)) {
       context.returnResult(step, new TxnResult.MustRestart(failure));
       return;
     }
-    isWriter |= becomesWriterWith(command);
-    if (isPastLifetime && isWriter) {
+    if (becomesWriterWith(command)) {
+      lifetime.becomeWriter();
+    }
+    if (lifetime.isPast() && lifetime.isWriter()) {
       expire(
           step,
           "the transaction is too old to write or lock (router.transactions.lifetime), and was ended");
@@ -429,18 +405,21 @@ public final class Coordinator {
   }
 
   private void onClientAbandoned(CoordinatorStep step) {
-    if (committing != null && context.isBusy()) {
-      committing.onClientAbandoned(step);
+    if (context.state() instanceof CoordinatorState.Committing committing) {
+      committing.task().onClientAbandoned(step);
     }
   }
 
-  private void rejectAfterEnd(CoordinatorStep step) {
-    TxnResult.Reason reason = idleTimedOut ? TxnResult.Reason.IDLE : TxnResult.Reason.INVALID;
-    String detail =
-        idleTimedOut
-            ? "the transaction was idle for too long and was rolled back"
-            : "the transaction is over";
-    context.returnResult(step, new TxnResult.Failed(reason, detail, null));
+  private static TxnResult rejection(CoordinatorState.Ended ended) {
+    return switch (ended) {
+      case NORMALLY ->
+          new TxnResult.Failed(TxnResult.Reason.INVALID, "the transaction is over", null);
+      case WHILE_IDLE ->
+          new TxnResult.Failed(
+              TxnResult.Reason.IDLE,
+              "the transaction was idle for too long and was rolled back",
+              null);
+    };
   }
 
   private void execute(CoordinatorStep step, TxnCommand command) {
@@ -516,7 +495,7 @@ public final class Coordinator {
       case TxnCommand.Commit commit -> {
         context.releaseSpeculative(step);
         CommitTask task = new CommitTask(context, pusher, refresher, commit);
-        committing = task;
+        context.beginCommit(task);
         task.start(step);
       }
       case TxnCommand.Rollback _ -> {
@@ -528,7 +507,7 @@ public final class Coordinator {
           context.releaseLocks(step);
           attempt.onLocksReleased();
         }
-        attempt.restart(restart.replay());
+        context.restart(restart.replay());
         // The next tick's heartbeat passes the inherited locks to the new attempt.
         lastHeartbeatMillis = step.millis() - context.config().heartbeatMillis();
         context.returnResult(step, new TxnResult.Done());
@@ -637,42 +616,26 @@ public final class Coordinator {
   }
 
   private void tick(CoordinatorStep step) {
-    context.requests().tick(step);
-    CoordinatorConfig config = context.config();
-    long age = step.millis() - startMillis;
-    long responseTimeout = Math.min(config.lifetimeMillis(), UNANSWERED_MILLIS_MAX);
-    long unanswered =
-        step.millis() - Math.max(lastCommandMillis, context.requests().progressMillis());
+    PendingRequests requests = context.requests();
+    requests.tick(step);
     if (context.hasEnded()) {
-      long cleanupMillis = Math.max(responseTimeout, CLEANUP_HEARTBEATS * config.heartbeatMillis());
-      if (age > responseTimeout + cleanupMillis && unanswered > cleanupMillis) {
-        // Transactions that encounter the remaining intents will resolve them.
-        context.requests().cancelAll();
+      if (lifetime.isCleanupOverdue(step.millis(), requests.progressMillis())) {
+        requests.cancelAll();
       }
       return;
     }
-    boolean holds = context.attempt().preparing() || !context.attempt().lockShards().isEmpty();
-    boolean silent = step.millis() - lastCommandMillis > config.idleTimeoutMillis();
     // A transaction without locks or intents blocks no other, so it has no idle timeout.
-    boolean idle = silent && holds && !context.isBusy();
-    isPastLifetime = age > config.lifetimeMillis();
-    // Even in a long read-only transaction, no single command may exceed the write lifetime.
-    boolean stuck = context.isBusy() && step.millis() - lastCommandMillis > config.lifetimeMillis();
-    if (idle || stuck || (isWriter ? isPastLifetime : age > config.readLifetimeMillis())) {
-      idleTimedOut = idle;
-      expire(step, config.describeLifetime(!isWriter && !stuck));
-      return;
-    }
-    if (context.isBusy() && unanswered > responseTimeout) {
-      expire(
-          step,
-          "a shard has not answered for "
-              + responseTimeout / 1_000
-              + " s; the transaction was rolled back");
-      return;
-    }
-    TxnRef txn = context.attempt().ref();
-    if (txn != null && holds && step.millis() - lastHeartbeatMillis >= config.heartbeatMillis()) {
+    boolean holds = context.attempt().preparing() || !context.attempt().lockShards().isEmpty();
+    String overdue = lifetime.check(step.millis(), context.isBusy(), requests.progressMillis());
+    TxnRef txn = ref();
+    if (holds && !context.isBusy() && lifetime.isPastIdleTimeout(step.millis())) {
+      lifetime.onActive(step.millis());
+      context.rollBackIdle(step);
+    } else if (overdue != null) {
+      expire(step, overdue);
+    } else if (txn != null
+        && holds
+        && step.millis() - lastHeartbeatMillis >= context.config().heartbeatMillis()) {
       lastHeartbeatMillis = step.millis();
       pusher.heartbeat(step, txn);
     } else if (txn != null) {
@@ -681,10 +644,12 @@ public final class Coordinator {
   }
 
   private void expire(CoordinatorStep step, String why) {
-    lastCommandMillis = step.millis();
+    lifetime.onActive(step.millis());
     TxnRef txn = ref();
-    if (committing != null && txn != null && mayStillCommit()) {
-      committing.finishAmbiguous(step, txn);
+    if (context.state() instanceof CoordinatorState.Committing committing
+        && txn != null
+        && mayStillCommit()) {
+      committing.task().finishAmbiguous(step, txn);
     } else {
       context.requests().cancelCommand();
       context.rollBack(step, new TxnResult.Failed(TxnResult.Reason.TIMEOUT, why, null));

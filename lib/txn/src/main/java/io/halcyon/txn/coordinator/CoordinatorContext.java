@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The state and operations that a coordinator's tasks share: the attempt, the pending requests,
-/// cleanup, and returning results to the session.
+/// The state and operations that a coordinator's tasks share: the attempt, the {@link
+/// CoordinatorState}, the pending requests, cleanup, and returning results to the session.
 final class CoordinatorContext {
   private static final int SMALL_CHUNK_DIVISOR = 4;
 
@@ -28,16 +28,18 @@ final class CoordinatorContext {
   private final CoordinatorConfig config;
   private final Routing routing;
   private final Attempt attempt;
+  // Chunks have the configured size divided by this.
   private int chunkDivisor = 1;
   private final PendingRequests requests;
   // The transactions that block this one; reported to the anchor for deadlock detection.
   private List<TxnRef> waitsFor = List.of();
+  // The key that they block; meaningless while there are none.
   private @Nullable Key waitsOn;
+  // The session's lock timeout; 0 for the configured one.
   private long lockTimeoutMillis;
   // The ring epoch for which the shards of all held locks are known.
   private long locksEpoch;
-  private boolean isBusy;
-  private boolean hasEnded;
+  private CoordinatorState state = CoordinatorState.Open.INSTANCE;
 
   CoordinatorContext(CoordinatorConfig config, Routing routing, Attempt attempt) {
     this.config = config;
@@ -72,33 +74,73 @@ final class CoordinatorContext {
     return requests;
   }
 
-  /// Returns whether a command is in progress.
-  boolean isBusy() {
-    return isBusy;
+  CoordinatorState state() {
+    return state;
   }
 
-  void beginCommand() {
-    isBusy = true;
+  /// Returns whether a command is in progress.
+  boolean isBusy() {
+    return state.isBusy();
   }
 
   boolean hasEnded() {
-    return hasEnded;
+    return state instanceof CoordinatorState.Ended;
   }
 
-  /// Completes the command in progress with a result.
+  /// Returns why the attempt cannot commit; null if it still can.
+  @Nullable Conflict failure() {
+    return state.failure();
+  }
+
+  void beginCommand() {
+    state = state.beginCommand();
+  }
+
+  void beginCommit(CommitTask task) {
+    state = state.beginCommit(task);
+  }
+
+  /// Marks the attempt as failed; the next command returns the conflict.
+  void markFailed(Conflict conflict) {
+    state = state.fail(conflict);
+  }
+
+  /// Begins a new attempt of the same request.
+  ///
+  /// @param replay see {@link TxnCommand.Restart}
+  void restart(boolean replay) {
+    state = state.restart();
+    attempt.restart(replay);
+  }
+
+  /// Completes the command in progress with a result, unless the transaction's end has done so.
   void returnResult(CoordinatorStep step, TxnResult result) {
-    if (isBusy) {
-      isBusy = false;
-      waitsFor = List.of();
-      requests.cancelCommand();
-      step.add(new Effect.ReturnResult(result));
+    if (!hasEnded()) {
+      state = state.completeCommand();
+      deliver(step, result);
     }
   }
 
-  /// Completes the command in progress and ends the transaction.
+  /// Ends the transaction, and completes the command in progress if there is one.
   void finish(CoordinatorStep step, TxnResult result) {
-    hasEnded = true;
-    returnResult(step, result);
+    boolean wasBusy = isBusy();
+    state = state.end(CoordinatorState.Ended.NORMALLY);
+    if (wasBusy) {
+      deliver(step, result);
+    }
+  }
+
+  private void deliver(CoordinatorStep step, TxnResult result) {
+    waitsFor = List.of();
+    requests.cancelCommand();
+    step.add(new Effect.ReturnResult(result));
+  }
+
+  /// Rolls back a transaction whose session has been silent for too long.
+  void rollBackIdle(CoordinatorStep step) {
+    discardIntents(step, TxnOutcome.Cause.COORDINATOR, true);
+    releaseLocks(step);
+    state = state.end(CoordinatorState.Ended.WHILE_IDLE);
   }
 
   /// Rolls the transaction back. The caller must have ensured that it cannot commit.
@@ -148,7 +190,7 @@ final class CoordinatorContext {
       releaseLocks(step);
       finish(step, new TxnResult.Failed(TxnResult.Reason.CONFLICT, conflict.explain(), conflict));
     } else {
-      attempt.markFailed(conflict);
+      markFailed(conflict);
       returnResult(step, new TxnResult.MustRestart(conflict));
     }
   }
@@ -236,7 +278,7 @@ final class CoordinatorContext {
     if (routing.ringEpoch() != locksEpoch) {
       attempt.possiblyLockedKeys().forEach(key -> attempt.lockShards().add(routing.shardOf(key)));
       // A running command may still add locks that were granted before the move.
-      locksEpoch = isBusy ? locksEpoch : routing.ringEpoch();
+      locksEpoch = isBusy() ? locksEpoch : routing.ringEpoch();
     }
   }
 

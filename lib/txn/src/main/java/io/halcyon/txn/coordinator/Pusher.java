@@ -212,7 +212,7 @@ final class Pusher {
     void finish(CoordinatorStep step) {
       if (pendingRequests == 0 && !done) {
         done = true;
-        Conflict failure = context.attempt().failure();
+        Conflict failure = context.failure();
         if (failure == null) {
           callback.onRetry(step);
         } else {
@@ -293,9 +293,7 @@ final class Pusher {
             if (cause == TxnOutcome.Cause.SUPERSEDED) {
               context.attempt().supersede();
             }
-            context
-                .attempt()
-                .markFailed(Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
+            context.markFailed(Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
           }
         });
   }

@@ -108,7 +108,7 @@ final class Refresher {
       return;
     }
     long to = Math.max(attempt.readAt(), upTo);
-    boolean afterConflict = attempt.failure() != null;
+    boolean afterConflict = context.failure() != null;
     refresh(
         step,
         to,
