@@ -3,7 +3,6 @@ package io.halcyon.txn.coordinator;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.record.Key;
@@ -22,46 +21,51 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The state of a transaction's current attempt: its id, snapshot, writes, reads and locks.
+/// The data of a transaction's current attempt, and what it takes over from the earlier ones.
+/// {@link CoordinatorState} says what the session may do with it.
 final class Attempt {
-  private final Isolation isolation;
-  private final long givenReadAt;
-  private WriteBuffer writes = new WriteBuffer();
-  private final ReadSet reads;
-  private final JoinedRows joined = new JoinedRows();
-  private final HeldLocks locks = new HeldLocks();
-  private final SpeculativeLocks speculative = new SpeculativeLocks();
-  private TxnRowCache rows = new TxnRowCache();
-  // Covers all attempts, because locks survive a restart.
-  private final Set<ShardId> lockShards = new LinkedHashSet<>();
-  // The keys that earlier attempts may have locked, whether or not the commit verifies them.
-  private final Set<Key> inheritedLocks = new LinkedHashSet<>();
-  private final Set<Key> contended = new LinkedHashSet<>();
-  // Written keys that certainly have no intent of this attempt and will never get one.
-  private final Set<Key> withoutIntent = new HashSet<>();
+  // These last for all attempts.
 
-  private final Set<Key> assumedAbsent = new HashSet<>();
-  private final Set<Key> lockedForInsert = new HashSet<>();
-  private @Nullable Key patched;
-  // For spilled writes: keys below this one may have intents whose resolution has not started.
-  private @Nullable Key preparedBelow;
-  private @Nullable BatchedShards batchedShards;
-  private RequestId request;
-  private boolean sharesSnapshots;
-  private @Nullable Key anchor;
+  private final Isolation isolation;
+  // With the request id and the number of restarts, this forms the attempt's id.
   private final long coordinator;
-  private int number;
-  private long readAt;
-  private long firstReadAt;
-  private long firstLockAt;
-  // The snapshot that the session has ended; 0 if it has not.
-  private long endedSnapshot;
-  private boolean hasRead;
+  // Replaced only while no shard knows it.
+  private RequestId request;
   private int restarts;
-  private boolean preparing;
-  private int commitVariants;
-  private boolean mayStillCommit;
+  // The key whose shard holds the transaction record; null until the first lock or the commit.
+  private @Nullable Key anchor;
+  // Whether another attempt of the request has committed, so that this one only fetches its result.
   private boolean superseded;
+  // The keys that failed attempts have written. A retry locks them when it reads them.
+  private final Set<Key> contended = new LinkedHashSet<>();
+  // The locks that the commit verifies. A replay keeps them.
+  private final HeldLocks locks = new HeldLocks();
+  // The keys that earlier attempts may have locked, and that the commit need not verify.
+  private final Set<Key> inheritedLocks = new LinkedHashSet<>();
+  // The shards that may have a lock of any attempt, and so get heartbeats and the release.
+  private final Set<ShardId> lockShards = new LinkedHashSet<>();
+  // The prefetched locks that no command has claimed. They are released before a restart.
+  private final SpeculativeLocks speculative = new SpeculativeLocks();
+  // The rows that came with the last command's index entries, for the next command.
+  private final JoinedRows joined = new JoinedRows();
+
+  // Each attempt begins these anew.
+
+  private final Snapshot snapshot;
+  // What must be unchanged at the commit.
+  private final ReadSet reads;
+  // The rows that need not be fetched again.
+  private TxnRowCache rows = new TxnRowCache();
+  private WriteBuffer writes = new WriteBuffer();
+  // The keys whose writes fail if they exist.
+  private final Set<Key> assumedAbsent = new HashSet<>();
+  // The keys that were absent when they were locked, and whose locks are not verified.
+  private final Set<Key> lockedForInsert = new HashSet<>();
+  // The key whose buffered value is a patch; null if there is none.
+  private @Nullable Key patched;
+  private PossibleIntents intents = new PossibleIntents(writes);
+  private CommitRequests commitRequests = CommitRequests.NONE;
+  // Whether a shard has reported a lock as lost after the attempt had met another conflict.
   private boolean lockLost;
 
   Attempt(
@@ -75,8 +79,7 @@ final class Attempt {
     this.coordinator = coordinator;
     this.anchor = anchor;
     this.isolation = isolation;
-    this.givenReadAt = givenReadAt;
-    this.readAt = givenReadAt;
+    this.snapshot = new Snapshot(isolation, givenReadAt);
     this.reads = new ReadSet(readSpansMax);
   }
 
@@ -85,7 +88,7 @@ final class Attempt {
   }
 
   TxnId id() {
-    return new TxnId(request, coordinator, number);
+    return new TxnId(request, coordinator, restarts);
   }
 
   void reassignRequestId(RequestId name) {
@@ -133,6 +136,7 @@ final class Attempt {
   /// Returns a key's cached row at the snapshot, ignoring own writes; null if the shard must be
   /// queried.
   @Nullable Row cachedRow(Key key) {
+    long readAt = readAt();
     boolean latest = readAt == 0 && isolation == Isolation.READ_COMMITTED;
     if (readAt == 0 && !latest) {
       return null;
@@ -146,7 +150,9 @@ final class Attempt {
   /// Records that a key's lock no longer protects its value. The value returned with the lock now
   /// counts as a read.
   void onUnlocked(Key key) {
-    hasRead |= reads.lockedAt(key) != null;
+    if (reads.lockedAt(key) != null) {
+      snapshot.markRead();
+    }
     lockedForInsert.remove(key);
     reads.unlocked(key, isolation == Isolation.SERIALIZABLE);
   }
@@ -159,7 +165,7 @@ final class Attempt {
   /// Returns whether a serializable attempt has a read or a locked row that is not known to be
   /// unchanged up to the snapshot, or up to a later timestamp.
   boolean hasUncheckedReads(long upTo) {
-    return isolation == Isolation.SERIALIZABLE && reads.needsChecks(Math.max(readAt, upTo));
+    return isolation == Isolation.SERIALIZABLE && reads.needsChecks(Math.max(readAt(), upTo));
   }
 
   Set<ShardId> lockShards() {
@@ -188,61 +194,15 @@ final class Attempt {
 
   /// Returns the snapshot; 0 until a leader has assigned one.
   long readAt() {
-    return readAt;
+    return snapshot.readAt();
   }
 
-  void readAt(long timestamp) {
-    firstReadAt = firstReadAt();
-    readAt = timestamp;
+  Snapshot snapshot() {
+    return snapshot;
   }
 
-  /// Returns the transaction's first snapshot, from which the commit may have to validate; 0 if
-  /// there is none yet.
-  long firstReadAt() {
-    return firstReadAt == 0 ? readAt : firstReadAt;
-  }
-
-  /// Records the timestamp at which a lock request read its key.
-  void recordLockTimestamp(long timestamp) {
-    firstLockAt = firstLockAt == 0 ? timestamp : Math.min(firstLockAt, timestamp);
-  }
-
-  /// Returns the oldest timestamp of a snapshot or a lock; 0 if there is neither.
-  long oldestReadAt() {
-    long snapshot = firstReadAt();
-    return snapshot == 0 || firstLockAt == 0
-        ? Math.max(snapshot, firstLockAt)
-        : Math.min(snapshot, firstLockAt);
-  }
-
-  /// Under `READ_COMMITTED`, starts a new snapshot that all reads share until the next call.
-  void beginSnapshot() {
-    if (isolation == Isolation.READ_COMMITTED) {
-      sharesSnapshots = true;
-      readAt(givenReadAt);
-    }
-  }
-
-  /// See {@link TxnCommand.SwapSnapshot}.
-  long swapSnapshot(long to) {
-    long left = readAt;
-    beginSnapshot();
-    if (sharesSnapshots && to != 0) {
-      readAt(to);
-    }
-    return left;
-  }
-
-  /// See {@link TxnCommand.EndSnapshot}.
-  void endSnapshot() {
-    if (isolation == Isolation.SNAPSHOT && endedSnapshot == 0) {
-      endedSnapshot = readAt;
-      hasRead = false;
-    }
-  }
-
-  boolean sharesSnapshots() {
-    return sharesSnapshots;
+  PossibleIntents intents() {
+    return intents;
   }
 
   /// Buffers a write. The write is validated from the key's lock if the key is already locked,
@@ -251,10 +211,10 @@ final class Attempt {
   void write(TxnCommand.Put put) {
     Key key = put.key();
     boolean bySnapshot =
-        endedSnapshot != 0
+        snapshot.endedAt() != 0
             ? !writes.contains(key)
-            : sharesSnapshots && !put.derived() && reads.lockedAt(key) == null;
-    writes.put(key, put.value(), bySnapshot ? readAt : 0, put.keepsKey());
+            : snapshot.isShared() && !put.derived() && reads.lockedAt(key) == null;
+    writes.put(key, put.value(), bySnapshot ? readAt() : 0, put.keepsKey());
   }
 
   /// Requires the keys to be absent when they are written.
@@ -299,101 +259,30 @@ final class Attempt {
     return assumedAbsent.contains(key) ? Write.Kind.INSERT : Write.Kind.PUT;
   }
 
-  boolean hasRead() {
-    return hasRead;
-  }
-
-  /// Records that keys were read without a lock.
-  void markRead() {
-    hasRead = true;
-  }
-
   int restarts() {
     return restarts;
-  }
-
-  /// Returns whether intents may have been written.
-  boolean preparing() {
-    return preparing;
-  }
-
-  void markPreparing() {
-    preparing = true;
-  }
-
-  /// Makes all prepares of the attempt intent batches. None may have been sent yet.
-  void useBatches(Routing routing) {
-    batchedShards = new BatchedShards(routing);
-  }
-
-  /// Returns where the attempt may have intent batches; null if it does not use them.
-  @Nullable BatchedShards batchedShards() {
-    return batchedShards;
-  }
-
-  /// Records that these keys have no intents, and that no prepare for them is in flight.
-  void markWithoutIntent(List<Write> refused) {
-    refused.forEach(write -> withoutIntent.add(write.key()));
-  }
-
-  /// Records that writes that were to be sent with the commit request may get intents after all.
-  void markMayHaveIntent(List<Write> prepared) {
-    prepared.forEach(write -> withoutIntent.remove(write.key()));
-  }
-
-  /// Records that the spilled writes up to a key are being prepared.
-  void markPreparedUpTo(Key last) {
-    preparedBelow = last.next();
-  }
-
-  /// Returns the spilled writes that may have intents, only once; null if there are none.
-  @Nullable WriteBatches takePrepared() {
-    Key end = preparedBelow;
-    preparedBelow = null;
-    return end == null ? null : writes.batches(end);
-  }
-
-  /// Returns whether a key is written, and its write was prepared or is being prepared.
-  boolean isPrepareStarted(Key key) {
-    return preparing
-        && (!writes.hasSpilled() || (preparedBelow != null && key.compareTo(preparedBelow) < 0))
-        && writes.contains(key);
-  }
-
-  /// Returns the keys that may have intents. For spilled writes see [#takePrepared].
-  List<Key> possibleIntentKeys() {
-    return preparing && !writes.hasSpilled()
-        ? Lists.filter(writes.keys(), key -> !withoutIntent.contains(key))
-        : List.of();
   }
 
   /// Records that a commit request is being sent. From now on the transaction may commit.
   ///
   /// @param altered whether the request differs from the previous commit request
   void onCommitRequested(boolean altered) {
-    mayStillCommit = true;
-    if (commitVariants == 0 || altered) {
-      commitVariants++;
-    }
+    commitRequests = commitRequests.send(altered);
   }
 
-  /// Records that the commit was permanently rejected, because other transactions have committed
-  /// versions of keys that it read or wrote. If only one variant of the commit request was sent, no
-  /// duplicate still in flight can succeed.
+  /// Records that the commit was permanently rejected.
   void onCommitRejected() {
-    if (commitVariants == 1) {
-      mayStillCommit = false;
-    }
+    commitRequests = commitRequests.reject();
   }
 
   /// Records that the anchor has stored an abort.
   void onAbortRecorded() {
-    mayStillCommit = false;
+    commitRequests = commitRequests.abort();
   }
 
   /// Returns whether a commit may still happen unless an abort is recorded.
   boolean mayStillCommit() {
-    return mayStillCommit;
+    return commitRequests.mayStillCommit();
   }
 
   /// Records that a shard no longer has a lock that the session may rely on.
@@ -430,7 +319,7 @@ final class Attempt {
     }
     if (!lockShards.isEmpty()) {
       inheritedLocks.addAll(reads.lockedKeys());
-      if (commitVariants > 0 && !preparing) {
+      if (commitRequests != CommitRequests.NONE && !intents.isPreparing()) {
         // A rejected one-phase commit keeps the locks of its writes.
         inheritedLocks.addAll(writes.keys());
       }
@@ -442,24 +331,17 @@ final class Attempt {
     } else {
       stopVerifyingLocks();
     }
-    number++;
     restarts++;
     // The old buffer may still be read to remove its intents.
     writes = new WriteBuffer();
-    withoutIntent.clear();
-    preparedBelow = null;
-    batchedShards = null;
+    intents = new PossibleIntents(writes);
     assumedAbsent.clear();
     lockedForInsert.clear();
     patched = null;
     reads.clear();
     rows = new TxnRowCache();
-    readAt = givenReadAt;
-    endedSnapshot = 0;
-    hasRead = false;
-    preparing = false;
-    commitVariants = 0;
-    mayStillCommit = false;
+    snapshot.restart();
+    commitRequests = CommitRequests.NONE;
     lockLost = false;
   }
 
@@ -501,7 +383,7 @@ final class Attempt {
   /// failed has released its locks on the shards that it writes.
   boolean mayHoldLocks(Routing routing) {
     Set<ShardId> shards = new HashSet<>(lockShards);
-    if (preparing && !writes.hasSpilled()) {
+    if (intents.isPreparing() && !writes.hasSpilled()) {
       writes.keys().forEach(key -> shards.remove(routing.shardOf(key)));
     }
     return !shards.isEmpty();
@@ -517,28 +399,28 @@ final class Attempt {
         yield since == null ? Write.BLIND : since;
       }
       case SNAPSHOT -> {
-        long snapshot = readAt == 0 ? Write.BLIND : readAt;
-        if (endedSnapshot != 0) {
-          snapshot = Math.max(endedSnapshot, write.snapshot());
+        long from = readAt() == 0 ? Write.BLIND : readAt();
+        if (snapshot.endedAt() != 0) {
+          from = Math.max(snapshot.endedAt(), write.snapshot());
         }
         if (locked == null) {
-          yield snapshot;
+          yield from;
         }
         if (isLockedForInsert(key)) {
           yield locked;
         }
         // A lock after the end of the snapshot does not cover a write from before it.
-        boolean precedesEnd = endedSnapshot != 0 && write.snapshot() == 0;
-        yield precedesEnd ? snapshot : Math.max(snapshot, locked);
+        boolean precedesEnd = snapshot.endedAt() != 0 && write.snapshot() == 0;
+        yield precedesEnd ? from : Math.max(from, locked);
       }
       case READ_COMMITTED -> {
         // The write's check also replaces that of a lock or a validated read.
-        long snapshot = write.snapshot();
+        long from = write.snapshot();
         Long since = reads.since(key);
-        if (snapshot == 0) {
+        if (from == 0) {
           yield since == null ? Write.BLIND : since;
         }
-        yield since == null ? snapshot : Math.min(since, snapshot);
+        yield since == null ? from : Math.min(since, from);
       }
     };
   }

@@ -41,7 +41,7 @@ final class CommitChecks {
       for (List<Check> checks : byShard().values()) {
         checks.stream()
             .filter(check -> !check.keyOnly())
-            .forEach(check -> attempt.readAt(Math.max(attempt.readAt(), check.from())));
+            .forEach(check -> attempt.snapshot().moveTo(Math.max(attempt.readAt(), check.from())));
       }
     }
   }

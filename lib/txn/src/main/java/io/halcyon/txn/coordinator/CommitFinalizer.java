@@ -148,7 +148,7 @@ final class CommitFinalizer {
     unconfirmed.forEach(writes -> writes.forEach(write -> open.add(write.key())));
     refresher.findLostLocks(
         step,
-        key -> !open.contains(key) && context.attempt().isPrepareStarted(key),
+        key -> !open.contains(key) && context.attempt().intents().isPrepareStarted(key),
         next -> fail(next, conflict));
   }
 

@@ -266,7 +266,7 @@ final class CommitTask {
                 finalizer.onTooOld(next, txn);
               } else if (response instanceof Response.NotDecided) {
                 mayHaveDuplicates = true;
-                context.attempt().markMayHaveIntent(writesWithCommit);
+                context.attempt().intents().markMayHaveIntent(writesWithCommit);
                 prepare(next, txn, context.writeChunks());
               } else {
                 throw UnexpectedResponse.error(Request.Status.class, response);
@@ -289,8 +289,8 @@ final class CommitTask {
 
   private void prepare(CoordinatorStep step, TxnRef txn, List<List<Write>> chunks) {
     // After the fallback some keys have intents, which only a prepare takes into account.
-    boolean again = context.attempt().preparing();
-    context.attempt().markPreparing();
+    boolean again = context.attempt().intents().isPreparing();
+    context.attempt().intents().markPreparing();
     commitTimestamp =
         Math.max(
             commitTimestamp,
@@ -298,12 +298,12 @@ final class CommitTask {
     chunks.forEach(chunk ->
         context.attempt().lockShards().add(context.routing().shardOf(chunk.getFirst().key())));
     writesWithCommit = again ? List.of() : context.writesWithCommit(txn, chunks);
-    context.attempt().markWithoutIntent(writesWithCommit);
+    context.attempt().intents().markWithoutIntent(writesWithCommit);
     finalizer.onWritesPending(writesWithCommit);
     List<List<Write>> prepared = new ArrayList<>(chunks);
     prepared.remove(writesWithCommit);
     if (!again && context.routing().storesBatches() && isLarge(prepared)) {
-      context.attempt().useBatches(context.routing());
+      context.attempt().intents().useBatches(context.routing());
     }
     pendingChunks = prepared.size();
     prepared.forEach(chunk -> prepareOne(step, txn, chunk));
@@ -326,7 +326,7 @@ final class CommitTask {
   private void proceed(CoordinatorStep step, TxnRef txn) {
     if (unsent != null && pendingChunks <= refillAt && unsent.hasNext()) {
       List<BufferedWrite> batch = unsent.next();
-      context.attempt().markPreparedUpTo(batch.getLast().key());
+      context.attempt().intents().markPreparedUpTo(batch.getLast().key());
       List<List<Write>> chunks = context.chunks(batch.iterator());
       pendingChunks += chunks.size();
       refillAt = chunks.size() / 2;
@@ -340,7 +340,7 @@ final class CommitTask {
   }
 
   private void prepareOne(CoordinatorStep step, TxnRef txn, List<Write> chunk) {
-    BatchedShards batched = context.attempt().batchedShards();
+    BatchedShards batched = context.attempt().intents().batchedShards();
     finalizer.onWritesPending(chunk);
     context
         .requests()
@@ -401,7 +401,7 @@ final class CommitTask {
       finalizer.onTooOld(step, txn);
     } else {
       if (!mayHaveDuplicates) {
-        context.attempt().markWithoutIntent(chunk);
+        context.attempt().intents().markWithoutIntent(chunk);
       }
       if (!finalizer.failIfConflict(step, response)) {
         throw UnexpectedResponse.error(Request.Prepare.class, response);

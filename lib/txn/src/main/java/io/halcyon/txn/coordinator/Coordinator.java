@@ -159,7 +159,7 @@ public final class Coordinator {
   /// Returns the oldest timestamp whose versions the transaction may need; 0 if it has read
   /// nothing.
   public long oldestSnapshot() {
-    return context.attempt().oldestReadAt();
+    return context.attempt().snapshot().oldestReadAt();
   }
 
   /// Returns whether a command is the first that makes the transaction a *writer*, which is subject
@@ -283,7 +283,7 @@ public final class Coordinator {
   /// @param store may deliver a `Tick` between two appends
   /// @return the bytes of memory that all spilled writes still need
   public long spill(SpillStore store, SpillConfig config) {
-    return committing() || context.attempt().preparing() || context.hasEnded()
+    return committing() || context.attempt().intents().isPreparing() || context.hasEnded()
         ? 0
         : context.attempt().writes().spill(store, config);
   }
@@ -470,15 +470,15 @@ public final class Coordinator {
         put(step, new TxnCommand.Put(patch.key(), patch.patch(), false, patch.patch() != null));
       }
       case TxnCommand.NewSnapshot _ -> {
-        attempt.beginSnapshot();
+        attempt.snapshot().begin();
         context.returnResult(step, new TxnResult.Done());
       }
       case TxnCommand.SwapSnapshot swap ->
           context.returnResult(
-              step, new TxnResult.Rows(attempt.swapSnapshot(swap.to()), List.of(), false));
+              step, new TxnResult.Rows(attempt.snapshot().swap(swap.to()), List.of(), false));
       case TxnCommand.Advance advance -> advance(step, advance.to());
       case TxnCommand.EndSnapshot _ -> {
-        attempt.endSnapshot();
+        attempt.snapshot().end();
         context.returnResult(step, new TxnResult.Done());
       }
       case TxnCommand.CheckReads check -> refresher.checkReads(step, check.upTo());
@@ -558,15 +558,15 @@ public final class Coordinator {
   /// Under `READ_COMMITTED`, gives the command its own snapshot unless reads share one.
   private void newSnapshot() {
     if (context.attempt().isolation() == Isolation.READ_COMMITTED
-        && !context.attempt().sharesSnapshots()) {
-      context.attempt().readAt(0);
+        && !context.attempt().snapshot().isShared()) {
+      context.attempt().snapshot().moveTo(0);
     }
   }
 
   private void advance(CoordinatorStep step, long to) {
     Attempt attempt = context.attempt();
-    attempt.beginSnapshot();
-    boolean stays = attempt.isolation() == Isolation.SNAPSHOT && attempt.hasRead();
+    attempt.snapshot().begin();
+    boolean stays = attempt.isolation() == Isolation.SNAPSHOT && attempt.snapshot().hasRead();
     if (stays || attempt.readAt() == 0 || attempt.readAt() >= to) {
       context.returnResult(step, new TxnResult.Done());
     } else {
@@ -625,7 +625,8 @@ public final class Coordinator {
       return;
     }
     // A transaction without locks or intents blocks no other, so it has no idle timeout.
-    boolean holds = context.attempt().preparing() || !context.attempt().lockShards().isEmpty();
+    boolean holds =
+        context.attempt().intents().isPreparing() || !context.attempt().lockShards().isEmpty();
     String overdue = lifetime.check(step.millis(), context.isBusy(), requests.progressMillis());
     TxnRef txn = ref();
     if (holds && !context.isBusy() && lifetime.isPastIdleTimeout(step.millis())) {

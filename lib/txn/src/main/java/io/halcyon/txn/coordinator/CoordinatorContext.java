@@ -199,15 +199,15 @@ final class CoordinatorContext {
   /// cannot commit. On shards without intents only locks are released, which needs no log entry.
   void discardIntents(CoordinatorStep step, TxnOutcome.Cause cause, boolean ended) {
     TxnRef txn = attempt.ref();
-    if (txn == null || !attempt.preparing()) {
+    if (txn == null || !attempt.intents().isPreparing()) {
       return;
     }
     if (!attempt.writes().hasSpilled()) {
       Set<ShardId> locked = new LinkedHashSet<>();
       attempt.writes().keys().forEach(key -> locked.add(routing.shardOf(key)));
-      BatchedShards batched = attempt.batchedShards();
+      BatchedShards batched = attempt.intents().batchedShards();
       if (batched == null) {
-        attempt.possibleIntentKeys().forEach(key -> locked.remove(routing.shardOf(key)));
+        attempt.intents().keys().forEach(key -> locked.remove(routing.shardOf(key)));
       } else {
         batched.current().forEach(locked::remove);
       }
@@ -229,7 +229,7 @@ final class CoordinatorContext {
     if (!attempt.writes().hasSpilled()) {
       attempt.writes().keys().forEach(key -> attempt.lockShards().remove(routing.shardOf(key)));
     }
-    if (!attempt.preparing()) {
+    if (!attempt.intents().isPreparing()) {
       return;
     }
     resolveOwn(
@@ -249,15 +249,15 @@ final class CoordinatorContext {
   /// Resolves the intents that the attempt may have, in the background.
   private void resolveOwn(
       CoordinatorStep step, TxnRef txn, TxnOutcome outcome, boolean ended, CleanupCallback done) {
-    BatchedShards batched = attempt.batchedShards();
+    BatchedShards batched = attempt.intents().batchedShards();
     if (batched != null) {
       new ShardResolution(this, batched, new Request.ResolveAll(txn, outcome), done).start(step);
       return;
     }
     KeyResolution resolution = new KeyResolution(this, txn, outcome, ended, done);
-    WriteBatches spilled = attempt.takePrepared();
+    WriteBatches spilled = attempt.intents().takePrepared();
     if (spilled == null) {
-      resolution.start(step, attempt.possibleIntentKeys());
+      resolution.start(step, attempt.intents().keys());
       return;
     }
     if (outcome instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)) {

@@ -346,7 +346,7 @@ final class LockTask {
     Attempt attempt = context.attempt();
     long before = attempt.readAt();
     boolean snapshot = attempt.isolation() == Isolation.SNAPSHOT;
-    boolean newer = snapshot && attempt.hasRead() && latest > before;
+    boolean newer = snapshot && attempt.snapshot().hasRead() && latest > before;
     if (newer && hasFoundDuplicate()) {
       finish(step);
       return;
@@ -356,7 +356,7 @@ final class LockTask {
     grants.forEach(this::recordGrant);
     if (mode == LockMode.KEY_SHARED) {
       if (before == 0 && attempt.isolation() != Isolation.READ_COMMITTED) {
-        attempt.readAt(latest);
+        attempt.snapshot().moveTo(latest);
       }
       finish(step);
     } else if (attempt.isolation() == Isolation.READ_COMMITTED || grants.isEmpty()) {
@@ -364,11 +364,11 @@ final class LockTask {
     } else if (newer) {
       Key changed = grants.keySet().iterator().next();
       context.failAttempt(step, Conflict.of(Conflict.Kind.WRITE_CHANGED, null, changed, latest));
-    } else if (snapshot && attempt.hasRead()) {
+    } else if (snapshot && attempt.snapshot().hasRead()) {
       finish(step);
     } else if (snapshot && holdsOnlyNewKeys()) {
       // Each of these keys is validated from its own lock, so there is nothing to refresh.
-      attempt.readAt(Math.max(before, latest));
+      attempt.snapshot().moveTo(Math.max(before, latest));
       finish(step);
     } else {
       refresher.advance(step, Math.max(before, latest), true, this::finish);
@@ -407,7 +407,7 @@ final class LockTask {
     }
     if (mode != LockMode.KEY_SHARED) {
       attempt.reads().locked(key, grant.at);
-      attempt.recordLockTimestamp(grant.at);
+      attempt.snapshot().recordLockTimestamp(grant.at);
     }
   }
 
@@ -447,7 +447,7 @@ final class LockTask {
     new UnlockTask(context, PendingRequests.Scope.BACKGROUND, _ -> {}).start(step, released);
     if (isOptional()) {
       // The check that a key is free fixes the snapshot, as any other read does.
-      attempt.markRead();
+      attempt.snapshot().markRead();
     }
     rows.replaceAll((key, row) -> {
       Version own = attempt.writes().get(key);

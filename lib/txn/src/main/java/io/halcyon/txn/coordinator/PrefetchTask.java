@@ -46,7 +46,7 @@ final class PrefetchTask {
           new Request.Read(attempt.id(), attempt.readAt(), spans, 0, false, List.of()),
           response -> {
             if (response instanceof Response.Rows rows) {
-              attempt.readAt(rows.readAt());
+              attempt.snapshot().moveTo(rows.readAt());
               attempt.rows().read(rows.rows(), rows.readAt());
             }
           });

@@ -161,7 +161,7 @@ final class ReadTask {
   }
 
   private void read(Span span, boolean validated) {
-    context.attempt().markRead();
+    context.attempt().snapshot().markRead();
     if (validated || context.attempt().isolation() == Isolation.SERIALIZABLE) {
       context.attempt().reads().read(span, context.attempt().readAt());
     }
@@ -491,7 +491,9 @@ final class ReadTask {
   private void chooseSnapshot(CoordinatorStep step, Continuation then) {
     Attempt attempt = context.attempt();
     if (attempt.readAt() == 0) {
-      attempt.readAt(provisional.stream().mapToLong(Provisional::readAt).min().orElseThrow());
+      attempt
+          .snapshot()
+          .moveTo(provisional.stream().mapToLong(Provisional::readAt).min().orElseThrow());
     }
     long at = attempt.readAt();
     for (int i = 0; i < provisional.size() && context.isBusy(); i++) {
@@ -541,12 +543,12 @@ final class ReadTask {
       Response response,
       Continuation then) {
     if (response instanceof Response.Rows rows) {
-      context.attempt().readAt(rows.readAt());
+      context.attempt().snapshot().moveTo(rows.readAt());
       onRows(step, piece, rows);
       sendNext(step, then);
     } else if (response instanceof Response.Blocked blocked) {
       // The first leader's read timestamp becomes the snapshot, even if its read was blocked.
-      context.attempt().readAt(blocked.readAt());
+      context.attempt().snapshot().moveTo(blocked.readAt());
       pendingRequests++;
       pusher.push(
           step,

@@ -189,7 +189,7 @@ final class Refresher {
                     key ->
                         attempt.reads().lockedAt(key) == null
                             && attempt.reads().since(key) != null);
-            attempt.readAt(to);
+            attempt.snapshot().moveTo(to);
             then.accept(next);
           }
 

@@ -28,6 +28,17 @@ class CoordinatorStateTest {
   }
 
   @Test
+  void aRejectionStopsTheCommitOnlyIfAllItsRequestsWereEqual() {
+    CommitRequests repeated = CommitRequests.NONE.send(true).send(false);
+
+    assertThat(repeated.reject().mayStillCommit()).isFalse();
+    assertThat(repeated.send(true).reject().mayStillCommit()).isTrue();
+    assertThat(repeated.send(true).abort().mayStillCommit()).isFalse();
+    assertThatIllegalStateException().isThrownBy(() -> repeated.reject().send(false));
+    assertThatIllegalStateException().isThrownBy(CommitRequests.NONE::abort);
+  }
+
+  @Test
   void transitionsOutsideTheTableThrow() {
     for (CoordinatorState between : List.of(Open.INSTANCE, FAILED, Ended.NORMALLY)) {
       assertThatIllegalStateException().isThrownBy(between::completeCommand);
