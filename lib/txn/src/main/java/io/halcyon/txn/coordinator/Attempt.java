@@ -49,7 +49,7 @@ final class Attempt {
   // The rows that came with the last command's index entries, for the next command.
   private final JoinedRows joined = new JoinedRows();
 
-  // Each attempt begins these anew.
+  // A restart resets these.
 
   private final Snapshot snapshot;
   // What must be unchanged at the commit.

@@ -19,7 +19,7 @@ class LedgerHistoryTest {
   private final List<Transaction> history = new ArrayList<>();
 
   private void add(ClientOutcome outcome, Action... actions) {
-    long id = history.size() + 1;
+    long id = history.size() + 1L;
     history.add(new Transaction(id, id, 2 * id, 2 * id + 1, List.of(actions), outcome, false));
   }
 
