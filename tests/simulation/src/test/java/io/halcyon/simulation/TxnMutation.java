@@ -10,7 +10,7 @@ public enum TxnMutation {
   /// C1: prepares and one-phase commits ignore the low-water mark.
   PREPARE_BELOW_LOW_WATER(TxnScenario.BASIC, 2),
   /// C1: decisions ignore the low-water mark.
-  DECIDE_BELOW_LOW_WATER(TxnScenario.BASIC, 171),
+  DECIDE_BELOW_LOW_WATER(TxnScenario.BASIC, 3),
   /// C1: a push succeeds without a bound.
   PUSH_WITHOUT_BOUND(TxnScenario.BASIC, 363),
   /// C1: a request is reported as undecided without a bound.
@@ -18,7 +18,7 @@ public enum TxnMutation {
   /// C1: proposals count as applied, and are acknowledged, when they are appended.
   ANSWER_BEFORE_APPLIED(TxnScenario.BASIC, 2),
   /// S2: an entry takes effect although it was evaluated in another term.
-  EFFECT_OF_OTHER_TERM(TxnScenario.BASIC, 363),
+  EFFECT_OF_OTHER_TERM(TxnScenario.BASIC, 42),
   /// T1: reads are not recorded in the timestamp cache.
   READS_NOT_NOTED(TxnScenario.BASIC, 1),
   /// T1: range reads are not recorded in the timestamp cache.
@@ -26,13 +26,13 @@ public enum TxnMutation {
   /// T1: a writer finds the read of a prefix only under its whole key.
   PREFIX_READ_AS_POINT(TxnScenario.BASIC, 171),
   /// T1: the timestamp cache evicts without raising its low-water mark.
-  CACHE_FORGETS(TxnScenario.BASIC, 2),
+  CACHE_FORGETS(TxnScenario.BASIC, 1),
   /// A refresh succeeds without any check.
   SKIP_REFRESH(TxnScenario.BASIC, 363),
   /// One-phase commits do not validate their reads.
   SKIP_ONE_PHASE_CHECKS(TxnScenario.BASIC, 8753),
   /// A decision may be at or below a push.
-  DECISION_IGNORES_PUSHES(TxnScenario.BASIC, 3),
+  DECISION_IGNORES_PUSHES(TxnScenario.BASIC, 2),
   /// The anchor may decide a commit timestamp above the one up to which the reads were validated.
   DECISION_PASSES_READS(TxnScenario.BASIC, 27),
   /// A read above a reserved timestamp neither waits for the commit nor pushes it.
@@ -44,15 +44,15 @@ public enum TxnMutation {
   /// The commit is acknowledged to the client before the decision is made.
   ANSWER_BEFORE_DECISION(TxnScenario.BASIC, 1),
   /// An attempt that may still commit is abandoned without recording an abort.
-  ABANDON_WITHOUT_RECORD(TxnScenario.CANCELLATIONS, 1),
+  ABANDON_WITHOUT_RECORD(TxnScenario.CANCELLATIONS, 5),
   /// A silent coordinator's transaction is treated as aborted without recording the abort.
-  RECOVER_WITHOUT_RECORD(TxnScenario.BASIC, 5),
+  RECOVER_WITHOUT_RECORD(TxnScenario.BASIC, 3),
   /// A late prepare writes resolved intents again.
   PREPARE_OF_RESOLVED_LAYS_INTENT(TxnScenario.BASIC, 3),
   /// Reads ignore intents that may have committed below the read timestamp.
-  READ_PASSES_INTENT(TxnScenario.BASIC, 171),
+  READ_PASSES_INTENT(TxnScenario.BASIC, 1),
   /// An intent is ignored although its transaction was pushed only to a lower timestamp.
-  PUSH_COUNTS_FOR_LATER_READS(TxnScenario.BASIC, 58),
+  PUSH_COUNTS_FOR_LATER_READS(TxnScenario.BASIC, 1),
   /// T3: the outcome of a request is not stored.
   FORGET_REQUEST(TxnScenario.BASIC, 1),
   /// T3: the outcome of a request that wrote nothing is not stored.
@@ -78,7 +78,7 @@ public enum TxnMutation {
   /// A patch is written as the whole value, ignoring the existing one.
   PATCH_OVERWRITES(TxnScenario.BLIND_WRITES, 1),
   /// Locked rows that a refresh has skipped count as refreshed.
-  SKIPPED_ROWS_REFRESHED(TxnScenario.HELD_ROWS, 34),
+  SKIPPED_ROWS_REFRESHED(TxnScenario.HELD_ROWS, 3),
   /// A commit without writes does not validate the rows that a refresh has skipped.
   SKIPPED_ROWS_NOT_VALIDATED(TxnScenario.HELD_ROWS, 1),
   /// A session reports an error without validating the rows that a refresh has skipped.
@@ -98,7 +98,7 @@ public enum TxnMutation {
   /// H2: a leader serves without having removed the saved locks.
   HANDOVER_LEAVES_PAGES(TxnScenario.HANDOVERS, 1),
   /// H3: a shard keeps the locks of keys that it has given up.
-  HANDOVER_OF_KEYS_GIVEN_UP(TxnScenario.HANDOVERS, 12),
+  HANDOVER_OF_KEYS_GIVEN_UP(TxnScenario.HANDOVERS, 2),
   /// H4: a deposed leader serves again after its successor has taken the saved locks.
   HANDOVER_RESUMED_WHEN_DEPOSED(TxnScenario.HANDOVERS, 955),
   /// Leadership is transferred before all locks are saved.
@@ -106,7 +106,7 @@ public enum TxnMutation {
   /// A commit does not verify that the locks on its written keys are still held.
   WRITTEN_LOCKS_NOT_VERIFIED(TxnScenario.LOCK_MODES, 48),
   /// A commit does not verify its other locks, but only that their values are unchanged.
-  READ_LOCKS_NOT_VERIFIED(TxnScenario.LOCK_MODES, 12),
+  READ_LOCKS_NOT_VERIFIED(TxnScenario.LOCK_MODES, 1),
   /// `NO_KEY_EXCLUSIVE` locks admit `SHARED` ones, and each other.
   NO_KEY_LOCKS_SHARED(TxnScenario.LOCK_MODES, 59),
   /// Writes that change a key do not wait for `KEY_SHARED` locks.
@@ -120,7 +120,7 @@ public enum TxnMutation {
   /// A leader keeps writing below its closed timestamp.
   CLOSED_WITHOUT_PROMISE(TxnScenario.FOLLOWER_READS, 1),
   /// T2: a coordinator keeps a provisional read result that is newer than the snapshot.
-  NEWER_ANSWER_KEPT(TxnScenario.ONE_ROUND_READS, 1),
+  NEWER_ANSWER_KEPT(TxnScenario.ONE_ROUND_READS, 27),
   /// T2: a query without a coordinator keeps such a result.
   QUERY_KEEPS_NEWER_ANSWER(TxnScenario.ONE_ROUND_READS, 97),
   /// T1: the snapshot is above the timestamp at which a shard recorded its provisional read.
@@ -128,7 +128,7 @@ public enum TxnMutation {
   /// T5: the snapshot is taken from the versions that were read, not from the leaders' clocks.
   SNAPSHOT_AT_NEWEST_VERSION(TxnScenario.ONE_ROUND_READS, 1),
   /// T1: the rows of an index join are not recorded in the timestamp cache.
-  JOINED_ROWS_NOT_NOTED(TxnScenario.ONE_ROUND_READS, 3),
+  JOINED_ROWS_NOT_NOTED(TxnScenario.ONE_ROUND_READS, 2),
   /// R1: a shard follows index entries to rows that it does not own.
   JOIN_IGNORES_OWNERSHIP(TxnScenario.ONE_ROUND_READS, 1),
   /// An asynchronous read takes versions and intents from different states.
@@ -138,7 +138,7 @@ public enum TxnMutation {
   /// A page of intents is used although a later change has been applied.
   STALE_INTENT_PAGE(TxnScenario.SLOW_DISKS, 1),
   /// The validation of a range ends with its first page.
-  VALIDATION_OF_FIRST_PAGE(TxnScenario.SLOW_DISKS, 26),
+  VALIDATION_OF_FIRST_PAGE(TxnScenario.SLOW_DISKS, 11),
   /// A one-phase commit does not count as in flight while it is validated.
   VALIDATION_WITHOUT_RESERVATION(TxnScenario.SLOW_DISKS, 51),
   /// A new leader does not index the intents of earlier terms.
@@ -156,21 +156,21 @@ public enum TxnMutation {
   /// R3: a replica of the child that has no data stands for election.
   EMPTY_CHILD_STANDS(TxnScenario.SPLITS, 1),
   /// R4: a shard purges all keys that it does not own.
-  PURGE_OF_UNOWNED(TxnScenario.SPLITS, 5),
+  PURGE_OF_UNOWNED(TxnScenario.SPLITS, 3),
   /// R4: keys that have moved back are still purged.
   PURGE_OF_RETURNED(TxnScenario.SPLITS, 1),
   /// R5: a replica goes on dropping the records of discarded keys that have moved back.
-  PURGE_OF_READMITTED(TxnScenario.SPLITS, 3),
+  PURGE_OF_READMITTED(TxnScenario.SPLITS, 1),
   /// R5: of discarded keys that move back, only the records that the leader still has are deleted.
-  CLEAR_WHAT_THE_LEADER_HAS(TxnScenario.SPLITS, 3),
+  CLEAR_WHAT_THE_LEADER_HAS(TxnScenario.SPLITS, 14),
   /// A commit whose keys were separated is prepared without checking whether it was decided.
   REGROUP_WITHOUT_STATUS(TxnScenario.SPLITS, 23),
 
   /// An erasure removes commit records while older transactions can still prepare.
-  ERASE_WITHOUT_FENCE(TxnScenario.ERASURES, 59),
+  ERASE_WITHOUT_FENCE(TxnScenario.ERASURES, 2),
 
   /// An erasure removes commit records without waiting for older intents.
-  ERASE_DESPITE_INTENTS(TxnScenario.ERASURES, 3),
+  ERASE_DESPITE_INTENTS(TxnScenario.ERASURES, 20),
 
   /// A replay's results are not compared with those that the client has seen.
   REPLAY_NOT_COMPARED(TxnScenario.REPLAYS, 1),
@@ -183,9 +183,9 @@ public enum TxnMutation {
   /// The write of a new key is not validated, although the commit does not verify its lock either.
   INSERT_TRUSTS_ITS_LOCK(TxnScenario.KEY_LOCKS, 411),
   /// A search reads a locked key instead of waiting, even if a commit has an intent on it.
-  SEARCH_PASSES_INTENT(TxnScenario.KEY_LOCKS, 1),
+  SEARCH_PASSES_INTENT(TxnScenario.KEY_LOCKS, 2),
   /// Writes from before the end of a snapshot are validated from the later snapshot.
-  WRITES_FOLLOW_THE_SNAPSHOT(TxnScenario.KEY_LOCKS, 1),
+  WRITES_FOLLOW_THE_SNAPSHOT(TxnScenario.KEY_LOCKS, 25),
   /// T1: a batch's timestamp exceeds only the reads of its first key.
   BATCH_BELOW_READ(TxnScenario.BATCHES, 33),
   /// A batch blocks the writers of all keys between its first and its last.
@@ -199,7 +199,7 @@ public enum TxnMutation {
   /// A new leader does not index the batches of earlier terms.
   NEW_LEADER_MISSES_BATCHES(TxnScenario.BATCHES, 1),
   /// A commit record is removed when one shard has resolved its batches.
-  FORGET_AFTER_ONE_SHARD(TxnScenario.BATCHES, 1),
+  FORGET_AFTER_ONE_SHARD(TxnScenario.BATCHES, 4),
   /// A follower read ignores batches.
   FOLLOWER_IGNORES_BATCHES(TxnScenario.BATCHES, 4),
   /// An export does not wait for batches.
@@ -228,15 +228,15 @@ public enum TxnMutation {
   /// Liveness: a router does not resend a read that a former leader has refused.
   REFUSED_READ_NOT_RESENT(TxnScenario.BASIC, 1),
   /// Liveness: a lock keeps the id of the attempt that took it, although a later one holds it.
-  INHERITED_LOCK_NAMES_EARLIER_ATTEMPT(TxnScenario.STALLS, 1),
+  INHERITED_LOCK_NAMES_EARLIER_ATTEMPT(TxnScenario.STALLS, 7),
   /// Liveness: replays and retries do not report which transactions they wait for.
-  WAITS_OF_LATER_ATTEMPTS_UNSEEN(TxnScenario.STALLS, 1),
+  WAITS_OF_LATER_ATTEMPTS_UNSEEN(TxnScenario.STALLS, 3),
   /// Liveness: a leader closes the timestamp that a distant commit has reserved.
   CLOSING_IGNORES_RESERVATIONS(TxnScenario.SLOW_LINKS, 1),
   /// R1: the source serves moving keys until the ring assigns them to the target.
   MOVE_WITHOUT_FREEZE(TxnScenario.MOVES, 12),
   /// C1: the target may write below reads that the source has served.
-  MOVE_WITHOUT_LOW_WATER(TxnScenario.MOVES, 1037),
+  MOVE_WITHOUT_LOW_WATER(TxnScenario.MOVES, 1688),
   /// T3: the source's request outcomes are not moved.
   MOVE_WITHOUT_REQUESTS(TxnScenario.MOVES, 1),
   /// The source's intents are not moved.
@@ -246,7 +246,7 @@ public enum TxnMutation {
   /// T3: the target does not adopt the source's deduplication horizon.
   MOVE_WITHOUT_MARK(TxnScenario.MOVES, 1),
   /// The target accepts records from any move session, however stale.
-  MOVE_WITHOUT_SESSIONS(TxnScenario.MOVES, 120),
+  MOVE_WITHOUT_SESSIONS(TxnScenario.MOVES, 133),
   /// Ranges are read in parts although keys have moved between the parts.
   READ_ACROSS_MOVES(TxnScenario.MOVES, 363);
 
