@@ -16,6 +16,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.dml.Triggers;
+import io.halcyon.sql.table.dml.UniqueKeyLookup;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
@@ -143,26 +144,35 @@ final class Upsert {
             .locks()
             .withConsistentLocking(proposed.size(), () -> insertOrUpdate(proposed, changed));
       } else {
-        insertOneByOne(proposed, changed);
+        // Whether a row violates an exclusion constraint depends on which earlier rows were
+        // inserted.
+        proposed.forEachRow(row -> insertOrUpdate(row, changed));
       }
     }
   }
 
-  /// Whether a row violates an exclusion constraint depends on which earlier rows were inserted.
-  private void insertOneByOne(Batch rows, Consumer<Batch> changed) {
-    rows.forEachRow(row -> {
-      if (!Lists.any(
-          exclusions,
-          each -> transaction.tableModifier().exclusions().wouldConflict(table, each, row))) {
-        insertOrUpdate(row, changed);
-      }
-    });
+  private boolean isExcluded(Batch row) {
+    return Lists.any(
+        exclusions,
+        each -> transaction.tableModifier().exclusions().wouldConflict(table, each, row));
   }
 
   private void insertOrUpdate(Batch rows, Consumer<Batch> changed) {
     boolean[] conflicts = new boolean[rows.size()];
     Map<Integer, byte[]> keyOf = new HashMap<>();
-    findConflicts(rows, conflicts, keyOf);
+    List<List<byte[]>> arbiterKeys = arbiterKeys(rows);
+    List<byte[]> allKeys = arbiterKeys.stream().flatMap(List::stream).toList();
+    UniqueKeyLookup lookup = transaction.tableModifier().lookup(table, context);
+    UniqueKeyLookup.Found found =
+        update == null || arbiters.isEmpty()
+            ? null
+            : lookup.forUpdate(arbiters.getFirst().number(), allKeys);
+    findConflicts(
+        rows,
+        arbiterKeys,
+        (found == null ? lookup.entries(allKeys) : found.entries()).iterator(),
+        conflicts,
+        keyOf);
     int[] inserted = IntStream.range(0, rows.size()).filter(row -> !conflicts[row]).toArray();
     Batch fresh = rows.select(inserted, inserted.length);
     if (fresh.size() > 0) {
@@ -171,12 +181,12 @@ final class Upsert {
     }
     int[] conflicting = IntStream.range(0, rows.size()).filter(keyOf::containsKey).toArray();
     Batch all = transaction.tableModifier().withVersions(fresh, false);
-    if (update != null && conflicting.length > 0) {
+    if (update != null && found != null && conflicting.length > 0) {
       List<byte[]> keys =
           Arrays.stream(conflicting)
               .mapToObj(row -> Objects.requireNonNull(keyOf.get(row)))
               .toList();
-      all = inProposedOrder(all, inserted, update(update, stored(keys), rows, conflicting));
+      all = inProposedOrder(all, inserted, update(update, stored(found, keys), rows, conflicting));
     }
     if (all.size() > 0) {
       changed.accept(all);
@@ -184,9 +194,8 @@ final class Upsert {
   }
 
   /// Returns the stored rows with the given arbiter keys.
-  private Batch stored(List<byte[]> keys) {
-    Batch before =
-        transaction.tableModifier().rowsAt(table, arbiters.getFirst().number(), keys, context);
+  private Batch stored(UniqueKeyLookup.Found found, List<byte[]> keys) {
+    Batch before = found.rowsAt().apply(keys);
     if (before.size() != keys.size()) {
       throw new SqlError(
           SqlState.SERIALIZATION_FAILURE, "could not serialize access due to concurrent delete");
@@ -233,9 +242,8 @@ final class Upsert {
     }
   }
 
-  /// Finds conflicts row by row, because a row that is not inserted does not take its keys from
-  /// later rows.
-  private void findConflicts(Batch rows, boolean[] conflicts, Map<Integer, byte[]> keyOf) {
+  /// Returns each row's keys in the unique arbiters.
+  private List<List<byte[]>> arbiterKeys(Batch rows) {
     List<List<byte[]>> keys = new ArrayList<>();
     for (int row = 0; row < rows.size(); row++) {
       keys.add(new ArrayList<>(arbiters.size()));
@@ -251,13 +259,19 @@ final class Upsert {
         }
       }
     }
-    List<byte[]> allKeys = keys.stream().flatMap(List::stream).toList();
-    Iterator<byte @Nullable []> found =
-        transaction
-            .tableModifier()
-            .arbiterEntries(
-                table, update == null || arbiters.isEmpty() ? null : arbiters.getFirst(), allKeys)
-            .iterator();
+    return keys;
+  }
+
+  /// Finds conflicts row by row, because a row that is not inserted does not take its keys from
+  /// later rows.
+  ///
+  /// @param found the entries of all keys
+  private void findConflicts(
+      Batch rows,
+      List<List<byte[]>> keys,
+      Iterator<byte @Nullable []> found,
+      boolean[] conflicts,
+      Map<Integer, byte[]> keyOf) {
     for (int row = 0; row < rows.size(); row++) {
       for (byte[] key : keys.get(row)) {
         boolean stored = found.next() != null;
@@ -270,6 +284,10 @@ final class Upsert {
         if (stored) {
           keyOf.put(row, key);
         }
+      }
+      // An exclusion constraint's group is locked after the unique keys, as in a plain insert.
+      if (!conflicts[row] && !exclusions.isEmpty()) {
+        conflicts[row] = isExcluded(rows.between(row, row + 1));
       }
       if (update != null || !conflicts[row]) {
         keys.get(row).forEach(seen::add);

@@ -6,7 +6,6 @@ import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.RelationDescriptor;
-import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -15,29 +14,20 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.InsertLock;
-import io.halcyon.sql.storage.StorageTransaction.LockedRows;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.ColumnMapping;
 import io.halcyon.sql.table.PatchResult;
 import io.halcyon.sql.table.TableLayout;
-import io.halcyon.sql.table.scan.BatchCollector;
-import io.halcyon.sql.table.scan.EntrySource;
-import io.halcyon.sql.table.scan.EntrySource.RangeReadOptions;
 import io.halcyon.sql.table.scan.MovedRows;
-import io.halcyon.sql.table.scan.RowSource;
 import io.halcyon.sql.table.scan.TableReader;
-import io.halcyon.sql.table.scan.TableRowLocker;
 import io.halcyon.sql.table.write.BlindWrites;
 import io.halcyon.sql.table.write.DeferredConstraints;
 import io.halcyon.sql.table.write.DeferredUniqueEntries;
@@ -658,54 +648,14 @@ public final class TableModifier {
     return writer(table).uniqueKeys(index, rows);
   }
 
-  /// Looks up the arbiter keys of an upsert, and returns their current values; null for an absent
-  /// entry. A transaction that locks its inserts waits for others that are inserting the keys.
-  ///
-  /// @param updated the index through which `DO UPDATE` finds its rows; null for `DO NOTHING`
-  /// @throws SqlError 40001 if an entry is newer than a `REPEATABLE READ` snapshot
-  public List<byte @Nullable []> arbiterEntries(
-      TableDescriptor table, @Nullable IndexDescriptor updated, List<byte[]> keys) {
-    if (updated != null && tables.locks().locksKeys()) {
-      return writes.get(keys);
-    }
-    // Locks on existing entries would deadlock with transactions that lock the rows first.
-    boolean locksExisting = updated != null && updated.primary();
-    LockedRows found =
-        writes.claim(table, keys, locksExisting ? InsertLock.ALL : InsertLock.ABSENT);
-    for (int i = 0; isolation == Isolation.SNAPSHOT && i < keys.size(); i++) {
-      if (found.changed()[i] && found.values().get(i) != null) {
-        throw TableRowLocker.concurrentUpdate();
-      }
-    }
-    return found.values();
+  public UniqueKeyLookup lookup(TableDescriptor table, EvaluationContext evaluation) {
+    return new UniqueKeyLookup(this, writes, table, evaluation);
   }
 
-  /// Returns the rows that existing index entries point to, in the order of the keys and with their
-  /// stored values.
-  ///
-  /// @param keys keys of a unique index
+  /// See {@link UniqueKeyLookup#rowsAt}.
   public Batch rowsAt(
       TableDescriptor table, int index, List<byte[]> keys, EvaluationContext evaluation) {
-    TableLayout layout = layouts.apply(table.id());
-    RelationDescriptor relation = relationWithStoredValues(table);
-    TableAccess access = TableAccess.whole(relation, List.of(), Long.MAX_VALUE);
-    List<KeyRange> points = KeyRange.points(keys);
-    tables.counts().lookedUp(table, index, 0, keys.size());
-    EntrySource entries =
-        new EntrySource(
-            transaction,
-            points,
-            RangeReadOptions.ALL,
-            tables.locks().lockForUniqueKeys(keys.size()));
-    RowSource rows =
-        tables.lockingSource(
-            layout.indexNumbered(index).entries(),
-            entries,
-            access.locking(TableAccess.RowLock.CHANGE),
-            evaluation);
-    return Batches.concat(
-        BatchCollector.collect(rows, Long.MAX_VALUE, evaluation.expressionMemory()),
-        relation.outputs());
+    return lookup(table, evaluation).rowsAt(index, keys);
   }
 
   /// Returns the statement's writer for a table. A new writer is created if the table's layout has

@@ -81,7 +81,7 @@ public final class DmlLockPolicy {
     return locked < SEARCH_ROWS_MAX || locksAnyNumber();
   }
 
-  boolean readCommitted() {
+  public boolean readCommitted() {
     return readCommitted;
   }
 

@@ -1,6 +1,7 @@
 package io.halcyon.sql.table.write;
 
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryWrites;
@@ -189,7 +190,30 @@ public final class StatementWriteBuffer implements EntryWrites {
 
   @Override
   public List<byte @Nullable []> claim(TableDescriptor table, List<byte[]> keys) {
-    return claim(table, keys, InsertLock.ALL).values();
+    if (!mayLockEntryBeforeRow(table, keys)) {
+      return claim(table, keys, InsertLock.ALL).values();
+    }
+    // The holder of a row may need its entries, so existing keys are waited for one at a time.
+    // Each round leaves one more key locked and absent.
+    while (true) {
+      List<byte @Nullable []> found = claim(table, keys, InsertLock.ABSENT).values();
+      int taken = 0;
+      while (taken < keys.size() && found.get(taken) == null) {
+        taken++;
+      }
+      if (taken == keys.size()
+          || claim(table, List.of(keys.get(taken)), InsertLock.ALL).values().getFirst() != null) {
+        return found;
+      }
+    }
+  }
+
+  /// A fixed snapshot cannot look at a key twice, because the first look counts as a read.
+  private boolean mayLockEntryBeforeRow(TableDescriptor table, List<byte[]> keys) {
+    return keys.size() > 1
+        && tables.locks().readCommitted()
+        && Lists.any(table.indexes(), index -> index.unique() && !index.primary())
+        && tables.locks().locksInsertedKeys(table, keys.size());
   }
 
   /// Looks up unique keys that new rows need, and locks them if the transaction locks its inserts.
