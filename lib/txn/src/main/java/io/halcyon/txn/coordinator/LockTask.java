@@ -166,7 +166,9 @@ final class LockTask {
       return false;
     }
     Attempt attempt = context.attempt();
-    Version own = isOptional() ? attempt.writes().get(key) : null;
+    // The shard may only read a key that exists there, and the commit would verify that as a lock.
+    boolean needsNoLockIfWritten = isOptional() || lock.purpose() == Purpose.INSERT_IF_ABSENT;
+    Version own = needsNoLockIfWritten ? attempt.writes().get(key) : null;
     Row row = own == null ? attempt.rows().lockedRow(key, mode) : new Row(key, own);
     if (row != null) {
       rows.put(key, row);
