@@ -255,6 +255,7 @@ public final class BlockingTxnClient {
       case TxnCommand.Put _,
           TxnCommand.AssumeAbsent _,
           TxnCommand.EndPrefetch _,
+          TxnCommand.LockRemoved _,
           TxnCommand.Patch _,
           TxnCommand.NewSnapshot _,
           TxnCommand.SwapSnapshot _,

@@ -42,6 +42,7 @@ final class TransactionTimer {
           TxnCommand.AssumeAbsent _,
           TxnCommand.Prefetch _,
           TxnCommand.EndPrefetch _,
+          TxnCommand.LockRemoved _,
           TxnCommand.Patch _,
           TxnCommand.NewSnapshot _,
           TxnCommand.SwapSnapshot _,

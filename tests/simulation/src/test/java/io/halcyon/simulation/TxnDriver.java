@@ -429,6 +429,7 @@ final class TxnDriver {
           TxnCommand.AssumeAbsent _,
           TxnCommand.Prefetch _,
           TxnCommand.EndPrefetch _,
+          TxnCommand.LockRemoved _,
           TxnCommand.Patch _,
           TxnCommand.NewSnapshot _,
           TxnCommand.SwapSnapshot _,

@@ -460,6 +460,10 @@ public final class Coordinator {
         context.releaseSpeculative(step);
         context.returnResult(step, new TxnResult.Done());
       }
+      case TxnCommand.LockRemoved removed -> {
+        RemovalLocks.send(step, context, removed.keys());
+        context.returnResult(step, new TxnResult.Done());
+      }
       case TxnCommand.Put put -> put(step, put);
       case TxnCommand.AssumeAbsent presume -> {
         attempt.assumeAbsent(presume.keys());

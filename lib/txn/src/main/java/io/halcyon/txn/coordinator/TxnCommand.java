@@ -172,6 +172,16 @@ public sealed interface TxnCommand {
   /// Releases the prefetched locks that no command has claimed. Result: `Done`.
   record EndPrefetch() implements TxnCommand {}
 
+  /// Locks keys that a transaction with locks has deleted, so that inserters of them wait for its
+  /// outcome (docs/internals/two-phase-commit.md#locks-of-inserts). It does not wait for the
+  /// shards, skips keys that others hold, and the commit verifies none of these locks. Result:
+  /// `Done`.
+  record LockRemoved(List<Key> keys) implements TxnCommand {
+    public LockRemoved {
+      keys = List.copyOf(keys);
+    }
+  }
+
   /// Buffers a write; a null `value` deletes the key. Result: `Done`.
   ///
   /// @param derived whether the write follows from another write, whose conflict check covers both.

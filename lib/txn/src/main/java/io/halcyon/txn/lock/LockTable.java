@@ -71,6 +71,8 @@ public final class LockTable {
     private GrantHistory earlier = GrantHistory.NONE;
     // The sequence number of the last command that requested the lock.
     private long sequence;
+    // Whether the owner has deleted the key or is about to. A handover does not keep this.
+    private boolean removes;
 
     Claim(TxnRef txn, LockMode mode, long nowMillis, long deadlineMillis) {
       this.txn = txn;
@@ -242,6 +244,23 @@ public final class LockTable {
       claim.earlier = weaker.earlier;
       claim.sequence = Math.max(claim.sequence, weaker.sequence);
     }
+  }
+
+  /// Records that an owner holds a key's lock in order to delete the key.
+  public void markRemoval(Owner owner, Key key) {
+    Entry entry = entries.get(key);
+    Claim held = entry == null ? null : entry.holders.get(owner);
+    if (held != null) {
+      held.removes = true;
+    }
+  }
+
+  /// Returns whether a key's lock is held in order to delete the key.
+  public boolean isBeingRemoved(Key key) {
+    Entry entry = entries.get(key);
+    return entry != null
+        && entry.holders.values().stream()
+            .anyMatch(held -> held.removes && held.mode == LockMode.EXCLUSIVE);
   }
 
   /// Returns whether any owner holds or waits for a key's lock.

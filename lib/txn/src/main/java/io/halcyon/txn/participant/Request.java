@@ -136,6 +136,12 @@ public sealed interface Request {
       keys = List.copyOf(keys);
     }
 
+    /// Returns whether the owner is taken to delete the keys. `FOR UPDATE` takes the same mode, but
+    /// only reads absent keys.
+    public boolean removes() {
+      return mode == LockMode.EXCLUSIVE && readsIfLocked == ReadsIfLocked.NONE;
+    }
+
     /// Creates a request that locks all keys.
     public Lock(
         TxnRef txn, List<Key> keys, LockMode mode, WaitPolicy policy, long readAt, long sequence) {

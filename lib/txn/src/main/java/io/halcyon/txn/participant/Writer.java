@@ -85,7 +85,7 @@ final class Writer {
     List<Key> skipped = new ArrayList<>();
     List<Key> locked = new ArrayList<>();
     for (Key key : lock.keys()) {
-      if (readsInsteadOfWaiting(step, call, lock, key)) {
+      if (readsInsteadOfLocking(step, call, lock, key)) {
         locked.add(key);
         continue;
       }
@@ -93,6 +93,9 @@ final class Writer {
           acquire(step, call, lock.txn(), key, lock.mode(), lock.policy() == WaitPolicy.WAIT);
       context.locks().recordSequence(lock.txn().id().owner(), key, lock.sequence());
       if (blockers.isEmpty()) {
+        if (lock.removes()) {
+          context.locks().markRemoval(lock.txn().id().owner(), key);
+        }
         locked.add(key);
         continue;
       }
@@ -120,12 +123,22 @@ final class Writer {
     return readLocked(step, call, lock, locked, skipped);
   }
 
-  /// Returns whether another transaction holds a key whose lock the request does not need. A search
-  /// for a row thus does not wait for an uncommitted insert of it.
-  private boolean readsInsteadOfWaiting(
+  /// Returns whether a request needs only to read a key. A search for a row thus does not wait for
+  /// an uncommitted insert of it, and an insert waits only for a holder that deletes the key.
+  private boolean readsInsteadOfLocking(
       ParticipantStep step, Call call, Request.Lock lock, Key key) {
-    if (lock.readsIfLocked() == ReadsIfLocked.NONE
-        || !isOnlyLockedByOthers(step, lock.txn(), key, lock.mode())) {
+    boolean mayRead =
+        switch (lock.readsIfLocked()) {
+          case NONE -> false;
+          case ABSENT -> isOnlyLockedByOthers(step, lock.txn(), key, lock.mode());
+          // A request that may wait for one key must not hold the existing others meanwhile.
+          case EXISTING ->
+              (lock.policy() == WaitPolicy.WAIT
+                      ? isNeitherHeldNorWritten(lock.txn(), key)
+                      : isOnlyLockedByOthers(step, lock.txn(), key, lock.mode()))
+                  && !context.locks().isBeingRemoved(key);
+        };
+    if (!mayRead) {
       return false;
     }
     long at = Math.max(call.readAt, lock.readAt() == 0 ? step.hlc() : lock.readAt());
@@ -136,7 +149,11 @@ final class Writer {
   /// the key and no commit is writing it.
   private boolean isOnlyLockedByOthers(ParticipantStep step, TxnRef txn, Key key, LockMode mode) {
     return !context.locks().blockers(txn, key, mode, step.millis()).isEmpty()
-        && !context.locks().heldSince(txn.id().owner(), key, context.locks().lastGrant())
+        && isNeitherHeldNorWritten(txn, key);
+  }
+
+  private boolean isNeitherHeldNorWritten(TxnRef txn, Key key) {
+    return !context.locks().heldSince(txn.id().owner(), key, context.locks().lastGrant())
         && !context.inFlight().isBusy(key)
         && context.state().intent(key) == null;
   }

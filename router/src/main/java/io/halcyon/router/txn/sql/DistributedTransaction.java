@@ -412,6 +412,11 @@ final class DistributedTransaction implements StorageTransaction {
   }
 
   @Override
+  public void lockRemoved(List<byte[]> keys) {
+    txnClient.run(new TxnCommand.LockRemoved(Lists.map(keys, Key::new)));
+  }
+
+  @Override
   public void prefetch(List<byte[]> reads, List<KeyLock> locks) {
     Map<Key, LockMode> modes = new LinkedHashMap<>();
     locks.forEach(lock -> modes.putIfAbsent(new Key(lock.key()), mode(lock.strength())));

@@ -169,6 +169,10 @@ public interface StorageTransaction {
   /// necessary.
   void upgradeLocks(List<byte[]> keys);
 
+  /// Makes other transactions that insert these unique keys wait, because this one has deleted
+  /// them. It does not wait itself, and the commit does not depend on it.
+  default void lockRemoved(List<byte[]> keys) {}
+
   /// Assumes, without reading, that keys about to be written are absent. The commit fails if one
   /// exists.
   ///

@@ -191,6 +191,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public void lockRemoved(List<byte[]> keys) {
+    inner.lockRemoved(keys);
+  }
+
+  @Override
   public void requireWritable(long keys) {
     inner.requireWritable(keys);
   }
