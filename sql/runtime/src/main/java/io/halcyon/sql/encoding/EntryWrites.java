@@ -66,5 +66,5 @@ public interface EntryWrites {
 
   /// Declares that rows release these keys of a unique index. Other transactions that want one
   /// should wait for this transaction's outcome.
-  default void releaseUniqueKeys(List<byte[]> keys) {}
+  default void releaseUniqueKeys(EntryLayout index, List<byte[]> keys) {}
 }

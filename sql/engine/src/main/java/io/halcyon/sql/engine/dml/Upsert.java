@@ -17,6 +17,7 @@ import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.dml.Triggers;
 import io.halcyon.sql.table.dml.UniqueKeyLookup;
+import io.halcyon.sql.table.write.Prefetches;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
@@ -138,7 +139,7 @@ final class Upsert {
       new PolicyChecks(checks.inserted(), context).accept(proposed);
       transaction.tableModifier().requireValid(table, proposed);
       if (exclusions.isEmpty()) {
-
+        waitForDeletesIfFew(proposed);
         transaction
             .tables()
             .locks()
@@ -148,6 +149,17 @@ final class Upsert {
         // inserted.
         proposed.forEachRow(row -> insertOrUpdate(row, changed));
       }
+    }
+  }
+
+  /// A skipped row is not written, so the commit of an autocommit statement would not wait for a
+  /// transaction that deletes its key. The other parts of a statement may already have read rows
+  /// without locks.
+  private void waitForDeletesIfFew(Batch proposed) {
+    if (update == null
+        && proposed.size() <= Prefetches.ROWS_MAX
+        && !transaction.tableModifier().isMultiPart()) {
+      transaction.lockRowsEagerly();
     }
   }
 

@@ -65,8 +65,8 @@ public final class UniqueKeyLookup {
   }
 
   /// Looks up the arbiter keys of `DO NOTHING`, and returns their current values; null for an
-  /// absent entry. A transaction that locks its inserts waits for others that are inserting the
-  /// keys.
+  /// absent entry. A transaction that locks its inserts waits for others that are inserting or
+  /// deleting the keys.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001 if an entry is newer than a `REPEATABLE READ`
   ///   snapshot

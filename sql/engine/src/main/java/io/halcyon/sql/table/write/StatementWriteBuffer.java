@@ -2,14 +2,18 @@ package io.halcyon.sql.table.write;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryWrites;
 import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.InsertLock;
 import io.halcyon.sql.storage.StorageTransaction.LockedRows;
+import io.halcyon.sql.table.scan.DmlLockPolicy;
 import io.halcyon.sql.table.scan.EntrySource;
 import io.halcyon.sql.table.scan.TableReader;
 import java.util.ArrayList;
@@ -23,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// write path sees them; scans and locks do not. Other statements write through. Owned by the
 /// session's thread.
 public final class StatementWriteBuffer implements EntryWrites {
+  /// The limit of a transaction's keys in {@link StorageTransaction#lockRemoved}, whose locks count
+  /// towards no other limit.
+  private static final int REMOVAL_LOCKS_MAX = 10_000;
+
   private final StorageTransaction transaction;
   private final TableReader tables;
   private final BlindWrites blindWrites;
@@ -30,6 +38,7 @@ public final class StatementWriteBuffer implements EntryWrites {
   private final IntSupplier rowVersion;
   private @Nullable SpillingMap buffer;
   private ExpressionMemory expressionMemory = ExpressionMemory.UNLIMITED;
+  private int removalLocks;
 
   /// @param value null for a deletion
   private record BufferedEntry(byte @Nullable [] value, boolean derived, boolean keepsKeys) {
@@ -274,9 +283,14 @@ public final class StatementWriteBuffer implements EntryWrites {
   }
 
   @Override
-  public void releaseUniqueKeys(List<byte[]> keys) {
-    if (!keys.isEmpty() && tables.locks().lockForUniqueKeys(keys.size()) != null) {
-      var _ = get(keys);
+  public void releaseUniqueKeys(EntryLayout index, List<byte[]> keys) {
+    DmlLockPolicy locks = tables.locks();
+    if (!index.index().primary() && locks.lockForUniqueKeys(keys.size()) != null) {
+      var _ = transaction.lock(keys, LockStrength.UPDATE, LockWait.WAIT);
+    } else if (removalLocks + keys.size() <= REMOVAL_LOCKS_MAX
+        && locks.locksInsertedKeys(index.table(), keys.size())) {
+      removalLocks += keys.size();
+      transaction.lockRemoved(keys);
     }
   }
 }

@@ -232,9 +232,8 @@ public final class TableWriter {
         keys.add(key);
       }
     }
-    IndexDescriptor index = old.entries().layout().index();
-    if (index.unique() && !index.primary()) {
-      writes.releaseUniqueKeys(keys);
+    if (old.entries().layout().index().unique() && !keys.isEmpty()) {
+      writes.releaseUniqueKeys(old.entries().layout(), keys);
     }
   }
 

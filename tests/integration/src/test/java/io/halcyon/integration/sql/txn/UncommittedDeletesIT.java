@@ -1,0 +1,158 @@
+package io.halcyon.integration.sql.txn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.integration.sql.JdbcSession;
+import io.halcyon.testkit.SharedCluster;
+import java.sql.SQLException;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// An insert waits for a transaction that has removed its key, and `ON CONFLICT DO NOTHING` waits
+/// for no other holder of the row.
+@Timeout(120)
+class UncommittedDeletesIT {
+  private static final String READ_COMMITTED = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
+  private static final String REPEATABLE_READ = "BEGIN ISOLATION LEVEL REPEATABLE READ; ";
+  private static final String SERIALIZABLE = "BEGIN ISOLATION LEVEL SERIALIZABLE; ";
+  private static final String INSERT =
+      "INSERT INTO seat VALUES (%s, 'second') ON CONFLICT DO NOTHING";
+
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+
+  private JdbcSession first;
+  private JdbcSession second;
+
+  @BeforeAll
+  static void createTables() throws SQLException {
+    try (JdbcSession session = open()) {
+      session.ok(
+          """
+          CREATE TABLE seat (id int PRIMARY KEY, place text UNIQUE, holder text)
+          """);
+    }
+  }
+
+  private static JdbcSession open() throws SQLException {
+    return new JdbcSession(CLUSTER.jdbcUrl("test"));
+  }
+
+  @BeforeEach
+  void connect() throws SQLException {
+    first = open();
+    second = open();
+    first.ok(
+        """
+        DELETE FROM seat; INSERT INTO seat VALUES (1, 'a', 'first')
+        """);
+  }
+
+  @AfterEach
+  void disconnect() throws SQLException {
+    first.run("ROLLBACK");
+    second.run("ROLLBACK");
+    first.close();
+    second.close();
+  }
+
+  static Stream<Arguments> removals() {
+    return Stream.of(READ_COMMITTED, SERIALIZABLE)
+        .flatMap(begin ->
+            Stream.of(
+                Arguments.of(begin + "DELETE FROM seat WHERE id = 1", "1, 'b'"),
+                Arguments.of(begin + "DELETE FROM seat", "2, 'a'"),
+                Arguments.of(begin + "SELECT FROM seat FOR UPDATE; DELETE FROM seat", "1, 'a'"),
+                Arguments.of(begin + "UPDATE seat SET id = 3", "1, 'b'"),
+                Arguments.of(begin + "UPDATE seat SET place = 'c'", "2, 'a'")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("removals")
+  void doingNothingInsertsOnceTheRemovalCommits(String removal, String keys) throws Exception {
+    first.ok(removal);
+    CompletableFuture<String> waiting =
+        second.startWaiting(READ_COMMITTED + INSERT.formatted(keys));
+
+    first.ok("COMMIT");
+
+    assertThat(waiting.get()).isEqualTo("1");
+    second.ok("COMMIT");
+    assertThat(first.run("SELECT count(*) FROM seat WHERE holder = 'second'")).isEqualTo("1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {READ_COMMITTED, REPEATABLE_READ, SERIALIZABLE, ""})
+  void doingNothingSkipsOnceTheRemovalIsRolledBack(String begin) throws Exception {
+    first.ok(SERIALIZABLE + "SAVEPOINT s; DELETE FROM seat");
+    CompletableFuture<String> waiting = second.startWaiting(begin + INSERT.formatted("2, 'a'"));
+
+    first.ok("ROLLBACK TO s");
+
+    assertThat(waiting.get()).isEqualTo("0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"read committed", "repeatable read", "serializable"})
+  void anAutocommitStatementWaitsToo(String level) throws Exception {
+    second.ok("SET default_transaction_isolation = '" + level + "'");
+    first.ok(READ_COMMITTED + "DELETE FROM seat");
+    CompletableFuture<String> waiting = second.startWaiting(INSERT.formatted("1, 'a'"));
+
+    first.ok("COMMIT");
+
+    assertThat(waiting.get()).isEqualTo("1");
+    assertThat(first.run("SELECT holder FROM seat")).isEqualTo("second");
+  }
+
+  @Test
+  void aPlainInsertWaitsForASecondaryKeyThatASerializableDeleteFrees() throws Exception {
+    first.ok(SERIALIZABLE + "DELETE FROM seat");
+    CompletableFuture<String> waiting =
+        second.startWaiting(SERIALIZABLE + "INSERT INTO seat VALUES (2, 'a')");
+
+    first.ok("COMMIT");
+
+    assertThat(waiting.get()).isEqualTo("1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT FROM seat FOR UPDATE",
+        "SELECT FROM seat FOR SHARE",
+        "UPDATE seat SET holder = 'third'"
+      })
+  void doingNothingNeitherWaitsForNorBlocksAHolderThatKeepsTheKeys(String holder) {
+    first.ok("SET lock_timeout = '20s'; " + READ_COMMITTED + holder);
+    second.ok("SET lock_timeout = '20s'");
+
+    assertThat(second.run(INSERT.formatted("1, 'a'"))).isEqualTo("0");
+    assertThat(second.run(READ_COMMITTED + INSERT.formatted("1, 'a'"))).isEqualTo("0");
+    first.ok("DELETE FROM seat; COMMIT");
+  }
+
+  @Test
+  void doingNothingHoldsNoExistingKeyWhileItWaits() throws Exception {
+    String insert = "INSERT INTO seat SELECT generate_series(2, 20) ON CONFLICT DO NOTHING";
+    first.ok(insert);
+    for (int deleted : new int[] {2, 11, 20}) {
+      first.ok(READ_COMMITTED + "DELETE FROM seat WHERE id = " + deleted);
+      CompletableFuture<String> waiting = second.startWaiting(READ_COMMITTED + insert);
+
+      first.ok("SELECT FROM seat FOR UPDATE NOWAIT; COMMIT");
+
+      assertThat(waiting.get()).isEqualTo("1");
+      second.ok("COMMIT");
+    }
+  }
+}
