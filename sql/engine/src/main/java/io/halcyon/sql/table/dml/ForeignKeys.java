@@ -29,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -433,7 +435,34 @@ public final class ForeignKeys {
 
   /// Runs all deferred checks.
   void beforeCommit() {
-    transactionChecks.drain(checks -> runChecks(checks, true));
+    SortedSet<Integer> scanned = new TreeSet<>();
+    transactionChecks.forEachChunk(checks -> {
+      runChecks(Lists.filter(checks, check -> !check.parentSide()), true);
+      scanned.addAll(tablesScannedBy(checks));
+    });
+    // These locks come last, so that their holder waits for no row.
+    childFinder.awaitOtherCommits(scanned);
+    transactionChecks.drain(checks -> runChecks(Lists.filter(checks, Check::parentSide), true));
+  }
+
+  /// Returns the shared tables in which a `READ COMMITTED` commit searches for children without an
+  /// index. At the other levels the snapshot is older than the commit, so waiting does not help.
+  private List<Integer> tablesScannedBy(List<Check> checks) {
+    if (tableModifier.isolation() != Isolation.READ_COMMITTED
+        || !tableModifier.tables().locks().locksKeys()) {
+      return List.of();
+    }
+    List<Check> removed =
+        checks.stream()
+            .filter(Check::parentSide)
+            .map(this::current)
+            .filter(Objects::nonNull)
+            .filter(check -> !check.child().temporary())
+            .toList();
+    return ReferencingRowFinder.groupByScan(removed).stream()
+        .filter(group -> !childFinder.usesIndex(group))
+        .map(group -> group.getFirst().child().id())
+        .toList();
   }
 
   /// Suspends the pending checks of the current statement. The returned action restores them.
@@ -595,9 +624,13 @@ public final class ForeignKeys {
     for (List<Check> checks : ReferencingRowFinder.groupByScan(absent)) {
       boolean parentSide = checks.getFirst().parentSide();
       // A child without a parent is the transaction's own row, which no other can change.
+      // A validated search would outlast the rollback to a savepoint.
       boolean validated =
           !tableModifier.repeatsChecksAtCommit()
-              || (parentSide && !deferred && childFinder.isIndexed(checks));
+              || (parentSide
+                  && !deferred
+                  && !tableModifier.deferredConstraints().hasSavepoints()
+                  && childFinder.isIndexed(checks));
       if (!validated && parentSide && !deferred) {
         checks.forEach(transactionChecks::add);
       }

@@ -1,12 +1,16 @@
 package io.halcyon.sql.table.dml;
 
+import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.AccessPathEnumerator;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.table.dml.ForeignKeys.Check;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -116,10 +121,11 @@ final class ReferencingRowFinder {
 
   /// Returns whether {@link #exists} reads no children of other parents.
   boolean isIndexed(List<Check> checks) {
-    TableDescriptor child = checks.getFirst().child();
-    if (child.partitioned()) {
-      return false;
-    }
+    return !checks.getFirst().child().partitioned() && usesIndex(checks);
+  }
+
+  /// As {@link #isIndexed}, but assumes that all partitions have the indexes of their table.
+  boolean usesIndex(List<Check> checks) {
     TableAccess access = firstChild(checks);
     int index = AccessPathEnumerator.cheapest(tableModifier.tables(), access).index();
     IndexMatch match =
@@ -129,6 +135,24 @@ final class ReferencingRowFinder {
             .scannedIndex(index)
             .match(Comparison.among(access.conditions()));
     return match.equal().size() == access.conditions().size();
+  }
+
+  /// Takes one lock for each table that the commit is about to scan with validation. Transactions
+  /// that remove different parents then commit one after the other. Otherwise each would fail
+  /// because of the children that another has changed.
+  void awaitOtherCommits(SortedSet<Integer> tables) {
+    if (!tables.isEmpty()) {
+      List<byte[]> keys = tables.stream().map(ReferencingRowFinder::commitLockKey).toList();
+      var _ = tableModifier.transaction().lock(keys, LockStrength.NO_KEY_UPDATE, LockWait.WAIT);
+    }
+  }
+
+  private static byte[] commitLockKey(int table) {
+    return CatalogIndex.SCRATCH
+        .key()
+        .appendInt8(table, KeyOrder.ASC_NULLS_LAST)
+        .distributedBy(0, Long.BYTES)
+        .toBytes();
   }
 
   private TableAccess firstChild(List<Check> checks) {

@@ -158,6 +158,10 @@ public final class DeferredConstraints implements AutoCloseable {
     }
   }
 
+  public boolean hasSavepoints() {
+    return savepoints.count() > 0;
+  }
+
   public void savepoint(String name) {
     savepoints.add(name, state);
   }
