@@ -54,6 +54,8 @@ final class Attempt {
   private final Snapshot snapshot;
   // What must be unchanged at the commit.
   private final ReadSet reads;
+  // The read rows whose key-share locks met a newer version, which the commit may precede.
+  private final NewerReferences newerReferences = new NewerReferences();
   // The rows that need not be fetched again.
   private TxnRowCache rows = new TxnRowCache();
   private WriteBuffer writes = new WriteBuffer();
@@ -123,6 +125,10 @@ final class Attempt {
 
   HeldLocks locks() {
     return locks;
+  }
+
+  NewerReferences newerReferences() {
+    return newerReferences;
   }
 
   TxnRowCache rows() {
@@ -339,6 +345,7 @@ final class Attempt {
     lockedForInsert.clear();
     patched = null;
     reads.clear();
+    newerReferences.clear();
     rows = new TxnRowCache();
     snapshot.restart();
     commitRequests = CommitRequests.NONE;

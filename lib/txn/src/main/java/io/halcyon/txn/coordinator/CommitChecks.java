@@ -34,9 +34,10 @@ final class CommitChecks {
   }
 
   /// Advances a `READ_COMMITTED` snapshot to cover the rows locked since it was taken. The commit
-  /// must not be below a version that the transaction has seen.
+  /// must not be below a version that the transaction depends on.
   void coverLocks() {
     Attempt attempt = context.attempt();
+    attempt.locks().raiseLatest(attempt.newerReferences().minTimestamp(attempt));
     if (attempt.isolation() == Isolation.READ_COMMITTED && attempt.readAt() != 0) {
       for (List<Check> checks : byShard().values()) {
         checks.stream()

@@ -71,7 +71,12 @@ final class HeldLocks {
     held.forEach((key, lock) -> taker.accept(key, lock.grant));
   }
 
-  /// Returns a timestamp at or above every version that lock requests have returned.
+  void raiseLatest(long timestamp) {
+    latest = Math.max(latest, timestamp);
+  }
+
+  /// Returns a timestamp at or above every version that lock requests have returned, except for the
+  /// {@link NewerReferences}.
   long latest() {
     return latest;
   }

@@ -404,13 +404,28 @@ final class LockTask {
       if (isOptional() && !exists(key) && attempt.locks().mode(key) == null) {
         attempt.markLockedForInsert(key);
       }
-      attempt.locks().onGranted(key, mode, grant.number, grant.at);
+      long at = grant.at;
+      if (isReference(key)) {
+        at = attempt.readAt();
+        if (row.version().timestamp() > at) {
+          attempt.newerReferences().add(key, at, row.version().timestamp());
+        }
+      }
+      attempt.locks().onGranted(key, mode, grant.number, at);
       cacheRow(row, grant.at);
     }
     if (mode != LockMode.KEY_SHARED) {
       attempt.reads().locked(key, grant.at);
       attempt.snapshot().recordLockTimestamp(grant.at);
     }
+  }
+
+  /// Returns whether the commit decides later if it must follow the version that the lock returned.
+  private boolean isReference(Key key) {
+    return mode == LockMode.KEY_SHARED
+        && context.attempt().isolation() == Isolation.SERIALIZABLE
+        && context.attempt().readAt() != 0
+        && exists(key);
   }
 
   private void cacheRow(Row row, long at) {

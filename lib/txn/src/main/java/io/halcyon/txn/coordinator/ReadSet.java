@@ -105,6 +105,12 @@ final class ReadSet {
     return reads.isEmpty() && locks.isEmpty();
   }
 
+  /// Returns whether a key was read, alone or within a span.
+  boolean covers(Key key) {
+    return reads.containsKey(Span.point(key))
+        || reads.keySet().stream().anyMatch(span -> span.contains(key));
+  }
+
   boolean hasReads() {
     return !reads.isEmpty();
   }
