@@ -6,6 +6,7 @@ import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.LockedRows;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.EntrySource.Page;
@@ -119,15 +120,23 @@ final class ParentLocks {
     if (rows.isEmpty()) {
       return;
     }
-    List<byte @Nullable []> values =
-        transaction.lock(rows, LockStrength.KEY_SHARE, LockWait.WAIT, true).values();
+    LockedRows locked = transaction.lock(rows, LockStrength.KEY_SHARE, LockWait.WAIT, true);
+    List<byte[]> newer = new ArrayList<>();
     for (int i = 0; i < rows.size(); i++) {
-      byte[] value = values.get(i);
+      byte[] value = locked.values().get(i);
       if (value != null
           && (index.index().primary()
               || Arrays.equals(keys.get(i), entryKey(rows.get(i), value)))) {
         present.add(new Bytes(keys.get(i)));
+        if (locked.changed()[i]) {
+          newer.add(rows.get(i));
+        }
       }
+    }
+    if (isolation == Isolation.SERIALIZABLE && !newer.isEmpty()) {
+      // A transaction that has scanned these rows must commit before their changes. The storage
+      // allows that only for rows that it has fetched at the snapshot.
+      var _ = transaction.peek(newer);
     }
   }
 
