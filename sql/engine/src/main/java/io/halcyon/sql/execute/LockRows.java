@@ -4,8 +4,10 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.plan.logical.LockPlan;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.value.BatchSource;
@@ -21,6 +23,7 @@ public final class LockRows {
   private @Nullable PhysicalPlan belowResult;
   private @Nullable BoundQuery result;
   private @Nullable LockingSource resultLocker;
+  private @Nullable SkipLockedSearch search;
 
   LockRows(Executor executor) {
     this.executor = executor;
@@ -67,7 +70,16 @@ public final class LockRows {
   }
 
   @SuppressWarnings("ReferenceEquality") // Different plans may be equal.
-  BatchSource open(PhysicalPlan plan, PhysicalOperator.Lock lock, EvaluationContext context) {
+  BatchSource open(PhysicalPlan plan, PhysicalOperator.Lock lock, EvaluationContext outer) {
+    List<LockPlan.Input> inputs = lock.locks().inputs();
+    EvaluationContext context = outer;
+    if (Lists.any(inputs, LockPlan.Input::skipsLockedRows)) {
+      // Without a limit, the other inputs may be those of an enclosing query that has no locking
+      // clause.
+      boolean whole =
+          lock.underLimit() || inputs.stream().allMatch(LockPlan.Input::skipsLockedRows);
+      context = search().enter(outer, whole);
+    }
     LockingSource rows =
         new LockingSource(
             executor,
@@ -79,6 +91,22 @@ public final class LockRows {
             context);
     resultLocker = plan == belowResult ? rows : resultLocker;
     return rows;
+  }
+
+  /// Returns the context of a scan. If it locks with `SKIP LOCKED` as it reads, the subqueries in
+  /// its predicates are its search.
+  EvaluationContext contextOf(PhysicalOperator.Scan scan, EvaluationContext outer) {
+    RowLock lock = scan.access().lock();
+    return lock != null && !lock.deferred() && LockPlan.skips(lock)
+        ? search().enter(outer, true)
+        : outer;
+  }
+
+  private SkipLockedSearch search() {
+    if (search == null) {
+      search = new SkipLockedSearch(executor.budget());
+    }
+    return search;
   }
 
   private static boolean readsTables(List<BoundExpression> expressions) {

@@ -59,7 +59,8 @@ final class OperatorFactory {
     return switch (plan.operator()) {
       case PhysicalOperator.Source(var leaf) -> source(leaf, context);
       case PhysicalOperator.Scan scan ->
-          new ScanOperators(executor, plan, context).open(scan, null);
+          new ScanOperators(executor, plan, executor.locks().contextOf(scan, context))
+              .open(scan, null);
       case PhysicalOperator.IndexUnion union ->
           BatchSources.chain(Lists.map(union.inputs(), input -> executor.open(input, context)));
       case PhysicalOperator.Append(var inputs) -> append(inputs, context);

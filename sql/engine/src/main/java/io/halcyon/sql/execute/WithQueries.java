@@ -82,7 +82,10 @@ final class WithQueries {
     OperatorMemory memory = executor.memory(plan);
     List<@Nullable Object[]> outerRows =
         OuterReferences.in(scan.table().query()) ? context.outerRows() : List.of();
-    return BatchSources.lazily(() -> rows(scan.table(), outerRows, memory, context).read());
+    // Another reader may need the rows to be validated.
+    EvaluationContext own =
+        scan.table().references() > 1 ? SkipLockedSearch.leave(context) : context;
+    return BatchSources.lazily(() -> rows(scan.table(), outerRows, memory, own).read());
   }
 
   private SharedSpool rows(

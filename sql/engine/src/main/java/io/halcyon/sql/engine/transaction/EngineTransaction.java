@@ -137,7 +137,8 @@ public final class EngineTransaction implements DdlTransaction {
             new PartitionRouter(this::snapshot, this::layout),
             statistics,
             this::requireLockingAllowed);
-    this.tables.setSkipLockedSnapshots(this::beginSideSnapshot);
+    this.tables.setSideSnapshots(
+        this::allowsSideSnapshot, () -> cluster.beginForClient(TransactionMode.READ_ONLY_SNAPSHOT));
     this.tables.locks().setSharedTables(table -> !table.temporary() && hasCommittedStorage(table));
     this.tables.setSupportsShardJoins(() -> cluster.clusterVersion() >= Fragment.JOINS_LEVEL);
   }
@@ -154,15 +155,13 @@ public final class EngineTransaction implements DdlTransaction {
     return layout(id);
   }
 
-  /// Begins a separate snapshot for a search of a table, or returns null. Only a serializable
-  /// transaction needs one, because only it validates its scans and advances its snapshot to the
-  /// rows that it locks.
-  private @Nullable StorageTransaction beginSideSnapshot(long table) {
-    boolean eligible =
-        mode.isolation() == TransactionMode.Isolation.SERIALIZABLE
-            && !ddlStarted
-            && allowsConcurrentWriters((int) table);
-    return eligible ? cluster.beginForClient(TransactionMode.READ_ONLY_SNAPSHOT) : null;
+  /// Returns whether a search of a table reads a separate snapshot. Only a serializable transaction
+  /// needs one, because only it validates its scans and advances its snapshot to the rows that it
+  /// locks.
+  private boolean allowsSideSnapshot(int table) {
+    return mode.isolation() == TransactionMode.Isolation.SERIALIZABLE
+        && !ddlStarted
+        && allowsConcurrentWriters(table);
   }
 
   private void requireLockingAllowed(LockStrength strength) {

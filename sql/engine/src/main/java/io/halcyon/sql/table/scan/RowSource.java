@@ -65,7 +65,6 @@ public final class RowSource implements BatchSource {
   // Reads the rows whose keys the shards returned.
   private @Nullable EntrySource found;
   private DoublePredicate shouldContinue = _ -> true;
-  private Runnable onClose = () -> {};
   private ScanCounter counter = ScanCounter.NONE;
   private boolean started;
   private long examined;
@@ -166,11 +165,6 @@ public final class RowSource implements BatchSource {
 
   RowSource countedBy(ScanCounter counter) {
     this.counter = counter;
-    return this;
-  }
-
-  RowSource onClose(Runnable action) {
-    this.onClose = action;
     return this;
   }
 
@@ -378,6 +372,5 @@ public final class RowSource implements BatchSource {
       search.close();
     }
     counter.ended();
-    onClose.run();
   }
 }

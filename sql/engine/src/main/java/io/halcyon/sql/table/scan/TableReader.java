@@ -8,7 +8,6 @@ import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.LockStrength;
-import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TableAccess.RowLock;
@@ -22,11 +21,13 @@ import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.execute.SkipLockedSearch;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.index.IndexedTable;
 import io.halcyon.sql.index.NearestNeighbours;
 import io.halcyon.sql.index.TermScan;
+import io.halcyon.sql.plan.logical.LockPlan;
 import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.statistics.TableProfile;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -46,7 +47,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads tables for one transaction, along the access paths that the planner has chosen. Owned by
@@ -70,7 +73,8 @@ public final class TableReader implements Tables {
   private final Consumer<LockStrength> lockCheck;
   private final DmlLockPolicy locks;
   private final TableCounts counts = new TableCounts();
-  private LongFunction<@Nullable StorageTransaction> skipLockedSnapshots = _ -> null;
+  private IntPredicate allowsSideSnapshot = _ -> false;
+  private Supplier<StorageTransaction> sideSnapshots;
   private boolean onlyReads;
   private BooleanSupplier supportsShardJoins = () -> false;
 
@@ -87,6 +91,10 @@ public final class TableReader implements Tables {
     this.locks = new DmlLockPolicy(transaction::lockCount);
     this.lockCheck = lockCheck;
     this.transaction = transaction;
+    this.sideSnapshots =
+        () -> {
+          throw new IllegalStateException("no table allows a side snapshot");
+        };
     this.layouts = layouts;
     this.statistics = statistics;
   }
@@ -125,17 +133,29 @@ public final class TableReader implements Tables {
 
   @Override
   public @Nullable BatchSource openJoined(JoinAccess access, EvaluationContext context) {
-    return new JoinFragments(transaction, layouts, counts, context).open(access);
+    // Each table of a search decides for itself which snapshot it is read in.
+    return SkipLockedSearch.coversAll(context)
+        ? null
+        : new JoinFragments(transaction, layouts, counts, context).open(access);
   }
 
-  /// Sets the source of separate snapshots in which `SKIP LOCKED` searches for candidates. Any
-  /// candidate may be skipped, so the search need not be in the transaction's read set. If it were,
-  /// all consumers of a queue would conflict with each other.
+  /// Sets the source of the separate snapshots that a {@link SkipLockedSearch} reads.
   ///
-  /// @param snapshots begins a snapshot that shows a table as this transaction would see it now;
-  ///   returns null if the transaction has to run the search itself
-  public void setSkipLockedSnapshots(LongFunction<@Nullable StorageTransaction> snapshots) {
-    skipLockedSnapshots = snapshots;
+  /// @param allowed whether a new snapshot shows a table as this transaction would see it now
+  public void setSideSnapshots(IntPredicate allowed, Supplier<StorageTransaction> begin) {
+    allowsSideSnapshot = allowed;
+    sideSnapshots = begin;
+  }
+
+  /// Returns the transaction in which a scan reads. One that locks as it reads needs this one.
+  private StorageTransaction readerOf(
+      TableLayout layout, @Nullable RowLock lock, EvaluationContext context) {
+    SkipLockedSearch.Scope scope = SkipLockedSearch.scopeOf(context);
+    return scope != null
+            && (lock == null ? scope.whole() : lock.deferred() && LockPlan.skips(lock))
+            && allowsSideSnapshot.test(layout.table().id())
+        ? scope.search().snapshot(sideSnapshots)
+        : transaction;
   }
 
   @Override
@@ -246,10 +266,11 @@ public final class TableReader implements Tables {
     if (layout.table().partitioned()) {
       return new PartitionedScan(this, layout, access).open(path, pushdown, context);
     }
+    StorageTransaction reader = readerOf(layout, requestedLock, context);
     TopN topN = pushdown.topN();
     if (topN != null && layout.indexNumbered(path.index()).index().vector() != null) {
       return new VectorScan(
-          transaction,
+          reader,
           layout,
           Objects.requireNonNull(NearestNeighbours.of(layout.indexNumbered(path.index()), topN)),
           access,
@@ -292,26 +313,17 @@ public final class TableReader implements Tables {
         new RangeReadOptions(
             path.reverse(), deferred ? Math.max(rowsMax, SPARE_ROWS) : rowsMax, rowsEach);
     boolean atShards = inAnyOrder && (access.rowsMax() > SHARD_ROWS_MIN || !exact);
-    if (requestedLock != null && deferred) {
-      // A key-share lock does not replace a validated read of its row.
-      boolean skips =
-          requestedLock.policy() == LockWait.SKIP
-              && requestedLock.strength() != LockStrength.KEY_SHARE;
-      StorageTransaction separateSnapshot =
-          skips ? skipLockedSnapshots.apply(layout.table().id()) : null;
-      StorageTransaction searching = separateSnapshot == null ? transaction : separateSnapshot;
+    if (requestedLock == null || deferred) {
       EntrySource entries =
-          byTerms == null
-              ? new EntrySource(searching, inOrder, options, null)
-              : byTerms.apply(searching);
+          byTerms == null ? new EntrySource(reader, inOrder, options, null) : byTerms.apply(reader);
       RowSource found =
-          new RowSource(searching, layout, index.entries(), entries, access.locking(null), context)
+          new RowSource(reader, layout, index.entries(), entries, access.locking(null), context)
               .countedBy(counter)
               .withIndexFilter(match);
-      if (atShards && wanted == Long.MAX_VALUE) {
-        found = found.withPushdown(PushdownSpec.NONE);
+      if (!atShards || (deferred && wanted < Long.MAX_VALUE)) {
+        return found;
       }
-      return separateSnapshot == null ? found : found.onClose(separateSnapshot::rollback);
+      return found.withPushdown(deferred ? PushdownSpec.NONE : pushdown);
     }
     RowLock onRead =
         index.index().primary() && match.isUnique() && byTerms == null

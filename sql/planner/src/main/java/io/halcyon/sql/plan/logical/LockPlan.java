@@ -7,6 +7,8 @@ import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.DeterminismAnalyzer;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TableAccess;
@@ -40,6 +42,10 @@ public record LockPlan(
   /// @param locked the table, its lock and the columns that are read; null if the input is not
   ///   locked
   public record Input(List<OutputColumn> columns, int[] places, @Nullable TableAccess locked) {
+    public boolean skipsLockedRows() {
+      return locked != null && skips(locked.lock());
+    }
+
     /// Returns this input's rows that produced the candidates.
     public Batch of(Batch candidates) {
       List<Vector> own = new ArrayList<>(Batches.nulls(columns, candidates.size()).columns());
@@ -234,6 +240,14 @@ public record LockPlan(
                   join.lateral(),
                   join.columns()));
     }
+  }
+
+  /// Returns whether a lock has `SKIP LOCKED` and takes the place of a validated read of its row,
+  /// which a key-share lock does not.
+  public static boolean skips(@Nullable RowLock lock) {
+    return lock != null
+        && lock.policy() == LockWait.SKIP
+        && lock.strength() != LockStrength.KEY_SHARE;
   }
 
   /// Returns the candidate columns that carry input rows.

@@ -44,7 +44,11 @@ record LockPlanner(Planner planner) {
                 required.underLimit()));
     return new PhysicalPlan(
         new PhysicalOperator.Lock(
-            candidates, locks, required.needed(), required.rowsWanted(candidates.sorted())),
+            candidates,
+            locks,
+            required.needed(),
+            required.rowsWanted(candidates.sorted()),
+            required.underLimit()),
         node.columns(),
         candidates.rows(),
         candidates.width(),

@@ -127,7 +127,10 @@ public sealed interface PhysicalOperator {
       implements Binary {}
 
   /// Locks candidate rows and rechecks those that have changed.
-  record Lock(PhysicalPlan input, LockPlan locks, BitSet needed, long rowsWanted)
+  ///
+  /// @param underLimit whether a limit may leave candidates unlocked
+  record Lock(
+      PhysicalPlan input, LockPlan locks, BitSet needed, long rowsWanted, boolean underLimit)
       implements Unary {}
 
   /// Matches the left rows against right rows that it holds in memory.

@@ -1,0 +1,127 @@
+package io.halcyon.integration.sql.txn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.integration.sql.JdbcSession;
+import io.halcyon.testkit.SharedCluster;
+import java.sql.SQLException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What the commit of a serializable transaction validates of a query with `SKIP LOCKED`.
+@Timeout(120)
+class SkipLockedSearchIT {
+  private static final String SERIALIZABLE = "BEGIN ISOLATION LEVEL SERIALIZABLE; ";
+  private static final String FREE =
+      "NOT EXISTS (SELECT FROM task o WHERE o.lane = t.lane AND o.taken)";
+  private static final String FIRST = " ORDER BY rank LIMIT 1 FOR UPDATE OF t SKIP LOCKED";
+
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+
+  private JdbcSession first;
+  private JdbcSession second;
+
+  @BeforeAll
+  static void createTables() throws SQLException {
+    try (JdbcSession session = open()) {
+      session.ok(
+          """
+          CREATE TABLE task (id int PRIMARY KEY, rank int, lane text, taken bool DEFAULT false);
+          CREATE TABLE lane (name text PRIMARY KEY, open bool DEFAULT true);
+          CREATE VIEW ready AS SELECT * FROM task WHERE lane IN (SELECT name FROM lane WHERE open)
+          """);
+    }
+  }
+
+  private static JdbcSession open() throws SQLException {
+    return new JdbcSession(CLUSTER.jdbcUrl("test"));
+  }
+
+  @BeforeEach
+  void connect() throws SQLException {
+    first = open();
+    second = open();
+    first.ok(
+        """
+        DELETE FROM task; DELETE FROM lane;
+        INSERT INTO task VALUES (1, 5, 'a'); INSERT INTO lane VALUES ('a')
+        """);
+  }
+
+  @AfterEach
+  void disconnect() throws SQLException {
+    first.run("ROLLBACK");
+    second.run("ROLLBACK");
+    first.close();
+    second.close();
+  }
+
+  static Stream<String> searches() {
+    return Stream.of(
+        "SELECT id FROM task t WHERE " + FREE + FIRST,
+        "SELECT id FROM task t WHERE " + FREE + " FOR UPDATE SKIP LOCKED",
+        "SELECT id FROM task t WHERE id = (SELECT id FROM task ORDER BY rank LIMIT 1)" + FIRST,
+        "SELECT id FROM task t WHERE rank <= (SELECT min(rank) FROM task)" + FIRST,
+        "SELECT id FROM task t JOIN lane ON name = lane || '' WHERE open" + FIRST,
+        "SELECT id FROM task t, LATERAL (SELECT count(*) n FROM lane WHERE name >= lane) l WHERE n > 0"
+            + FIRST,
+        "SELECT id FROM ready t" + FIRST,
+        "WITH l AS MATERIALIZED (TABLE lane) SELECT id FROM task t WHERE lane IN (SELECT name FROM l)"
+            + FIRST,
+        "WITH l AS (TABLE lane), c AS (SELECT id FROM task t JOIN l ON name = lane"
+            + FIRST
+            + ") TABLE c");
+  }
+
+  /// Adds a task that a replay would claim instead, and makes the claim commit after that.
+  private void produce() {
+    second.ok("INSERT INTO lane VALUES ('b'); INSERT INTO task VALUES (2, 1, 'b')");
+    second.ok("TABLE task");
+  }
+
+  @ParameterizedTest
+  @MethodSource("searches")
+  void aClaimCommitsWhateverIsAddedToTheTablesOfItsSearch(String search) {
+    String claim = "UPDATE task SET taken = true WHERE id = (" + search + ") RETURNING id";
+    assertThat(first.run(SERIALIZABLE + claim)).isEqualTo("1");
+    produce();
+
+    first.ok("COMMIT");
+
+    assertThat(second.run("SELECT id FROM task WHERE taken")).isEqualTo("1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT id, (SELECT count(*) FROM lane) FROM (SELECT id FROM ready t" + FIRST + ") c",
+        "SELECT id, n FROM (SELECT id FROM task FOR UPDATE SKIP LOCKED) c, (SELECT count(*) n FROM lane) l"
+            + " WHERE id = 1",
+        "WITH l AS (TABLE lane), c AS (SELECT id FROM task t JOIN l ON name = lane"
+            + FIRST
+            + ") SELECT id, (SELECT count(*) FROM l) FROM c"
+      })
+  void whatTheStatementReadsOutsideTheSearchIsValidated(String query) {
+    assertThat(first.run(SERIALIZABLE + query)).isEqualTo("1|1");
+    first.ok("UPDATE task SET taken = true WHERE id = 1");
+    second.ok("INSERT INTO lane VALUES ('b')");
+    second.ok("TABLE task");
+
+    assertThat(first.run("COMMIT")).isEqualTo("!40001");
+  }
+
+  @Test
+  void aSearchSeesTheTransactionsOwnWrites() {
+    first.ok(SERIALIZABLE + "UPDATE lane SET open = false");
+
+    assertThat(first.run("SELECT id FROM ready t" + FIRST)).isEmpty();
+  }
+}
