@@ -63,6 +63,8 @@ final class Attempt {
   private final Set<Key> assumedAbsent = new HashSet<>();
   // The keys that were absent when they were locked, and whose locks are not verified.
   private final Set<Key> lockedForInsert = new HashSet<>();
+  // The keys whose leaders already take the attempt to delete them, because of a prefetch.
+  private final Set<Key> prefetchedForRemoval = new HashSet<>(0);
   // The key whose buffered value is a patch; null if there is none.
   private @Nullable Key patched;
   private PossibleIntents intents = new PossibleIntents(writes);
@@ -160,6 +162,7 @@ final class Attempt {
       snapshot.markRead();
     }
     lockedForInsert.remove(key);
+    prefetchedForRemoval.remove(key);
     reads.unlocked(key, isolation == Isolation.SERIALIZABLE);
   }
 
@@ -172,6 +175,10 @@ final class Attempt {
   /// unchanged up to the snapshot, or up to a later timestamp.
   boolean hasUncheckedReads(long upTo) {
     return isolation == Isolation.SERIALIZABLE && reads.needsChecks(Math.max(readAt(), upTo));
+  }
+
+  Set<Key> prefetchedForRemoval() {
+    return prefetchedForRemoval;
   }
 
   Set<ShardId> lockShards() {
@@ -343,6 +350,7 @@ final class Attempt {
     intents = new PossibleIntents(writes);
     assumedAbsent.clear();
     lockedForInsert.clear();
+    prefetchedForRemoval.clear();
     patched = null;
     reads.clear();
     newerReferences.clear();

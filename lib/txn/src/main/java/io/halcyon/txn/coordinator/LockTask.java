@@ -179,6 +179,9 @@ final class LockTask {
       return false;
     }
     TxnRowCache.CachedRow held = ahead.held();
+    if (mode == LockMode.EXCLUSIVE) {
+      attempt.prefetchedForRemoval().add(key);
+    }
     // A newer row in the same response must not advance the snapshot for this row.
     long at =
         attempt.readAt() == 0 || attempt.isolation() == Isolation.READ_COMMITTED

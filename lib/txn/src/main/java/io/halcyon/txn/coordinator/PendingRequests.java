@@ -88,7 +88,8 @@ final class PendingRequests {
         request instanceof Request.Prepare
             || request instanceof Request.Resolve
             || request instanceof Request.Refresh
-            || request instanceof Request.Lock;
+            // A queued background lock could be sent after the release of all locks.
+            || (request instanceof Request.Lock && call.outgoing.scope == Scope.COMMAND);
     return chunk
         && outstanding.size() >= chunksInFlightMax
         && outstanding.values().stream().filter(call::competesWith).count() >= chunksInFlightMax;

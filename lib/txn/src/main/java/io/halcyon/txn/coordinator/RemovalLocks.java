@@ -1,6 +1,7 @@
 package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
@@ -24,10 +25,14 @@ final class RemovalLocks {
 
   private RemovalLocks() {}
 
-  static void send(CoordinatorStep step, CoordinatorContext context, List<Key> keys) {
+  static void send(CoordinatorStep step, CoordinatorContext context, List<Key> removed) {
     Attempt attempt = context.attempt();
     TxnRef txn = attempt.ref();
     if (txn == null || attempt.superseded() || !context.routing().hasLockModes()) {
+      return;
+    }
+    List<Key> keys = Lists.filter(removed, key -> !attempt.prefetchedForRemoval().contains(key));
+    if (keys.isEmpty()) {
       return;
     }
     attempt.locks().onRequested(keys, LockMode.EXCLUSIVE);

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.testkit.SharedCluster;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -112,6 +115,25 @@ class UncommittedDeletesIT {
 
     assertThat(waiting.get()).isEqualTo("1");
     assertThat(first.run("SELECT holder FROM seat")).isEqualTo("second");
+  }
+
+  @Test
+  void doingNothingWaitsForTheDeletesOfABatch() throws Exception {
+    first.ok("INSERT INTO seat SELECT generate_series(2, 9)");
+    try (Connection batching = DriverManager.getConnection(CLUSTER.jdbcUrl("test"));
+        PreparedStatement delete = batching.prepareStatement("DELETE FROM seat WHERE id = ?")) {
+      batching.setAutoCommit(false);
+      for (int id = 2; id <= 9; id++) {
+        delete.setInt(1, id);
+        delete.addBatch();
+      }
+      assertThat(delete.executeBatch()).containsOnly(1);
+      CompletableFuture<String> waiting = second.startWaiting(INSERT.formatted("8, 'b'"));
+
+      batching.commit();
+
+      assertThat(waiting.get()).isEqualTo("1");
+    }
   }
 
   @Test
