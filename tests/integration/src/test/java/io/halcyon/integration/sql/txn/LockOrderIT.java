@@ -139,6 +139,18 @@ class LockOrderIT {
   }
 
   @Test
+  void aTransactionUpsertsThroughAnEntryThatItHasRewritten() {
+    first.ok(
+        "CREATE TABLE covered (id int PRIMARY KEY, email text, n int, UNIQUE (email) INCLUDE (n))");
+    first.ok("INSERT INTO covered VALUES (1, 'a', 0)");
+    String upsert = UPSERT.formatted("covered", 2, "a", "email");
+
+    first.ok(READ_COMMITTED + upsert + "; " + upsert + "; COMMIT");
+
+    assertThat(first.run("SELECT n FROM covered")).isEqualTo("2");
+  }
+
+  @Test
   void anExclusionArbiterIsLockedAfterTheUniqueKeys() throws Exception {
     first.ok(READ_COMMITTED + "INSERT INTO stay VALUES (1, 1, '[1,2)')");
     CompletableFuture<String> waiting =
