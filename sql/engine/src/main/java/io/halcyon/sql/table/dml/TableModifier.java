@@ -108,6 +108,7 @@ public final class TableModifier {
     this.deferredUnique =
         new DeferredUniqueEntries(writes, this::addUniqueCheck, this::beforeEntriesMove);
     tables.locks().setModifiedRowCount(() -> currentStatement.modifiedRows);
+    tables.locks().setMultiPart(writes::isBuffering);
   }
 
   private void addUniqueCheck(DeferredConstraints.PendingAction check) {

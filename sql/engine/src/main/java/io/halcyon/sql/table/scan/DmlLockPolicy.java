@@ -3,6 +3,7 @@ package io.halcyon.sql.table.scan;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.catalog.TableDescriptor;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -15,6 +16,9 @@ public final class DmlLockPolicy {
   /// Under `READ COMMITTED`, a transaction locks whatever it modifies until it holds this many
   /// locks, which use the leaders' memory.
   public static final int LOCKS_MAX = 250_000;
+
+  /// It takes this many further locks on rows that other transactions have changed.
+  private static final int CHANGED_LOCKS_MAX = 50_000;
 
   /// At the other levels, a transaction locks the keys that it inserts until it holds this many
   /// locks.
@@ -32,6 +36,7 @@ public final class DmlLockPolicy {
   private final IntSupplier lockCount;
   private LongSupplier changedRows = () -> 0;
   private Predicate<TableDescriptor> isShared = _ -> false;
+  private BooleanSupplier isMultiPart = () -> false;
   private boolean locksPointLookups;
   private boolean locksScannedRows;
   private boolean locksAllRows;
@@ -79,6 +84,19 @@ public final class DmlLockPolicy {
   /// Returns whether a search for rows to modify locks more of them after `locked` rows.
   boolean locksMoreRows(int locked) {
     return locked < SEARCH_ROWS_MAX || locksAnyNumber();
+  }
+
+  /// Sets the test for whether the current statement has several parts.
+  public void setMultiPart(BooleanSupplier test) {
+    isMultiPart = test;
+  }
+
+  /// Returns whether a scan that locks no more rows still locks those that have changed. Another
+  /// part of the statement may have read such a row without a lock; see {@link #lockingAllRows}.
+  boolean locksChangedRows() {
+    return readCommitted
+        && !isMultiPart.getAsBoolean()
+        && lockCount.getAsInt() < LOCKS_MAX + CHANGED_LOCKS_MAX;
   }
 
   public boolean readCommitted() {

@@ -239,6 +239,11 @@ public final class TableReader implements Tables {
     if (layout.table().partitioned()) {
       return new PartitionedRowLocker(this, transaction, layout.table(), access, context);
     }
+    return rowLocker(layout, access, context);
+  }
+
+  private TableRowLocker rowLocker(
+      TableLayout layout, TableAccess access, EvaluationContext context) {
     return new TableRowLocker(
         transaction, layout, access.locking(locks.lockAfterRead(access.lock())), locks, context);
   }
@@ -247,10 +252,11 @@ public final class TableReader implements Tables {
   public RowSource lockingSource(
       EntryLayout index, EntrySource entries, TableAccess access, EvaluationContext context) {
     TableAccess taken = access.locking(locks.lockAfterRead(access.lock()));
-    RowSource rows =
-        new RowSource(
-            transaction, layouts.apply(access.relation().id()), index, entries, taken, context);
-    return taken.lock() == null ? rows : rows.lockedBy(locker(access, context));
+    TableLayout layout = layouts.apply(access.relation().id());
+    RowSource rows = new RowSource(transaction, layout, index, entries, taken, context);
+    return taken.lock() == null
+        ? rows
+        : rows.lockedBy(rowLocker(layout, access, context).seeingRowsOnce());
   }
 
   BatchSource open(

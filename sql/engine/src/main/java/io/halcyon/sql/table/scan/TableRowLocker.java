@@ -19,6 +19,8 @@ import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -35,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// Owned by the session's thread.
 public final class TableRowLocker implements RowLocker {
   private static final int MOVES_FOLLOWED_MAX = 100;
+  private static final String SAVEPOINT = "row locks";
 
   private final StorageTransaction transaction;
   private final TableLayout layout;
@@ -45,6 +48,7 @@ public final class TableRowLocker implements RowLocker {
   private final RowDecoder decoder;
   private final List<OutputColumn> outputs;
   private int locked;
+  private boolean seesRowsOnce;
   private boolean detached;
   // The statement's snapshot, once this locker is detached.
   private long snapshot;
@@ -74,6 +78,12 @@ public final class TableRowLocker implements RowLocker {
   /// @param asRead whether the row counts as unchanged regardless of its value
   private record LockedVersion(byte[] key, byte[] value, boolean asRead) {}
 
+  /// Declares that no row is passed twice, as it can be by a join.
+  TableRowLocker seeingRowsOnce() {
+    seesRowsOnce = true;
+    return this;
+  }
+
   @Override
   public void detach() {
     detached = true;
@@ -83,17 +93,53 @@ public final class TableRowLocker implements RowLocker {
 
   @Override
   public Locked lock(Batch rows) {
-    if (lock.namedOnly() && !policy.locksMoreRows(locked)) {
+    boolean all = !lock.namedOnly() || policy.locksMoreRows(locked);
+    if (!all && !(seesRowsOnce && policy.locksChangedRows() && transaction.hasLockModes())) {
       return new Locked(rows, IntStream.range(0, rows.size()).toArray(), new BitSet());
     }
     locked += rows.size();
+    List<byte[]> keys = layout.primaryKeys(rows);
+    if (!all) {
+      return compareWithRead(rows, lockChanged(keys));
+    }
     if (!detached) {
-      return compareWithRead(rows, lockAndRead(layout.primaryKeys(rows)));
+      return compareWithRead(rows, lockAndRead(keys));
     }
     long later = transaction.swapSnapshot(snapshot);
-    List<@Nullable LockedVersion> current = lockAndRead(layout.primaryKeys(rows));
+    List<@Nullable LockedVersion> current = lockAndRead(keys);
     var _ = transaction.swapSnapshot(later);
     return compareWithRead(rows, current);
+  }
+
+  /// As {@link #lockAndRead}, but keeps only the locks of rows that are newer than the snapshot.
+  /// The commit validates the others, which fails only if a transaction writes one from now on.
+  private List<@Nullable LockedVersion> lockChanged(List<byte[]> keys) {
+    transaction.savepoint(SAVEPOINT);
+    LockedRows seen = transaction.lock(keys, lock.strength(), lock.policy(), true);
+    transaction.rollbackTo(SAVEPOINT);
+    transaction.release(SAVEPOINT);
+    List<byte[]> changed =
+        IntStream.range(0, keys.size())
+            .filter(row -> seen.changed()[row])
+            .mapToObj(keys::get)
+            .toList();
+    Iterator<@Nullable LockedVersion> newer =
+        changed.isEmpty() ? Collections.emptyIterator() : lockAndRead(changed).iterator();
+    List<@Nullable LockedVersion> current = new ArrayList<>(keys.size());
+    for (int row = 0; row < keys.size(); row++) {
+      byte[] value = seen.values().get(row);
+      if (seen.changed()[row]) {
+        LockedVersion version = newer.next();
+        if (version != null && !Arrays.equals(version.key, keys.get(row))) {
+          // The search may have passed another row under the new key, without a lock.
+          throw MovedRows.cannotFollow();
+        }
+        current.add(version);
+      } else {
+        current.add(value == null ? null : new LockedVersion(keys.get(row), value, true));
+      }
+    }
+    return current;
   }
 
   /// Locks rows and returns their current versions; null for a skipped or deleted row.
