@@ -25,6 +25,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.storage.DiskMap;
+import io.halcyon.sql.storage.ReadObserver;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
@@ -86,6 +87,7 @@ final class DistributedTransaction implements StorageTransaction {
   private final List<Check> commitChecks = new ArrayList<>();
   private volatile @Nullable RunningScan runningScan;
   private @Nullable TrafficMeter meter;
+  private @Nullable ReadObserver observer;
 
   /// @param driver of a transaction that has had no command yet
   /// @param fanOut the session's counter of shard requests
@@ -189,6 +191,17 @@ final class DistributedTransaction implements StorageTransaction {
     return before;
   }
 
+  @Override
+  public void observeReads(ReadObserver newObserver) {
+    observer = newObserver;
+  }
+
+  private void report(List<Row> rows) {
+    if (observer != null) {
+      observer.onRead(SqlReads.entries(rows));
+    }
+  }
+
   /// Returns null if the values are too large for one command.
   private @Nullable List<byte @Nullable []> get(
       List<byte[]> keys, Validation validation, @Nullable RowHint hint) {
@@ -199,6 +212,7 @@ final class DistributedTransaction implements StorageTransaction {
     TxnResult.Rows rows = txnClient.expect(result, TxnResult.Rows.class);
     // Under READ COMMITTED, a command that is served from cached rows takes no snapshot.
     readTimestamp = rows.readAt() == 0 ? readTimestamp : rows.readAt();
+    report(rows.rows());
     return SqlReads.values(rows);
   }
 
@@ -230,6 +244,7 @@ final class DistributedTransaction implements StorageTransaction {
                 validating,
                 SqlReads.join(request.rows())));
     readTimestamp = answer.readAt();
+    report(answer.rows());
     return parts(request.ranges(), spans, answer);
   }
 
@@ -281,8 +296,9 @@ final class DistributedTransaction implements StorageTransaction {
   /// A node of release 0.2.0 would ignore the writes in a request.
   @Override
   public boolean canScanAtShards(KeyRange range) {
-    return bulk.clusterVersion() >= ClusterVersions.INTENT_BATCHES
-        || writesIn(range, 1, 0).writes().isEmpty();
+    return (bulk.clusterVersion() >= ClusterVersions.INTENT_BATCHES
+            || writesIn(range, 1, 0).writes().isEmpty())
+        && (observer == null || observer.allowsScanAtShards(range));
   }
 
   @Override
@@ -298,6 +314,9 @@ final class DistributedTransaction implements StorageTransaction {
       first = readTimestamp;
       ranges.stream().skip(1).forEach(this::markRead);
     } while (first != readTimestamp);
+    if (observer != null) {
+      ranges.forEach(observer::onScanAtShards);
+    }
     KeyRange firstRange = ranges.getFirst();
     RunningScan scan =
         bulk.scan(
@@ -354,6 +373,7 @@ final class DistributedTransaction implements StorageTransaction {
     colocated(scan.span(), request.part());
     TxnResult.Rows rows = txnClient.read(scan);
     readTimestamp = rows.readAt();
+    report(rows.rows());
     return SqlReads.page(request, rows);
   }
 
@@ -461,6 +481,9 @@ final class DistributedTransaction implements StorageTransaction {
     MessageReservation reservation = reservations.get();
     if (reservation != null) {
       reservation.markAwaited();
+    }
+    if (!lock.purpose().inserts()) {
+      report(locked.rows());
     }
     Map<Key, Row> found = new HashMap<>();
     locked.rows().forEach(row -> found.put(row.key(), row));

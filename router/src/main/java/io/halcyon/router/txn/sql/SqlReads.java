@@ -2,6 +2,7 @@ package io.halcyon.router.txn.sql;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.router.txn.TransactionDriver;
+import io.halcyon.sql.storage.ReadObserver;
 import io.halcyon.sql.storage.StorageTransaction.RowHint;
 import io.halcyon.sql.storage.StorageTransaction.ScanPage;
 import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
@@ -77,5 +78,17 @@ final class SqlReads {
                 write.key().bytes(), write.value() == null ? null : write.value().bytes()),
         countMax,
         bytesMax);
+  }
+
+  static List<ReadObserver.Entry> entries(List<Row> rows) {
+    List<ReadObserver.Entry> entries = new ArrayList<>();
+    for (Row row : rows) {
+      Value value = row.version().value();
+      if (value != null) {
+        entries.add(
+            new ReadObserver.Entry(row.key().bytes(), value.bytes(), row.version().timestamp()));
+      }
+    }
+    return entries;
   }
 }

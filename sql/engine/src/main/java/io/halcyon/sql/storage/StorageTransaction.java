@@ -75,6 +75,10 @@ public interface StorageTransaction {
   /// @param millis called before each lock and before the commit; 0 for the router's own timeout
   void lockTimeout(LongSupplier millis);
 
+  /// Reports to an observer what is read and locked from now on, except by {@link #lockForInsert}.
+  /// A transaction whose snapshot never moves and that sees no later commit may ignore it.
+  default void observeReads(ReadObserver observer) {}
+
   /// Returns a page of a range, in key order or, if `reverse`, in descending order.
   ScanPage scan(ScanRequest request);
 

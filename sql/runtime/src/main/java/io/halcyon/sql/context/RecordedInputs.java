@@ -7,14 +7,15 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// What a session's statements take from outside their transaction: sequence values, random numbers
-/// and the time of day. A statement that is replayed receives the values of its earlier attempts,
-/// and new ones only if it needs more (docs/internals/replay.md#inputs). Owned by the session's
+/// What a session's statements take from outside their transaction, such as sequence values and
+/// random numbers. A statement that is replayed receives the values of its earlier attempts while
+/// they are usable, and then new ones (docs/internals/replay.md#inputs). Owned by the session's
 /// thread.
 public final class RecordedInputs {
   /// The inputs of code that is never replayed. Thread-safe.
@@ -37,10 +38,6 @@ public final class RecordedInputs {
   public static final class Recording {
     private Map<Object, Values> numbers = Map.of();
     private Map<Object, Object> objects = Map.of();
-
-    public boolean isEmpty() {
-      return numbers.isEmpty() && objects.isEmpty();
-    }
   }
 
   /// The values of one source, and how many of them the current attempt has taken.
@@ -110,18 +107,24 @@ public final class RecordedInputs {
   public long next(Object source, LongSupplier fresh) {
     return current == null
         ? fresh.getAsLong()
-        : next(source, 1, _ -> new long[] {fresh.getAsLong()})[0];
+        : next(source, 1, _ -> true, _ -> new long[] {fresh.getAsLong()})[0];
   }
 
   /// Returns the next values of a source. No attempt receives a value twice.
   ///
+  /// @param usable tests the next recorded value; if it fails, the statement forgets the rest
   /// @param fresh returns as many new values as it is asked for
-  public long[] next(Object source, int count, IntFunction<long[]> fresh) {
+  public long[] next(Object source, int count, LongPredicate usable, IntFunction<long[]> fresh) {
     Recording recording = current;
     if (recording == null) {
       return fresh.apply(count);
     }
     Values values = recording.numbers.get(source);
+    if (values != null
+        && values.taken < values.size
+        && !usable.test(values.recorded[values.taken])) {
+      values.size = values.taken;
+    }
     int known = values == null ? 0 : Math.min(count, values.size - values.taken);
     long[] result = new long[count];
     if (known < count) {
@@ -156,7 +159,7 @@ public final class RecordedInputs {
     }
     int words = Math.ceilDiv(count, Long.BYTES);
     ByteBuffer bytes = ByteBuffer.allocate(words * Long.BYTES);
-    bytes.asLongBuffer().put(next(Source.SECRET, words, RecordedInputs::secretWords));
+    bytes.asLongBuffer().put(next(Source.SECRET, words, _ -> true, RecordedInputs::secretWords));
     return Arrays.copyOf(bytes.array(), count);
   }
 

@@ -290,9 +290,15 @@ public interface SessionServices {
     throw SqlError.unsupported("checking an index outside of a session");
   }
 
-  /// Returns the time, in microseconds since 2000-01-01 UTC.
+  /// Returns the time, in microseconds since 2000-01-01 UTC. A replay gets the same answer.
   default long nowMicros() {
     throw SqlError.unsupported("the time of day outside of a session");
+  }
+
+  /// Like {@link #nowMicros}, for a reading that must not be older than any row that the
+  /// transaction reads. A replay reads the clock again.
+  default long clockTimestamp() {
+    return nowMicros();
   }
 
   /// Returns the transaction's packed read timestamp, and pins the transaction to it.

@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionServices.SequencePosition;
+import io.halcyon.sql.engine.transaction.InputOrder;
 import io.halcyon.sql.engine.transaction.ObservedState;
 import io.halcyon.sql.engine.transaction.WriteAccess;
 import io.halcyon.sql.error.SqlError;
@@ -30,6 +31,7 @@ public final class SessionSequences {
   private final Runnable waiting;
   private final Map<Integer, Long> taken = new HashMap<>();
   private final SequenceReservations reservations;
+  private final InputOrder order;
   // The id of the sequence that `nextval` was last called for.
   private @Nullable Integer last;
   // What `taken` and `last` were before the transaction changed them, for its next attempt.
@@ -43,6 +45,11 @@ public final class SessionSequences {
     this.readOnly = readOnly;
     this.waiting = waiting;
     this.reservations = new SequenceReservations(store);
+    this.order = new InputOrder(sequence -> store.position(sequence).last());
+  }
+
+  public InputOrder order() {
+    return order;
   }
 
   public SequenceReservations reservations() {
@@ -83,10 +90,16 @@ public final class SessionSequences {
           setCurrent(sequence.id(), value);
           last = sequence.id();
         };
+    boolean explicit = sequence.ownerTable() == 0 || !changes.test(sequence.ownerTable());
+    order.beforeDraw(sequence, explicit);
     // A sequence that was restarted has another descriptor, and so gives no value of before.
     long[] values =
         inputs.next(
-            sequence, count, more -> reservations.next(sequence, more, observed, waiting, drawn));
+            sequence,
+            count,
+            value -> order.mayReuse(sequence, value),
+            more -> reservations.next(sequence, more, observed, waiting, drawn));
+    order.onDraw(sequence, values, explicit);
     drawn.accept(values[count - 1]);
     return values;
   }
@@ -191,6 +204,7 @@ public final class SessionSequences {
     requireWritable(sequence, "setval()");
     reservations.returnUnused();
     store.set(sequence, to.last(), to.called());
+    order.onSetValue(sequence);
     if (to.called()) {
       setCurrent(sequence.id(), to.last());
     }

@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.ddl.expression.ScannedRelations;
 import io.halcyon.sql.engine.dml.BatchedInserts;
 import io.halcyon.sql.engine.dml.BatchedUpdates;
 import io.halcyon.sql.engine.dml.BlindWritePolicy;
@@ -18,7 +19,6 @@ import io.halcyon.sql.engine.dml.TableSink;
 import io.halcyon.sql.engine.dml.WriteStrategy;
 import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
-import io.halcyon.sql.engine.prepare.StatementPreparer;
 import io.halcyon.sql.engine.schemachange.Backfills;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.engine.schemachange.Jobs;
@@ -26,6 +26,7 @@ import io.halcyon.sql.engine.subscription.Sources;
 import io.halcyon.sql.engine.transaction.Attempts;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.HalloweenProtection;
+import io.halcyon.sql.engine.transaction.InputOrder;
 import io.halcyon.sql.engine.transaction.ModificationCounts;
 import io.halcyon.sql.engine.transaction.RetryEscalation;
 import io.halcyon.sql.engine.transaction.SqlFailureTranslator;
@@ -69,10 +70,12 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   private final RetryEscalation retryEscalation;
   private final BlindWritePolicy blindWritePolicy;
   private final DistributedSessionServices services;
+  private final InputOrder inputOrder;
   private final TemporaryTables temporary;
   private final DdlRunner ddl;
   private final StatementDispatcher dispatcher;
   private final OpenStatements openStatements = new OpenStatements();
+  private final StatementBinding binding = new StatementBinding(this);
   private final Attempts attempts = new Attempts();
   private TransactionState state = TransactionState.initial();
   // The mode of the current transaction, or else of the previous one.
@@ -106,6 +109,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
     this.blindWritePolicy = new BlindWritePolicy(storage);
     this.temporary = new TemporaryTables(memory);
     this.services = openServices.apply(this::isCancelled);
+    this.inputOrder = services.sequences().order();
     this.ddl =
         new DdlRunner(
             backfills,
@@ -124,12 +128,14 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   public Prepared prepare(Statement statement, List<SqlType> declared, SessionContext context) {
     CachedStatement prepared =
         new CachedStatement(
-            withCatalog(transaction -> prepare(statement, declared, context, transaction)));
+            withCatalog(transaction -> binding.prepare(statement, declared, context, transaction)));
     // The description sent to the client must still be valid at execution, so take the metadata
     // locks now.
     return state.hasBegun() && hasRead()
         ? new CachedStatement(
-            translatingErrors(() -> bindAndLockTables(prepared, currentTransaction(), context)))
+            translatingErrors(() ->
+                binding.bindAndLockTables(
+                    prepared, currentTransaction(), context, state.isImplicit())))
         : prepared;
   }
 
@@ -137,20 +143,13 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   public List<SqlType> parametersOf(
       Statement statement, List<SqlType> declared, SessionContext context) {
     return withCatalog(
-        transaction -> preparation(declared, context, transaction).parametersOf(statement));
+        transaction -> binding.preparer(declared, context, transaction).parametersOf(statement));
   }
 
   @Override
   public void revalidate(Prepared prepared, SessionContext context) {
-    var _ = withCatalog(transaction -> bind((CachedStatement) prepared, transaction, context));
-  }
-
-  private PreparedStatement bind(
-      CachedStatement cached, EngineTransaction transaction, SessionContext sessionContext) {
-    return cached.bindIn(
-        transaction.snapshot(),
-        sessionContext,
-        (tree, types) -> prepare(tree, types, sessionContext, transaction));
+    var _ =
+        withCatalog(transaction -> binding.bind((CachedStatement) prepared, transaction, context));
   }
 
   @Override
@@ -198,20 +197,6 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       }
       return lookup.apply(transaction);
     }
-  }
-
-  private PreparedStatement prepare(
-      Statement statement,
-      List<SqlType> declared,
-      SessionContext sessionContext,
-      EngineTransaction transaction) {
-    return preparation(declared, sessionContext, transaction).prepare(statement);
-  }
-
-  private StatementPreparer preparation(
-      List<SqlType> declared, SessionContext sessionContext, EngineTransaction transaction) {
-    List<SqlType> types = declared.stream().map(transaction.snapshot()::current).toList();
-    return new StatementPreparer(types, withServices(sessionContext, transaction), transaction);
   }
 
   @Override
@@ -306,13 +291,17 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       } else if (!nested && retryEscalation.isRetry() && mayEscalate() && !given.isTableless()) {
         retryEscalation.escalateIfDue(transaction, sessionContext);
       }
-      PreparedStatement statement = bindAndLockTables(cached, transaction, sessionContext);
+      PreparedStatement statement =
+          binding.bindAndLockTables(cached, transaction, sessionContext, state.isImplicit());
       SessionContext context = withServices(sessionContext, transaction);
       statement.requireParameters(parameters);
       WriteStrategy strategy =
           state.isAutocommit() && !retryEscalation.isRetry()
               ? blindWritePolicy.choose(statement)
               : WriteStrategy.READ_FIRST;
+      if (state.isAutocommit() && !nested) {
+        inputOrder.setMayReadRows(() -> mayWriteWhatItReads(statement, strategy));
+      }
       for (int i = 0; i < executions; i++) {
         statement
             .uses()
@@ -335,6 +324,15 @@ public final class DistributedEngineSession implements EngineSession, StatementS
     });
   }
 
+  /// Only a statement without triggers and calls of functions may skip its reads.
+  private static boolean mayWriteWhatItReads(PreparedStatement statement, WriteStrategy strategy) {
+    boolean onlyInserts =
+        strategy != WriteStrategy.READ_FIRST
+            && statement.bound() instanceof PreparedStatement.OfDml(BoundDml.Insert insert, _)
+            && ScannedRelations.of(insert.source()).isEmpty();
+    return !onlyInserts && !statement.isTableless() && !statement.onlyReads();
+  }
+
   /// Gives an autocommit query a transaction that cannot write, which costs less. The statement
   /// then runs like any other.
   private void beginIfPureQuery(CachedStatement cached, SessionContext sessionContext) {
@@ -347,7 +345,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
     EngineTransaction transaction =
         Objects.requireNonNullElseGet(beginStale(sessionContext, true), this::beginQuery);
     // A view or a policy may have changed, and may now call a function.
-    var _ = bind(cached, transaction, sessionContext);
+    var _ = binding.bind(cached, transaction, sessionContext);
     if (!cached.isPureQuery()) {
       discardTransaction();
     }
@@ -382,24 +380,9 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   private void discardTransaction() {
     EngineTransaction transaction = currentTransaction;
     currentTransaction = null;
+    inputOrder.follow(null);
     if (transaction != null) {
       attempts.discard(transaction);
-    }
-  }
-
-  /// Binds a statement and takes its shared metadata locks, rebinding if the catalog changes
-  /// meanwhile.
-  private PreparedStatement bindAndLockTables(
-      CachedStatement cached, EngineTransaction transaction, SessionContext sessionContext) {
-    while (true) {
-      PreparedStatement statement = bind(cached, transaction, sessionContext);
-      transaction.actAs(sessionContext);
-      // A read-only statement in an implicit transaction needs no protection from DDL.
-      if ((state.isImplicit() && statement.onlyReads())
-          || transaction.lockTablesShared(
-              statement.tables(), statement.written(), statement.nowait())) {
-        return statement;
-      }
     }
   }
 
@@ -541,6 +524,8 @@ public final class DistributedEngineSession implements EngineSession, StatementS
     retryEscalation.onBegin();
     transaction.tables().counts().countIn(counters);
     currentTransaction = transaction;
+    inputOrder.follow(
+        mode.isolation() == TransactionMode.Isolation.READ_COMMITTED ? null : transaction);
     if (cancelled) {
       transaction.storage().cancel();
     }
@@ -601,6 +586,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   private @Nullable EngineTransaction leaveAttempt() {
     EngineTransaction transaction = currentTransaction;
     currentTransaction = null;
+    inputOrder.follow(null);
     services.onTransactionEnd();
     state = state.end();
     retryEscalation.onEnd();
@@ -614,6 +600,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       attempts.end(leaveAttempt());
     } finally {
       services.sequences().onTransactionEnd();
+      inputOrder.onTransactionEnd();
       services.locks().transactionEnded();
     }
   }
@@ -622,6 +609,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   public boolean restart() {
     return translatingErrors(() -> {
       services.sequences().onRestart();
+      inputOrder.onRestart();
       // No deadlock detector sees a wait for an advisory lock by the holder of row locks.
       boolean keepLocks = services.locks().onRestart();
       boolean escalates = mayEscalate() && retryEscalation.isDue();

@@ -214,6 +214,12 @@ public final class DistributedSessionServices extends CatalogServices
   }
 
   @Override
+  public long clockTimestamp() {
+    sequences.order().beforeClockReading();
+    return Calendar.ofUnixMillis(clock.wallMillis());
+  }
+
+  @Override
   public RecordedInputs inputs() {
     return sessionServices.inputs();
   }

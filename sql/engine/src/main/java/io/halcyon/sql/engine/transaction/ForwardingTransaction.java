@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.DiskMap;
+import io.halcyon.sql.storage.ReadObserver;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.storage.WritePage;
@@ -33,6 +34,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   @Override
   public List<byte @Nullable []> peek(List<byte[]> keys) {
     return inner.peek(keys);
+  }
+
+  @Override
+  public void observeReads(ReadObserver observer) {
+    inner.observeReads(observer);
   }
 
   @Override

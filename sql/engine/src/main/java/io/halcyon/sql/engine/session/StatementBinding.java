@@ -1,0 +1,61 @@
+package io.halcyon.sql.engine.session;
+
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.engine.prepare.PreparedStatement;
+import io.halcyon.sql.engine.prepare.StatementPreparer;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+
+/// Binds a session's statements against the catalog of a transaction. Owned by the session's
+/// thread.
+final class StatementBinding {
+  private final StatementScope scope;
+
+  StatementBinding(StatementScope scope) {
+    this.scope = scope;
+  }
+
+  StatementPreparer preparer(
+      List<SqlType> declared, SessionContext sessionContext, EngineTransaction transaction) {
+    List<SqlType> types = declared.stream().map(transaction.snapshot()::current).toList();
+    return new StatementPreparer(
+        types, scope.withServices(sessionContext, transaction), transaction);
+  }
+
+  PreparedStatement prepare(
+      Statement statement,
+      List<SqlType> declared,
+      SessionContext sessionContext,
+      EngineTransaction transaction) {
+    return preparer(declared, sessionContext, transaction).prepare(statement);
+  }
+
+  PreparedStatement bind(
+      CachedStatement cached, EngineTransaction transaction, SessionContext sessionContext) {
+    return cached.bindIn(
+        transaction.snapshot(),
+        sessionContext,
+        (tree, types) -> prepare(tree, types, sessionContext, transaction));
+  }
+
+  /// Binds a statement and takes its shared metadata locks, rebinding if the catalog changes
+  /// meanwhile.
+  PreparedStatement bindAndLockTables(
+      CachedStatement cached,
+      EngineTransaction transaction,
+      SessionContext sessionContext,
+      boolean implicit) {
+    while (true) {
+      PreparedStatement statement = bind(cached, transaction, sessionContext);
+      transaction.actAs(sessionContext);
+      // A read-only statement in an implicit transaction needs no protection from DDL.
+      if ((implicit && statement.onlyReads())
+          || transaction.lockTablesShared(
+              statement.tables(), statement.written(), statement.nowait())) {
+        return statement;
+      }
+    }
+  }
+}

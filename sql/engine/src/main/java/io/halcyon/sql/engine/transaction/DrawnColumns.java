@@ -1,0 +1,154 @@
+package io.halcyon.sql.engine.transaction;
+
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.VectorBuilder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Finds, in the entries of one index, the values of the sequences that a transaction has drawn
+/// from. A table *draws from* a sequence if one of its columns owns the sequence, or refers to such
+/// a column by a foreign key. Owned by the session's thread.
+final class DrawnColumns {
+  private static final Set<SqlType> INTEGERS = Set.of(Types.INT2, Types.INT4, Types.INT8);
+
+  /// @param ordinals the columns whose values the entries show
+  /// @param hidden whether the table has further ones, which the entries lack or which hold the
+  ///   values in another form
+  private record Columns(List<Integer> ordinals, boolean hidden) {}
+
+  private final EntryLayout entries;
+  private final Map<DrawnValues, Columns> columns = new HashMap<>();
+
+  private DrawnColumns(EntryLayout entries) {
+    this.entries = entries;
+  }
+
+  /// Returns the storage id and the index number with which a stored key begins.
+  static long prefixOf(byte[] key) {
+    long prefix = 0;
+    for (int i = 0; i < Math.min(key.length, StoredKey.SQL_PREFIX_BYTES); i++) {
+      prefix = prefix << Byte.SIZE | (key[i] & 0xFF);
+    }
+    return prefix;
+  }
+
+  /// Returns null if the key is in no index that other transactions can write.
+  static @Nullable DrawnColumns of(
+      EngineTransaction transaction, byte[] key, List<DrawnValues> sequences) {
+    TableDescriptor committed =
+        key.length < StoredKey.SQL_PREFIX_BYTES
+            ? null
+            : transaction.usedTableOf(Arrays.copyOfRange(key, 1, StoredKey.SQL_PREFIX_BYTES));
+    if (committed == null || committed.indexNumbered(StoredKey.indexNumber(key)) == null) {
+      return null;
+    }
+    IndexDescriptor index =
+        transaction.snapshot().find(committed.id()) instanceof TableDescriptor table
+            ? table.indexNumbered(StoredKey.indexNumber(key))
+            : null;
+    if (index == null) {
+      return null;
+    }
+    DrawnColumns found =
+        new DrawnColumns(
+            transaction.layout(committed.id()).indexNumbered(index.number()).entries());
+    sequences.forEach(drawn -> found.add(drawn, transaction.snapshot()));
+    return found;
+  }
+
+  private void add(DrawnValues drawn, CatalogSnapshot catalog) {
+    TableDescriptor table = entries.table();
+    List<Integer> drawing = new ArrayList<>();
+    for (ColumnDescriptor column : table.columns()) {
+      if (owns(catalog, table, column.id(), drawn.sequence())
+          || refersToOwner(catalog, table, column.id(), drawn.sequence())) {
+        drawing.add(table.ordinal(column.id()));
+      }
+    }
+    if (!drawing.isEmpty()) {
+      List<Integer> shown = drawing.stream().filter(this::isShown).toList();
+      columns.put(drawn, new Columns(shown, shown.size() < drawing.size()));
+    }
+  }
+
+  private boolean isShown(int ordinal) {
+    return !entries.index().inverted()
+        && entries.index().vector() == null
+        && entries.holds(ordinal)
+        && INTEGERS.contains(entries.table().columns().get(ordinal).sqlType());
+  }
+
+  /// A partition's column counts as that of its ancestors.
+  private static boolean owns(
+      CatalogSnapshot catalog, TableDescriptor table, int column, SequenceDescriptor sequence) {
+    if (table.id() == sequence.ownerTable()) {
+      return column == sequence.ownerColumn();
+    }
+    return table.parent() != 0
+        && catalog.partitions().isWithin(table, sequence.ownerTable())
+        && catalog
+            .table(sequence.ownerTable())
+            .columnById(sequence.ownerColumn())
+            .name()
+            .equals(table.columnById(column).name());
+  }
+
+  private static boolean refersToOwner(
+      CatalogSnapshot catalog, TableDescriptor table, int column, SequenceDescriptor sequence) {
+    for (ForeignKeyDescriptor key : table.foreignKeys()) {
+      int at = key.columns().indexOf(column);
+      if (at >= 0
+          && owns(catalog, catalog.table(key.table()), key.referenced().get(at), sequence)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean drawsFrom(DrawnValues drawn) {
+    return columns.containsKey(drawn);
+  }
+
+  /// Returns whether a row may contain the sequence's values where {@link #holdsNewerValue} does
+  /// not find them, so that only its version tells its age.
+  boolean needsVersions(DrawnValues drawn) {
+    Columns found = columns.get(drawn);
+    return drawn.isExplicit() || (found != null && found.hidden());
+  }
+
+  /// Returns whether an entry has a value that may have been drawn after the transaction's own.
+  boolean holdsNewerValue(DrawnValues drawn, byte[] key, byte[] value) {
+    Columns found = columns.get(drawn);
+    for (int ordinal : found == null ? List.<Integer>of() : found.ordinals()) {
+      if (read(ordinal, key, value) instanceof Number stored
+          && drawn.isOvertakenBy(stored.longValue())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private @Nullable Object read(int ordinal, byte[] key, byte[] value) {
+    int[] slots = new int[entries.table().columns().size()];
+    Arrays.fill(slots, -1);
+    slots[ordinal] = 0;
+    SqlType type = entries.table().columns().get(ordinal).sqlType();
+    VectorBuilder[] out = {new VectorBuilder(type.physicalType(), 1)};
+    entries.read(key, value, slots, out, 0, (_, _) -> null);
+    return out[0].build(1).get(0);
+  }
+}

@@ -1,0 +1,251 @@
+package io.halcyon.sql.engine.transaction;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.TxnConflict;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.storage.ReadObserver;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a transaction from using a sequence value or a clock reading that is older than a row that
+/// it reads (docs/internals/replay.md#order-of-inputs).
+///
+/// In PostgreSQL that follows from one snapshot, taken before the first draw. Here the snapshot
+/// moves when a lock finds a newer row, and in a replay. A read that would break the order is a
+/// conflict, after which the transaction draws again. Owned by the session's thread.
+public final class InputOrder implements ReadObserver {
+  private static final String CLOCK_IS_OLDER = "this one read the clock before that write";
+
+  private final ToLongFunction<SequenceDescriptor> positions;
+  private final List<DrawnValues> sequences = new ArrayList<>();
+  // By the storage id and index number that keys begin with; empty for keys outside shared tables.
+  private final Map<Long, Optional<DrawnColumns>> indexes = new HashMap<>();
+  // Null between attempts, and at READ COMMITTED, where PostgreSQL keeps no such order either.
+  private @Nullable EngineTransaction transaction;
+  private BooleanSupplier mayReadRows = () -> true;
+  // The snapshot at the attempt's first reading of the clock; 0 if there is none.
+  private long clockSnapshot;
+
+  /// @param positions returns the last value that a sequence has given to anyone
+  public InputOrder(ToLongFunction<SequenceDescriptor> positions) {
+    this.positions = positions;
+  }
+
+  /// Follows the session's current attempt.
+  ///
+  /// @param current null if there is none, or it has no fixed snapshot
+  public void follow(@Nullable EngineTransaction current) {
+    transaction = current;
+    mayReadRows = () -> true;
+    indexes.clear();
+    if (current != null && !sequences.isEmpty()) {
+      current.storage().observeReads(this);
+    }
+  }
+
+  /// Sets whether what the transaction writes may depend on rows that it has yet to read. If not, a
+  /// draw need not wait for a snapshot.
+  public void setMayReadRows(BooleanSupplier test) {
+    mayReadRows = test;
+  }
+
+  public void onRestart() {
+    clockSnapshot = 0;
+    sequences.forEach(DrawnValues::onRestart);
+  }
+
+  public void onTransactionEnd() {
+    clockSnapshot = 0;
+    sequences.clear();
+  }
+
+  /// Must be called before the clock is read.
+  public void beforeClockReading() {
+    EngineTransaction current = transaction;
+    if (current != null && clockSnapshot == 0) {
+      clockSnapshot = takeSnapshot(current);
+      current.storage().observeReads(this);
+    }
+  }
+
+  /// Must be called before values are drawn.
+  ///
+  /// @param explicit whether they may be stored elsewhere than in the column that owns the sequence
+  public void beforeDraw(SequenceDescriptor sequence, boolean explicit) {
+    if (transaction != null && explicit && isOrdered(sequence)) {
+      var _ = takeSnapshot(transaction);
+    }
+  }
+
+  /// Returns whether this attempt may take a value that an earlier one has drawn.
+  public boolean mayReuse(SequenceDescriptor sequence, long value) {
+    DrawnValues drawn = find(sequence);
+    return drawn == null || drawn.mayReuse(value);
+  }
+
+  /// Records values that were drawn or taken again.
+  public void onDraw(SequenceDescriptor sequence, long[] values, boolean explicit) {
+    EngineTransaction current = transaction;
+    if (current == null || !isOrdered(sequence)) {
+      return;
+    }
+    DrawnValues drawn = find(sequence);
+    if (drawn == null) {
+      drawn = new DrawnValues(sequence, positions);
+      sequences.add(drawn);
+      indexes.clear();
+      current.storage().observeReads(this);
+    }
+    drawn.onTaken(values, explicit, current.storage().readTimestamp());
+  }
+
+  /// Forgets a sequence whose values no longer follow those that the transaction has drawn.
+  public void onSetValue(SequenceDescriptor sequence) {
+    if (sequences.removeIf(drawn -> drawn.sequence().equals(sequence))) {
+      indexes.clear();
+    }
+  }
+
+  /// The values of a sequence that cycles, or that routers cache, have no order to keep.
+  private static boolean isOrdered(SequenceDescriptor sequence) {
+    return !sequence.cycle() && sequence.cache() == 1;
+  }
+
+  private @Nullable DrawnValues find(SequenceDescriptor sequence) {
+    for (DrawnValues drawn : sequences) {
+      if (drawn.sequence().equals(sequence)) {
+        return drawn;
+      }
+    }
+    return null;
+  }
+
+  /// Returns the snapshot, which it takes now if rows may be read later; otherwise it may be 0.
+  private long takeSnapshot(EngineTransaction current) {
+    if (current.storage().readTimestamp() == 0 && mayReadRows.getAsBoolean()) {
+      current.markUsed();
+      var _ = CatalogStore.peekVersion(current.storage());
+    }
+    return current.storage().readTimestamp();
+  }
+
+  @Override
+  public void onRead(List<Entry> entries) {
+    EngineTransaction current = transaction;
+    if (current == null) {
+      return;
+    }
+    sequences.forEach(DrawnValues::onRead);
+    for (Entry entry : entries) {
+      DrawnColumns index = indexOf(current, entry.key());
+      if (index != null) {
+        check(current, index, entry);
+      }
+    }
+  }
+
+  private void check(EngineTransaction current, DrawnColumns index, Entry entry) {
+    byte[] key = entry.key();
+    long snapshot = current.storage().readTimestamp();
+    // A lock for a foreign key returns versions above the snapshot, but reads only their keys.
+    long visible = entry.version() <= snapshot ? entry.version() : 0;
+    if (clockSnapshot != 0 && visible > clockSnapshot && !current.storage().hasWritten(key)) {
+      throw conflict(key, CLOCK_IS_OLDER);
+    }
+    for (DrawnValues drawn : sequences) {
+      boolean stale =
+          index.holdsNewerValue(drawn, key, entry.value())
+              || (index.needsVersions(drawn) && isOvertaken(drawn, visible, snapshot));
+      if (stale && !current.storage().hasWritten(key)) {
+        onStale(drawn, key);
+      }
+    }
+  }
+
+  /// Returns whether a version is newer than the draw, and may contain a value that is newer too.
+  private static boolean isOvertaken(DrawnValues drawn, long version, long snapshot) {
+    if (version <= drawn.snapshot(snapshot)) {
+      return false;
+    }
+    if (drawn.isOvertaken()) {
+      return true;
+    }
+    drawn.renew(snapshot);
+    return false;
+  }
+
+  @Override
+  public boolean allowsScanAtShards(KeyRange range) {
+    EngineTransaction current = transaction;
+    DrawnColumns index = current == null ? null : indexOf(current, range.start());
+    sequences.forEach(DrawnValues::onRead);
+    return current == null
+        || index == null
+        || (!hasPassedClock(current)
+            && sequences.stream().noneMatch(drawn -> mayHide(current, index, drawn)));
+  }
+
+  @Override
+  public void onScanAtShards(KeyRange range) {
+    EngineTransaction current = transaction;
+    DrawnColumns index = current == null ? null : indexOf(current, range.start());
+    if (current == null || index == null) {
+      return;
+    }
+    if (hasPassedClock(current)) {
+      throw conflict(range.start(), CLOCK_IS_OLDER);
+    }
+    for (DrawnValues drawn : sequences) {
+      drawn.onRead();
+      if (mayHide(current, index, drawn)) {
+        onStale(drawn, range.start());
+      }
+    }
+  }
+
+  private boolean hasPassedClock(EngineTransaction current) {
+    return clockSnapshot != 0 && current.storage().readTimestamp() > clockSnapshot;
+  }
+
+  /// Returns whether entries that this check does not see could contain newer values.
+  private static boolean mayHide(EngineTransaction current, DrawnColumns index, DrawnValues drawn) {
+    long snapshot = current.storage().readTimestamp();
+    boolean moved = snapshot == 0 || snapshot > drawn.snapshot(snapshot);
+    return (index.drawsFrom(drawn) || (drawn.isExplicit() && moved)) && drawn.isOvertaken();
+  }
+
+  private static void onStale(DrawnValues drawn, byte[] key) {
+    drawn.discard();
+    if (drawn.isInUse()) {
+      throw conflict(
+          key,
+          "this one drew from sequence \"%s\" before that write"
+              .formatted(drawn.sequence().name()));
+    }
+  }
+
+  private @Nullable DrawnColumns indexOf(EngineTransaction current, byte[] key) {
+    return indexes
+        .computeIfAbsent(
+            DrawnColumns.prefixOf(key),
+            _ -> Optional.ofNullable(DrawnColumns.of(current, key, sequences)))
+        .orElse(null);
+  }
+
+  private static HalcyonException conflict(byte[] key, String reason) {
+    byte[] userKey = Arrays.copyOfRange(key, 1, key.length);
+    return new HalcyonException(
+        new Failure.MustRestart(
+            new TxnConflict(TxnConflict.Cause.WRITE_CHANGED, "", userKey, 0, reason)));
+  }
+}
