@@ -83,6 +83,7 @@ final class DistributedTransaction implements StorageTransaction {
   private boolean large;
   private long readTimestamp;
   private boolean validating;
+  private boolean refusesToWait;
   private Value commitAnswer = Value.EMPTY;
   private final List<Check> commitChecks = new ArrayList<>();
   private volatile @Nullable RunningScan runningScan;
@@ -380,17 +381,24 @@ final class DistributedTransaction implements StorageTransaction {
   @Override
   public LockedRows lock(
       List<byte[]> keys, LockStrength strength, LockWait wait, boolean existingOnly) {
+    refusesToWait = wait != LockWait.WAIT;
     return lock(
         keys, part -> new TxnCommand.Lock(part, mode(strength), policy(wait), existingOnly));
   }
 
   @Override
   public LockedRows lockForInsert(List<byte[]> keys, InsertLock kind) {
+    refusesToWait = false;
     WaitPolicy policy =
         kind == InsertLock.ABSENT_AND_FREE ? WaitPolicy.SKIP_LOCKED : WaitPolicy.WAIT;
     Purpose purpose = kind == InsertLock.ALL ? Purpose.INSERT : Purpose.INSERT_IF_ABSENT;
     return lock(
         keys, part -> new TxnCommand.Lock(part, LockMode.NO_KEY_EXCLUSIVE, policy, purpose));
+  }
+
+  @Override
+  public boolean refusesToWait() {
+    return refusesToWait;
   }
 
   @Override

@@ -2,9 +2,7 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.context.Client;
-import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.plpgsql.interpreter.PlpgsqlEnvironment;
 import io.halcyon.sql.plpgsql.interpreter.PlpgsqlInterpreter;
 import io.halcyon.sql.plpgsql.interpreter.PlpgsqlSqlExecutor;
@@ -15,31 +13,18 @@ import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /// Runs statements to completion. Retries an autocommit statement after a serialization failure or
 /// deadlock, provided that nothing has been sent to the client. Owned by the session's thread.
 final class AutocommitRetryLoop {
-  /// The limit for failures other than contention. After contention a statement is retried until it
-  /// succeeds, times out or is cancelled.
-  private static final int OTHER_RETRIES_MAX = 10;
-
-  /// Deadlocks are retried too: shards are prepared in parallel, so statements that would queue in
-  /// PostgreSQL can deadlock here.
-  private static final Set<String> RETRYABLE =
-      Set.of(SqlState.SERIALIZATION_FAILURE, SqlState.DEADLOCK_DETECTED);
-
   private final AutocommitControl engine;
   private final SessionTransaction transaction;
   private final SessionExecutor executor;
   private final RoutineHost routines;
   private final Notices notices;
   private final SessionStatistics statistics;
-  private final Timeouts timeouts;
-  private final RecordedInputs inputs;
-  // The current statement's retries that count towards the limit.
-  private int otherRetries;
+  private final RetryPolicy policy;
 
   AutocommitRetryLoop(
       AutocommitControl engine,
@@ -48,16 +33,14 @@ final class AutocommitRetryLoop {
       RoutineHost routines,
       Notices notices,
       SessionStatistics statistics,
-      Timeouts timeouts,
-      RecordedInputs inputs) {
+      RetryPolicy policy) {
     this.engine = engine;
     this.transaction = transaction;
     this.executor = executor;
     this.routines = routines;
     this.notices = notices;
     this.statistics = statistics;
-    this.timeouts = timeouts;
-    this.inputs = inputs;
+    this.policy = policy;
   }
 
   /// Runs a statement.
@@ -65,9 +48,8 @@ final class AutocommitRetryLoop {
   /// @param retryable whether it is an autocommit statement, which may be retried
   /// @param last whether the implicit transaction ends with it
   void execute(Supplier<Invocation> statement, Client client, boolean retryable, boolean last) {
-    engine.markAdvisoryLocks();
-    long effects = inputs.unrepeatableEffects();
-    for (int attempt = 0; ; attempt++) {
+    RetryPolicy.Retries retries = policy.beginStatement();
+    while (true) {
       RetryableResultBuffer rows = new RetryableResultBuffer(client, retryable);
       try (rows) {
         transaction.beginImplicit();
@@ -83,11 +65,7 @@ final class AutocommitRetryLoop {
         runAttempt(invocation, client, rows, last);
         return;
       } catch (SqlError e) {
-        prepareRetryOrThrow(
-            e,
-            retryable && !rows.isStreaming() && inputs.unrepeatableEffects() == effects,
-            attempt,
-            client);
+        prepareRetryOrThrow(e, retryable && !rows.isStreaming(), retries, client);
       }
     }
   }
@@ -101,9 +79,8 @@ final class AutocommitRetryLoop {
       Client client,
       boolean retryable,
       boolean last) {
-    engine.markAdvisoryLocks();
-    long effects = inputs.unrepeatableEffects();
-    for (int attempt = 0; ; attempt++) {
+    RetryPolicy.Retries retries = policy.beginStatement();
+    while (true) {
       PlpgsqlEnvironment environment =
           PlpgsqlEnvironment.ofClient(
               routines,
@@ -125,13 +102,7 @@ final class AutocommitRetryLoop {
         client.done(statement instanceof RoutineStatement.Do ? "DO" : "CALL");
         return;
       } catch (SqlError e) {
-        prepareRetryOrThrow(
-            e,
-            retryable
-                && !environment.hasEndedTransaction()
-                && inputs.unrepeatableEffects() == effects,
-            attempt,
-            client);
+        prepareRetryOrThrow(e, retryable && !environment.hasEndedTransaction(), retries, client);
       }
     }
   }
@@ -147,22 +118,18 @@ final class AutocommitRetryLoop {
         .run();
   }
 
-  private void prepareRetryOrThrow(SqlError e, boolean retryable, int attempt, Client client) {
-    otherRetries = (attempt == 0 ? 0 : otherRetries) + (engine.hasLostToContention() ? 0 : 1);
-    if (!retryable
-        || otherRetries > OTHER_RETRIES_MAX
-        || !RETRYABLE.contains(e.sqlState())
-        || !engine.revertAdvisoryLocks()) {
-      // The replay of a transaction would raise the notices again.
-      if (retryable || !RETRYABLE.contains(e.sqlState())) {
-        notices.sendTo(client);
-      }
-      throw e;
+  /// @param unseen whether it is an autocommit statement of which the client has seen nothing
+  private void prepareRetryOrThrow(
+      SqlError e, boolean unseen, RetryPolicy.Retries retries, Client client) {
+    boolean retryable = unseen && retries.isRepeatable();
+    if (retryable && retries.tryRetry(e, transaction::rollBackForRetry)) {
+      return;
     }
-    statistics.retried(e);
-    transaction.rollBackForRetry();
-    engine.markRetry();
-    timeouts.backOff(attempt);
+    // The replay of a transaction would raise the notices again.
+    if (retryable || RetryPolicy.causeOf(e, true) != RetryPolicy.Cause.CONFLICT) {
+      notices.sendTo(client);
+    }
+    throw e;
   }
 
   private void runAttempt(

@@ -36,7 +36,6 @@ final class ReplayClient implements Client {
   private long produced;
   private long sent;
   private long sentChecksum;
-  private boolean sentData;
   private boolean announcedWrite;
   private List<byte[]> copied = List.of();
   private int copiedRead;
@@ -80,11 +79,6 @@ final class ReplayClient implements Client {
     if (produced < sent) {
       throw new ResultChanged();
     }
-  }
-
-  /// Returns whether the client has received rows or notices.
-  boolean hasSentData() {
-    return sentData;
   }
 
   private ResultChecksum checksum() {
@@ -135,7 +129,6 @@ final class ReplayClient implements Client {
       skipped += isNew() ? 0 : 1;
     }
     if (client != null && skipped < rows.size()) {
-      sentData = true;
       client.rows(columns, rows.between(skipped, rows.size()));
     }
   }
@@ -153,7 +146,6 @@ final class ReplayClient implements Client {
   @Override
   public void notice(String severity, SqlError notice) {
     checksum().addReport('N', notice);
-    sentData = true;
     receiver().notice(severity, notice);
   }
 
@@ -204,7 +196,6 @@ final class ReplayClient implements Client {
       skipped += isNew() ? 0 : 1;
     }
     if (client != null && skipped < rows.size()) {
-      sentData = true;
       client.copyData(rows.subList(skipped, rows.size()));
     }
   }

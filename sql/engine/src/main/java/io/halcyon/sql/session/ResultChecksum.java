@@ -62,7 +62,9 @@ final class ResultChecksum {
     add(kind, report.sqlState());
     hash.putString(report.message())
         .putString(Objects.requireNonNullElse(report.detail(), ""))
-        .putString(Objects.requireNonNullElse(report.hint(), ""));
+        .putString(Objects.requireNonNullElse(report.hint(), ""))
+        .putString(Objects.requireNonNullElse(report.context(), ""))
+        .putString(String.valueOf(report.subject()));
   }
 
   /// Leaves out the tables of the columns, whose ids differ if the transaction has created them.

@@ -47,6 +47,8 @@ final class SessionTransaction {
   private long endedCount;
   private long transactionMicros;
   private long statementMicros;
+  // The first attempt's start time of the statement that the current replay has last renewed.
+  private long renewedMicros;
 
   /// @param contexts supplies the context in which deferred constraints are checked
   /// @param nowMicros the time, in microseconds since 2000-01-01 UTC
@@ -113,9 +115,17 @@ final class SessionTransaction {
     }
   }
 
-  /// Gives another attempt of a statement the start time of the first.
-  void resumeStatement(long micros) {
-    statementMicros = micros;
+  /// Sets the start time of a statement that is replayed. Only the message that has begun the
+  /// transaction keeps its time, which precedes the snapshot in PostgreSQL too.
+  ///
+  /// @param firstMicros the time of its first attempt, which the statements of a message share
+  void renewStatement(long firstMicros) {
+    if (firstMicros <= transactionMicros) {
+      statementMicros = firstMicros;
+    } else if (firstMicros != renewedMicros) {
+      statementMicros = nowMicros.getAsLong();
+    }
+    renewedMicros = firstMicros;
   }
 
   /// Returns whether a failed replay has left the transaction unable to run statements.
@@ -292,6 +302,7 @@ final class SessionTransaction {
     notices.clear();
     boolean locksKept = engine.restart();
     id.onReplay();
+    renewedMicros = 0;
     commitFailed = false;
     if (state != SessionState.IDLE) {
       listener.onEnd(false);

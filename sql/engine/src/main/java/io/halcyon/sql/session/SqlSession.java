@@ -107,12 +107,20 @@ public final class SqlSession implements AutoCloseable {
             cursors,
             notices,
             statistics);
+    RetryPolicy policy = new RetryPolicy(engine, statistics, timeouts, inputs);
     this.retryLoop =
         new AutocommitRetryLoop(
-            engine, transaction, executor, routines, notices, statistics, timeouts, inputs);
+            engine, transaction, executor, routines, notices, statistics, policy);
     this.replay =
         new TransactionReplay(
-            log, inputs, transaction, engine, executor::context, statistics, timeouts);
+            log,
+            inputs,
+            transaction,
+            engine,
+            executor::context,
+            statistics,
+            policy,
+            cancellation::hasTimedOut);
   }
 
   public Identity identity() {

@@ -12,12 +12,14 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.StatementText;
+import io.halcyon.sql.session.RetryPolicy.Cause;
 import io.halcyon.sql.statement.AutocommitControl;
 import io.halcyon.sql.storage.TransactionMode;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +58,7 @@ final class TransactionReplay {
   }
 
   /// @param text null if the step is no statement of the client
-  /// @param micros the value of `statement_timestamp()`
+  /// @param micros the value of `statement_timestamp()` in the first attempt
   record Step(
       @Nullable StatementText text,
       Consumer<Client> action,
@@ -67,22 +69,9 @@ final class TransactionReplay {
   /// The most that one transaction retains for its replay.
   static final long BYTES_MAX = 16 << 20;
 
-  /// The most replays for one step. Each loses to a transaction that has made progress.
-  private static final int ATTEMPTS_MAX = 100;
-
   private static final int STEP_BYTES = 256;
   private static final String NOT_APPLICABLE =
       "it is read-only, not serializable, or one statement";
-
-  /// The SQLSTATE classes of errors that come from the circumstances and not from the data.
-  private static final Set<String> TRANSIENT_CLASSES = Set.of("08", "40", "53", "57", "58", "XX");
-
-  private static final Set<String> TRANSIENT_STATES =
-      Set.of(
-          SqlState.LOCK_NOT_AVAILABLE,
-          SqlState.IN_FAILED_SQL_TRANSACTION,
-          SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
-          SqlState.TRANSACTION_TIMEOUT);
 
   private final ReplayLog<Step> log;
   private final RecordedInputs inputs;
@@ -90,7 +79,8 @@ final class TransactionReplay {
   private final AutocommitControl engine;
   private final Supplier<SessionContext> contexts;
   private final SessionStatistics statistics;
-  private final Timeouts timeouts;
+  private final RetryPolicy policy;
+  private final BooleanSupplier timedOut;
   // The texts and queries for which the log is charged.
   private @Nullable Set<Object> retained;
   // The step that the client waits for, and the earlier one that is being replayed for it.
@@ -100,9 +90,10 @@ final class TransactionReplay {
   // step has begun it.
   private long logOwner;
   private boolean begunByStep;
-  private boolean hasReplayed;
+  private int replays;
 
   /// @param inputs charges the same log
+  /// @param timedOut whether `statement_timeout` has cancelled the current request
   TransactionReplay(
       ReplayLog<Step> log,
       RecordedInputs inputs,
@@ -110,14 +101,16 @@ final class TransactionReplay {
       AutocommitControl engine,
       Supplier<SessionContext> contexts,
       SessionStatistics statistics,
-      Timeouts timeouts) {
+      RetryPolicy policy,
+      BooleanSupplier timedOut) {
     this.log = log;
     this.inputs = inputs;
     this.transaction = transaction;
     this.engine = engine;
     this.contexts = contexts;
     this.statistics = statistics;
-    this.timeouts = timeouts;
+    this.policy = policy;
+    this.timedOut = timedOut;
     transaction.checkBeforeCommit(this::requireVerified);
   }
 
@@ -171,17 +164,10 @@ final class TransactionReplay {
         transaction.statementMicros());
   }
 
-  /// An implicit transaction, such as a `COPY`, is replayed under `REPEATABLE READ` too, because
-  /// its client expects of it what it expects of an autocommit statement.
   private boolean isReplayable() {
     TransactionMode mode =
         transaction.state() == SessionState.IDLE ? transaction.defaultMode() : transaction.mode();
-    return !mode.readOnly()
-        && switch (mode.isolation()) {
-          case SERIALIZABLE -> true;
-          case SNAPSHOT -> !transaction.state().isInTransactionBlock();
-          case READ_COMMITTED -> false;
-        };
+    return RetryPolicy.isReplayable(mode, transaction.state());
   }
 
   /// Returns the size of a statement's trees and plans, unless an earlier step has retained them.
@@ -202,7 +188,7 @@ final class TransactionReplay {
   void reset() {
     log.clear();
     retained = null;
-    hasReplayed = false;
+    replays = 0;
     begunByStep = false;
     logOwner = transaction.endedCount();
   }
@@ -241,7 +227,7 @@ final class TransactionReplay {
     boolean recorded = false;
     try {
       error = attempt(step);
-      if (error != null && isConflict(error)) {
+      if (error != null && causeOf(error) == Cause.CONFLICT) {
         error = resolveConflict(step, error);
       }
       record(kind, step, error);
@@ -267,12 +253,16 @@ final class TransactionReplay {
       throw notReplayed(first);
     }
     SessionTransaction.Position position = transaction.position();
+    long lockWaitMillis = engine.lockWaitMillis();
     SqlError conflict = first;
     boolean resolved = false;
     try {
       for (int attempt = 0; ; attempt++) {
-        SqlError error = replayAndResume(step, conflict, attempt);
-        if (error == null || !isConflict(error)) {
+        SqlError error = replayAndResume(step, conflict, attempt, lockWaitMillis);
+        if (error != null && isTimeout(error)) {
+          throw error;
+        }
+        if (error == null || causeOf(error) != Cause.CONFLICT) {
           resolved = true;
           return error;
         }
@@ -281,6 +271,9 @@ final class TransactionReplay {
           throw conflict;
         }
       }
+    } catch (SqlError e) {
+      // Retry loops retry a serialization failure, and the statement alone might have been in time.
+      throw isTimeout(e) ? explained(conflict, "its replay exceeded statement_timeout") : e;
     } finally {
       replaying = null;
       if (!resolved) {
@@ -291,9 +284,12 @@ final class TransactionReplay {
 
   /// Restarts the transaction, repeats its recorded steps and then the one that has failed. Returns
   /// the error of that step, or the next conflict.
-  private @Nullable SqlError replayAndResume(Step step, SqlError conflict, int attempt) {
-    if (attempt == ATTEMPTS_MAX) {
-      log.discard("it has met a conflict in " + ATTEMPTS_MAX + " replays");
+  ///
+  /// @param lockWaitMillis how long that step may wait for a lock
+  private @Nullable SqlError replayAndResume(
+      Step step, SqlError conflict, int attempt, long lockWaitMillis) {
+    if (replays == RetryPolicy.REPLAYS_MAX) {
+      log.discard("it has been replayed " + replays + " times");
     }
     if (log.obstacle() == null && !transaction.restart()) {
       log.discard("it could not keep its locks");
@@ -301,19 +297,18 @@ final class TransactionReplay {
     if (log.obstacle() != null) {
       throw notReplayed(conflict);
     }
-    hasReplayed = true;
-    statistics.replayed(conflict);
-    engine.markRetry();
-    timeouts.backOff(attempt);
+    replays++;
+    policy.beforeReplay(conflict, attempt);
     try {
-      SqlError error = repeatSteps();
+      SqlError error = engine.withLockWait(lockWaitMillis, () -> repeatSteps(conflict));
       if (error != null) {
         return error;
       }
       replaying = null;
       statistics.discardRowCount();
+      transaction.renewStatement(step.micros());
       error = attempt(step);
-      if (error == null || !isTransient(error)) {
+      if (error == null || causeOf(error) == Cause.RESULT) {
         step.client().requireCaughtUp();
       }
       return error;
@@ -326,7 +321,6 @@ final class TransactionReplay {
   private @Nullable SqlError attempt(Step step) {
     step.client().begin();
     inputs.begin(step.inputs());
-    transaction.resumeStatement(step.micros());
     try {
       step.action().accept(step.client());
       return null;
@@ -335,26 +329,23 @@ final class TransactionReplay {
     }
   }
 
-  /// A deadlock between the client's own statements is reported, as in PostgreSQL. A commit and a
-  /// replay take locks in an order of their own, so a deadlock of theirs is a conflict.
-  private boolean isConflict(SqlError error) {
-    return error.sqlState().equals(SqlState.SERIALIZATION_FAILURE)
-        || (error.sqlState().equals(SqlState.DEADLOCK_DETECTED)
-            && (hasReplayed || transaction.hasFailedToCommit()));
+  private Cause causeOf(SqlError error) {
+    return RetryPolicy.causeOf(error, replays > 0 || transaction.hasFailedToCommit());
   }
 
-  private static boolean isTransient(SqlError error) {
-    return TRANSIENT_STATES.contains(error.sqlState())
-        || TRANSIENT_CLASSES.contains(error.sqlState().substring(0, 2));
+  private boolean isTimeout(SqlError error) {
+    return isCancel(error) && timedOut.getAsBoolean();
   }
 
-  /// Records a step that has ended. A step that failed for a transient reason need not fail again:
-  /// it is left out, since the transaction continues only from a savepoint before it.
+  private static boolean isCancel(SqlError error) {
+    return error.sqlState().equals(SqlState.QUERY_CANCELED) && !error.isRaised();
+  }
+
+  /// Records a step that has ended. An interruption cannot be repeated, and cannot be left out
+  /// either: it may have told the client something about the data, such as that a row exists.
   private void record(Kind kind, Step step, @Nullable SqlError error) {
-    if (error != null && isTransient(error)) {
-      if (step.client().hasSentData() || !step.inputs().isEmpty()) {
-        log.discard("a statement was interrupted");
-      }
+    if (error != null && causeOf(error) != Cause.RESULT) {
+      log.discard("a statement was interrupted");
       return;
     }
     long checksum = step.client().end(error);
@@ -368,20 +359,20 @@ final class TransactionReplay {
 
   /// Repeats the recorded steps. Returns the conflict that has stopped them, if any.
   ///
+  /// @param cause the conflict that has led to the replay
   /// @throws ReplayClient.ResultChanged if a step gives another result
-  private @Nullable SqlError repeatSteps() {
+  /// @throws SqlError if a step is interrupted
+  private @Nullable SqlError repeatSteps(SqlError cause) {
     ReplayLog.Replay<Step> replay = log.replay();
     for (Step step = replay.pending(); step != null; step = replay.pending()) {
       replaying = step;
+      transaction.renewStatement(step.micros());
       SqlError error = attempt(step);
-      if (error != null && isConflict(error)) {
+      if (error != null && causeOf(error) == Cause.CONFLICT) {
         return error;
       }
-      // A lock that is no longer available is a changed result; a cancel is not.
-      if (error != null
-          && isTransient(error)
-          && !error.sqlState().equals(SqlState.LOCK_NOT_AVAILABLE)) {
-        throw error;
+      if (error != null && causeOf(error) == Cause.INTERRUPTION) {
+        throw isCancel(error) ? error : explained(cause, "its replay failed: " + error.message());
       }
       if (transaction.endedCount() != logOwner || !replay.confirm(step.client().end(error))) {
         throw new ReplayClient.ResultChanged();

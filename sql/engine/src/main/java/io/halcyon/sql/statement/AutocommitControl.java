@@ -2,6 +2,7 @@ package io.halcyon.sql.statement;
 
 import io.halcyon.sql.memory.MemoryBudget;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Tells the engine how a client's statement is run and retried, so that the engine can choose the
 /// cheapest kind of transaction for it. Owned by one thread.
@@ -23,6 +24,15 @@ public interface AutocommitControl {
   /// locks. Retries overcome that; they may not overcome other serialization failures, such as one
   /// that a function raises.
   boolean hasLostToContention();
+
+  /// Returns how long the current statement may wait for a row lock: 0 without a limit, and 1 if it
+  /// has asked not to wait.
+  long lockWaitMillis();
+
+  /// Runs statements that wait no longer for a lock than this, whatever their own `lock_timeout`.
+  ///
+  /// @param millis as from {@link #lockWaitMillis}
+  <T extends @Nullable Object> T withLockWait(long millis, Supplier<T> work);
 
   /// Returns memory for a result that is sent after its commit, which a cancel does not affect.
   MemoryBudget resultMemory();

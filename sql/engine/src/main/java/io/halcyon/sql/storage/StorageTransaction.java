@@ -151,6 +151,11 @@ public interface StorageTransaction {
         kind == InsertLock.ABSENT_AND_FREE ? LockWait.SKIP : LockWait.WAIT);
   }
 
+  /// Returns whether the last request for locks was one of {@link #lock} with `NOWAIT` or `SKIP`.
+  default boolean refusesToWait() {
+    return false;
+  }
+
   /// Returns how many keys the transaction has locked.
   default int lockCount() {
     return 0;

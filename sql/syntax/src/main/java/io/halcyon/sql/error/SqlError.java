@@ -16,6 +16,7 @@ public final class SqlError extends RuntimeException {
   private final @Nullable Subject subject;
   private final @Nullable String context;
   private final int row;
+  private final boolean raised;
 
   /// The schema objects that an error concerns. A component is null if it does not apply.
   public record Subject(
@@ -34,7 +35,8 @@ public final class SqlError extends RuntimeException {
       @Nullable Position at,
       @Nullable Subject subject,
       @Nullable String context,
-      int row) {
+      int row,
+      boolean raised) {
     super(message, null, false, false);
     this.sqlState = sqlState;
     this.detail = detail;
@@ -43,14 +45,15 @@ public final class SqlError extends RuntimeException {
     this.subject = subject;
     this.context = context;
     this.row = row;
+    this.raised = raised;
   }
 
   public SqlError(String sqlState, String message) {
-    this(sqlState, message, null, null, null, null, null, -1);
+    this(sqlState, message, null, null, null, null, null, -1, false);
   }
 
   public SqlError(String sqlState, String message, Position at) {
-    this(sqlState, message, null, null, at, null, null, -1);
+    this(sqlState, message, null, null, at, null, null, -1, false);
   }
 
   /// Returns the error for a PostgreSQL feature that Halcyon does not support.
@@ -69,25 +72,35 @@ public final class SqlError extends RuntimeException {
   }
 
   public SqlError withDetail(@Nullable String text) {
-    return new SqlError(sqlState, message(), text, hint, at, subject, context, row);
+    return new SqlError(sqlState, message(), text, hint, at, subject, context, row, raised);
   }
 
   public SqlError withHint(String text) {
-    return new SqlError(sqlState, message(), detail, text, at, subject, context, row);
+    return new SqlError(sqlState, message(), detail, text, at, subject, context, row, raised);
   }
 
   public SqlError about(Subject newSubject) {
-    return new SqlError(sqlState, message(), detail, hint, at, newSubject, context, row);
+    return new SqlError(sqlState, message(), detail, hint, at, newSubject, context, row, raised);
   }
 
   /// Returns this error with a context, such as the line of a `COPY`.
   public SqlError withContext(String text) {
-    return new SqlError(sqlState, message(), detail, hint, at, subject, text, -1);
+    return new SqlError(sqlState, message(), detail, hint, at, subject, text, -1, raised);
   }
 
   /// Returns this error attributed to a row of the batch that is being written.
   public SqlError inRow(int index) {
-    return new SqlError(sqlState, message(), detail, hint, at, subject, context, index);
+    return new SqlError(sqlState, message(), detail, hint, at, subject, context, index, raised);
+  }
+
+  /// Returns this error as one that the user's code has raised, with an SQLSTATE of its choice.
+  public SqlError asRaised() {
+    return new SqlError(sqlState, message(), detail, hint, at, subject, context, row, true);
+  }
+
+  /// See {@link #asRaised}.
+  public boolean isRaised() {
+    return raised;
   }
 
   /// Returns the context; null if there is none.
@@ -103,13 +116,13 @@ public final class SqlError extends RuntimeException {
   /// Returns this error with a position in the statement, unless it already has one.
   public SqlError at(Position place) {
     return at == null
-        ? new SqlError(sqlState, message(), detail, hint, place, subject, context, row)
+        ? new SqlError(sqlState, message(), detail, hint, place, subject, context, row, raised)
         : this;
   }
 
   /// Returns this error without a position.
   public SqlError withoutPosition() {
-    return new SqlError(sqlState, message(), detail, hint, null, subject, context, row);
+    return new SqlError(sqlState, message(), detail, hint, null, subject, context, row, raised);
   }
 
   /// Returns the schema objects that the error concerns, or null.

@@ -487,6 +487,24 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   }
 
   @Override
+  public long lockWaitMillis() {
+    EngineTransaction transaction = currentTransaction;
+    boolean refuses =
+        transaction != null && !attempts.isCommitting() && transaction.storage().refusesToWait();
+    return refuses ? 1 : services.timeout().lockTimeoutMillis();
+  }
+
+  @Override
+  public <T extends @Nullable Object> T withLockWait(long millis, Supplier<T> work) {
+    services.limitLockWaits(millis);
+    try {
+      return work.get();
+    } finally {
+      services.limitLockWaits(0);
+    }
+  }
+
+  @Override
   public MemoryBudget resultMemory() {
     return memory.statement(() -> false);
   }

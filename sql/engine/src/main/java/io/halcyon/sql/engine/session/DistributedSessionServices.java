@@ -102,6 +102,7 @@ public final class DistributedSessionServices extends CatalogServices
   // The transaction of the session's last statement; null for a job.
   private @Nullable EngineTransaction currentTransaction;
   private boolean readsPast;
+  private long lockWaitMillisMax;
   private Runnable onSnapshot = () -> {};
 
   /// @param database the id of the session's database
@@ -146,7 +147,16 @@ public final class DistributedSessionServices extends CatalogServices
   }
 
   LockWaitTimeout timeout() {
-    return LockWaitTimeout.of(sessionServices, clock, cancelled);
+    LockWaitTimeout own = LockWaitTimeout.of(sessionServices, clock, cancelled);
+    long millis = own.lockTimeoutMillis();
+    return lockWaitMillisMax == 0 || (millis != 0 && millis <= lockWaitMillisMax)
+        ? own
+        : new LockWaitTimeout(clock, cancelled, lockWaitMillisMax, sessionServices);
+  }
+
+  /// Caps `lock_timeout`; 0 lifts the cap.
+  void limitLockWaits(long millis) {
+    lockWaitMillisMax = millis;
   }
 
   AdvisoryLocks locks() {

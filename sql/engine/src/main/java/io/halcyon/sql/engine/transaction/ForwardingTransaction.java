@@ -182,6 +182,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public boolean refusesToWait() {
+    return inner.refusesToWait();
+  }
+
+  @Override
   public int lockCount() {
     return inner.lockCount();
   }

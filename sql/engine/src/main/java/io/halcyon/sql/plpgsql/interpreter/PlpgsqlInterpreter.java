@@ -362,7 +362,7 @@ public final class PlpgsqlInterpreter {
             .inputs()
             .preventReplay("a function has raised the error");
       }
-      throw raised;
+      throw raised.asRaised();
     }
     environment.notice(raise.level(), raised);
   }
