@@ -264,7 +264,8 @@ public final class Router implements AutoCloseable {
             shards,
             bulk,
             watches,
-            new SqlPlacement(new PlacementRules(operators, view)));
+            new SqlPlacement(new PlacementRules(operators, view)),
+            hlc::hlc);
     sqlStorage = storage;
     DistributedSqlEngine engine =
         engine(

@@ -69,7 +69,8 @@ class MixedVersionsTest {
                   () -> harness.loop,
                   Harness.RETRY,
                   WatchConfig.DEFAULT),
-              new SqlPlacement(new PlacementRules(admin, harness.view)));
+              new SqlPlacement(new PlacementRules(admin, harness.view)),
+              () -> 0);
 
       assertThat(storage.beginStale(5_000, true) != null)
           .isEqualTo(level == ClusterVersions.PLACEMENT);

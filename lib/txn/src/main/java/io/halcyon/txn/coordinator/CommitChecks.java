@@ -29,8 +29,13 @@ final class CommitChecks {
   /// Returns the minimum commit timestamp, which is not below any version that the transaction has
   /// seen. Returns 0 if a leader's clock should decide.
   long minTimestamp() {
+    return context.attempt().readAt() == 0 ? 0 : lowerBound();
+  }
+
+  /// Like {@link #minTimestamp}, also for a transaction without a snapshot.
+  long lowerBound() {
     Attempt attempt = context.attempt();
-    return attempt.readAt() == 0 ? 0 : Math.max(attempt.readAt(), attempt.locks().latest());
+    return Math.max(commit.notBefore(), Math.max(attempt.readAt(), attempt.locks().latest()));
   }
 
   /// Advances a `READ_COMMITTED` snapshot to cover the rows locked since it was taken. The commit

@@ -291,10 +291,7 @@ final class CommitTask {
     // After the fallback some keys have intents, which only a prepare takes into account.
     boolean again = context.attempt().intents().isPreparing();
     context.attempt().intents().markPreparing();
-    commitTimestamp =
-        Math.max(
-            commitTimestamp,
-            Math.max(context.attempt().readAt(), context.attempt().locks().latest()));
+    commitTimestamp = Math.max(commitTimestamp, checks.lowerBound());
     chunks.forEach(chunk ->
         context.attempt().lockShards().add(context.routing().shardOf(chunk.getFirst().key())));
     writesWithCommit = again ? List.of() : context.writesWithCommit(txn, chunks);

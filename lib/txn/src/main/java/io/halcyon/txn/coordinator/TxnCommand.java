@@ -269,13 +269,21 @@ public sealed interface TxnCommand {
   /// @param answer the response to store with the commit, for retries of the request
   /// @param remember whether the outcome must be stored even without writes; true if the request
   ///   may be retried and its response could then differ (T3)
+  /// @param notBefore a timestamp that some node's clock has reached. Writes commit at or above it,
+  ///   even if the snapshot is older
   /// @param notAfter the greatest allowed commit timestamp; exceeding it returns `MustRestart`
   /// @param assumptions assumptions: spans that were not read but are known to be unchanged up to
   ///   `from`. They are validated if the commit timestamp is later
-  record Commit(Value answer, boolean remember, long notAfter, List<Check> assumptions)
+  record Commit(
+      Value answer, boolean remember, long notBefore, long notAfter, List<Check> assumptions)
       implements TxnCommand {
     public Commit {
       assumptions = List.copyOf(assumptions);
+    }
+
+    /// Creates a commit that may happen at the snapshot.
+    public Commit(Value answer, boolean remember, long notAfter, List<Check> assumptions) {
+      this(answer, remember, 0, notAfter, assumptions);
     }
 
     /// Creates a commit without a timestamp limit.

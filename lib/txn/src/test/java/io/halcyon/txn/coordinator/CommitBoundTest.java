@@ -18,6 +18,7 @@ import io.halcyon.txn.record.Value;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a commit can be bound to: a timestamp, and single reads (docs/adr/0016).
@@ -70,6 +71,36 @@ class CommitBoundTest {
 
     assertThat(txn.say(new TxnCommand.Commit(Value.EMPTY, false, readAt + (1L << 40), List.of())))
         .isInstanceOf(TxnResult.Committed.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a1, a2", "a1, b2", "a1, a2 b2"})
+  void aCommitWithALowerBoundIsInvisibleToEarlierSnapshots(String readKey, String writtenKeys) {
+    Session txn = cluster.begin(Isolation.SERIALIZABLE);
+    txn.say(get(readKey));
+    cluster.pass(10);
+    Session reader = cluster.begin(Isolation.SERIALIZABLE);
+    long later = readAt(reader.say(get("a9")));
+    List.of(writtenKeys.split(" ")).forEach(key -> txn.say(put(key, "mine")));
+
+    assertThat(txn.say(notBefore(later + 1))).isInstanceOf(TxnResult.Committed.class);
+    assertThat(rows(reader.say(get("a2", "b2")))).containsExactly("a2=-", "b2=-");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a2", "b2"})
+  void aCommitWithALowerBoundValidatesItsReadsUpToThere(String writtenKey) {
+    Session txn = cluster.begin(Isolation.SERIALIZABLE);
+    txn.say(get("a1"));
+    cluster.put("a1", "changed");
+    long later = readAt(cluster.begin(Isolation.SERIALIZABLE).say(get("a1")));
+    txn.say(put(writtenKey, "mine"));
+
+    assertThat(txn.say(notBefore(later + 1))).isInstanceOf(TxnResult.MustRestart.class);
+  }
+
+  private static TxnCommand notBefore(long timestamp) {
+    return new TxnCommand.Commit(Value.EMPTY, false, timestamp, Long.MAX_VALUE, List.of());
   }
 
   private static TxnCommand reliesOn(String key, long until) {

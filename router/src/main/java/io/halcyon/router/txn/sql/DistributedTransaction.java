@@ -69,6 +69,7 @@ final class DistributedTransaction implements StorageTransaction {
   private static final int EARLY_SPILL_DIVISOR = 32;
 
   private final BulkAccess bulk;
+  private final LongSupplier hlc;
   private final TransactionDriver driver;
   private final BlockingTxnClient txnClient;
   private final Supplier<@Nullable MessageReservation> reservations;
@@ -82,6 +83,7 @@ final class DistributedTransaction implements StorageTransaction {
   private long unspilledBytes;
   private boolean large;
   private long readTimestamp;
+  private long commitNotBefore;
   private boolean validating;
   private boolean refusesToWait;
   private Value commitAnswer = Value.EMPTY;
@@ -91,6 +93,7 @@ final class DistributedTransaction implements StorageTransaction {
   private @Nullable ReadObserver observer;
 
   /// @param driver of a transaction that has had no command yet
+  /// @param hlc returns the greatest timestamp that the router has received
   /// @param fanOut the session's counter of shard requests
   /// @param reservations supplies, on the owning thread, the memory reservation for the next rows
   ///   read
@@ -98,10 +101,12 @@ final class DistributedTransaction implements StorageTransaction {
       Transactions transactions,
       TransactionDriver driver,
       BulkAccess bulk,
+      LongSupplier hlc,
       @Nullable FanOut fanOut,
       Supplier<@Nullable MessageReservation> reservations) {
     this.reservations = reservations;
     this.bulk = bulk;
+    this.hlc = hlc;
     this.config = transactions.config();
     this.spillBytes = transactions.spillBytes();
     this.driver = driver;
@@ -117,6 +122,7 @@ final class DistributedTransaction implements StorageTransaction {
   private DistributedTransaction(DistributedTransaction previous) {
     this.reservations = previous.reservations;
     this.bulk = previous.bulk;
+    this.hlc = previous.hlc;
     this.config = previous.config;
     this.spillBytes = previous.spillBytes;
     this.driver = previous.driver;
@@ -676,10 +682,16 @@ final class DistributedTransaction implements StorageTransaction {
   }
 
   @Override
+  public void commitAfterPresent() {
+    commitNotBefore = hlc.getAsLong() + 1;
+  }
+
+  @Override
   public long commit(long notAfter) {
     boolean writes = coordinator.writes() > 0;
     TxnResult result =
-        txnClient.execute(new TxnCommand.Commit(Value.EMPTY, false, notAfter, commitChecks));
+        txnClient.execute(
+            new TxnCommand.Commit(Value.EMPTY, false, commitNotBefore, notAfter, commitChecks));
     TxnResult.Committed committed = txnClient.expect(result, TxnResult.Committed.class);
     commitAnswer = committed.answer();
     return writes ? committed.at() : 0;

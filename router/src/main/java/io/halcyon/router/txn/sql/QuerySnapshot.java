@@ -269,7 +269,7 @@ final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
             new TransactionMetadata("", "sql", isolation, true, session, staleMillis));
     var begun =
         new DistributedTransaction(
-            transactions, driver, bulk, fanOut, OpenSession::reservationOfThread);
+            transactions, driver, bulk, () -> 0, fanOut, OpenSession::reservationOfThread);
     begun.setInitialSnapshot(reader.readAt());
     coordinated = begun;
     transactions.unregister(this);

@@ -43,13 +43,17 @@ public final class TransactionStorage implements Storage {
   private final BulkAccess bulk;
   private final Watches watches;
   private final ClusterPlacement placement;
+  private final LongSupplier hlc;
 
+  /// @param hlc returns the greatest timestamp that the router has received
   public TransactionStorage(
       Transactions transactions,
       TxnShardClient shards,
       BulkAccess bulk,
       Watches watches,
-      ClusterPlacement placement) {
+      ClusterPlacement placement,
+      LongSupplier hlc) {
+    this.hlc = hlc;
     this.placement = placement;
     this.watches = watches;
     this.transactions = transactions;
@@ -231,7 +235,7 @@ public final class TransactionStorage implements Storage {
             OpenSession.ownerOfTransaction(transactions::sessionClosed));
     TransactionDriver driver = transactions.begin(strand, settings, start, metadata);
     return new DistributedTransaction(
-        transactions, driver, bulk, OpenSession.fanOutOfThread(), reservations);
+        transactions, driver, bulk, hlc, OpenSession.fanOutOfThread(), reservations);
   }
 
   /// The router's internal reads, such as those of the catalog, never wait for memory, because the

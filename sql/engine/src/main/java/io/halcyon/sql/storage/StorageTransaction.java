@@ -257,6 +257,11 @@ public interface StorageTransaction {
   /// above that timestamp validates that they still are.
   void assumeUnchanged(KeyRange keys, long until);
 
+  /// Keeps the commit above all snapshots that this process knows of now. Otherwise a transaction
+  /// may commit at its own snapshot, and so appear in later snapshots that were taken before its
+  /// commit.
+  default void commitAfterPresent() {}
+
   /// Commits, and returns the commit timestamp; 0 if nothing was written. The transaction has ended
   /// even if this throws.
   ///

@@ -227,6 +227,18 @@ public record PreparedStatement(
         && row.types().size() > type.fields().size();
   }
 
+  /// Returns whether what the statement writes may depend on rows that it reads.
+  ///
+  /// @param plain whether it is known to fire no triggers, call no user's function and have no `ON
+  ///   CONFLICT`
+  public boolean mayWriteWhatItReads(boolean plain) {
+    boolean onlyInserts =
+        plain
+            && bound instanceof OfDml(BoundDml.Insert insert, _)
+            && ScannedRelations.of(insert.source()).isEmpty();
+    return !onlyInserts && !isTableless() && !onlyReads();
+  }
+
   /// Returns whether the statement neither reads nor modifies a table.
   public boolean isTableless() {
     return bound instanceof OfQuery(var query, var changes)

@@ -10,7 +10,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
-import io.halcyon.sql.ddl.expression.ScannedRelations;
 import io.halcyon.sql.engine.dml.BatchedInserts;
 import io.halcyon.sql.engine.dml.BatchedUpdates;
 import io.halcyon.sql.engine.dml.BlindWritePolicy;
@@ -300,7 +299,8 @@ public final class DistributedEngineSession implements EngineSession, StatementS
               ? blindWritePolicy.choose(statement)
               : WriteStrategy.READ_FIRST;
       if (state.isAutocommit() && !nested) {
-        inputOrder.setMayReadRows(() -> mayWriteWhatItReads(statement, strategy));
+        inputOrder.setMayReadRows(
+            () -> statement.mayWriteWhatItReads(strategy != WriteStrategy.READ_FIRST));
       }
       for (int i = 0; i < executions; i++) {
         statement
@@ -322,15 +322,6 @@ public final class DistributedEngineSession implements EngineSession, StatementS
           !tableless,
           () -> dispatcher.run(execution, all, parameters, budget, sessionContext));
     });
-  }
-
-  /// Only a statement without triggers and calls of functions may skip its reads.
-  private static boolean mayWriteWhatItReads(PreparedStatement statement, WriteStrategy strategy) {
-    boolean onlyInserts =
-        strategy != WriteStrategy.READ_FIRST
-            && statement.bound() instanceof PreparedStatement.OfDml(BoundDml.Insert insert, _)
-            && ScannedRelations.of(insert.source()).isEmpty();
-    return !onlyInserts && !statement.isTableless() && !statement.onlyReads();
   }
 
   /// Gives an autocommit query a transaction that cannot write, which costs less. The statement

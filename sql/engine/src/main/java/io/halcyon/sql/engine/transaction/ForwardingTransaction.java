@@ -77,6 +77,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public void commitAfterPresent() {
+    inner.commitAfterPresent();
+  }
+
+  @Override
   public void lockTimeout(LongSupplier millis) {
     inner.lockTimeout(millis);
   }

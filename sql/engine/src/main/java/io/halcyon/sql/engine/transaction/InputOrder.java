@@ -72,10 +72,14 @@ public final class InputOrder implements ReadObserver {
   /// Must be called before the clock is read.
   public void beforeClockReading() {
     EngineTransaction current = transaction;
-    if (current != null && clockSnapshot == 0) {
+    if (current == null) {
+      return;
+    }
+    if (clockSnapshot == 0) {
       clockSnapshot = takeSnapshot(current);
       current.storage().observeReads(this);
     }
+    current.storage().commitAfterPresent();
   }
 
   /// Must be called before values are drawn.
@@ -107,6 +111,10 @@ public final class InputOrder implements ReadObserver {
       current.storage().observeReads(this);
     }
     drawn.onTaken(values, explicit, current.storage().readTimestamp());
+    if (explicit) {
+      // Others know the age of such a value only from the version of its row.
+      current.storage().commitAfterPresent();
+    }
   }
 
   /// Forgets a sequence whose values no longer follow those that the transaction has drawn.
