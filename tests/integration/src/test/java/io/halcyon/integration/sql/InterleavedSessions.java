@@ -16,23 +16,44 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
-/// Sessions of Halcyon or of PostgreSQL that take turns over the tables of {@link
-/// ConflictingStatements}. As in PostgreSQL's `isolationtester`, a step is taken when each session
-/// is idle or waits for another one.
+/// Sessions of Halcyon or of PostgreSQL that take turns over a few tables. As in PostgreSQL's
+/// `isolationtester`, a step is taken when each session is idle or waits for another one.
 final class InterleavedSessions implements AutoCloseable {
-  static final int SESSIONS = 3;
-
+  private final Tables tables;
   private final Connection observer;
   private final List<Session> sessions = new ArrayList<>();
 
-  record Step(int session, String sql) {}
+  /// @param reset statements of PL/pgSQL that restore the first rows
+  /// @param allRows a query for the rows of all tables
+  record Tables(String schema, String reset, String allRows) {}
+
+  /// @param guarded whether `ROLLBACK TO` follows, so that the transaction survives an error
+  record Step(int session, String sql, boolean guarded) {
+    Step(int session, String sql) {
+      this(session, sql, false);
+    }
+  }
+
+  /// Returns the steps of several transactions in a random order that keeps each one's own.
+  static List<Step> interleave(List<List<Step>> transactions, RandomGenerator random) {
+    List<List<Step>> left = new ArrayList<>();
+    transactions.forEach(steps -> left.add(new ArrayList<>(steps)));
+    List<Step> steps = new ArrayList<>();
+    while (!left.isEmpty()) {
+      steps.add(left.get(random.nextInt(left.size())).removeFirst());
+      left.removeIf(List::isEmpty);
+    }
+    return steps;
+  }
 
   /// @param answer sorted rows, a count, or `!` and an SQLSTATE
   record Answered(Step step, String answer) {
+    /// Returns whether the step's transaction was given up.
     boolean failed() {
-      return answer.startsWith("!");
+      return answer.startsWith("!") && (!step.guarded() || answer.matches("! (40...|25P02)"));
     }
   }
 
@@ -69,13 +90,12 @@ final class InterleavedSessions implements AutoCloseable {
       pid = rows(connection, "SELECT pg_backend_pid()").getFirst();
     }
 
-    /// After an error the block is given up, though a savepoint could save it.
-    String answer(String sql) throws SQLException {
+    String answer(Step step) throws SQLException {
       if (failed) {
         return "! 25P02";
       }
-      String answer = ask(connection, sql);
-      failed = answer.startsWith("!");
+      String answer = ask(connection, step.sql());
+      failed = new Answered(step, answer).failed();
       if (failed) {
         run(connection, "ROLLBACK");
       }
@@ -93,10 +113,11 @@ final class InterleavedSessions implements AutoCloseable {
   }
 
   /// @param url of an empty database
-  InterleavedSessions(String url) throws SQLException {
+  InterleavedSessions(String url, Tables tables, int count) throws SQLException {
+    this.tables = tables;
     observer = DriverManager.getConnection(url);
-    run(observer, ConflictingStatements.SCHEMA);
-    for (int i = 0; i < SESSIONS; i++) {
+    run(observer, tables.schema());
+    for (int i = 0; i < count; i++) {
       sessions.add(new Session(url));
     }
   }
@@ -111,7 +132,7 @@ final class InterleavedSessions implements AutoCloseable {
     List<Future<String>> answers = new ArrayList<>();
     for (Step step : steps) {
       Session session = sessions.get(step.session());
-      session.last = session.thread.submit(() -> session.answer(step.sql()));
+      session.last = session.thread.submit(() -> session.answer(step));
       answers.add(session.last);
       for (Session each : sessions) {
         awaitRest(each);
@@ -121,17 +142,17 @@ final class InterleavedSessions implements AutoCloseable {
     for (int i = 0; i < steps.size(); i++) {
       answered.add(new Answered(steps.get(i), answers.get(i).get()));
     }
-    return new Outcome(answered, ask(observer, ConflictingStatements.ALL_ROWS));
+    return new Outcome(answered, ask(observer, tables.allRows()));
   }
 
   private void reset() throws SQLException {
     // In one message, and so one transaction that is run again should it lose.
-    run(observer, "DO $$ BEGIN " + ConflictingStatements.RESET + "; END $$");
+    run(observer, "DO $$ BEGIN " + tables.reset() + "; END $$");
   }
 
-  /// Returns what does not hold of the rows that the last steps have left.
-  List<String> violations() throws SQLException {
-    return rows(observer, ConflictingStatements.VIOLATIONS);
+  /// Queries the rows that the last steps have left.
+  List<String> query(String sql) throws SQLException {
+    return rows(observer, sql);
   }
 
   private void awaitRest(Session session) throws Exception {

@@ -37,6 +37,12 @@ class InterleavingsIT {
   private static final Path RECORDED =
       Path.of("src/test/resources/io/halcyon/integration/sql/interleavings.txt");
   private static final String SEED_HEADING = "# seed ";
+  private static final InterleavedSessions.Tables TABLES =
+      new InterleavedSessions.Tables(
+          ConflictingStatements.SCHEMA,
+          ConflictingStatements.RESET,
+          ConflictingStatements.ALL_ROWS);
+  private static final int SESSIONS = 3;
   private static final int RECORDED_SEEDS = 40;
   private static final String READ_COMMITTED = "read committed";
   private static final String SERIALIZABLE = "serializable";
@@ -48,12 +54,12 @@ class InterleavingsIT {
 
   @BeforeAll
   static void setUp() throws Exception {
-    halcyon = new InterleavedSessions(CLUSTER.jdbcUrl("test"));
+    halcyon = new InterleavedSessions(CLUSTER.jdbcUrl("test"), TABLES, SESSIONS);
     Integer port = Integer.getInteger("halcyon.differential.postgres");
     if (port != null) {
       postgres =
           new InterleavedSessions(
-              Jdbc.databaseUrl("127.0.0.1:" + port, "postgres", "user=postgres"));
+              Jdbc.databaseUrl("127.0.0.1:" + port, "postgres", "user=postgres"), TABLES, SESSIONS);
     }
     if (Boolean.getBoolean("halcyon.differential.record")) {
       StringBuilder outcomes = new StringBuilder();
@@ -86,7 +92,7 @@ class InterleavingsIT {
     Outcome outcome = soundOutcome(SERIALIZABLE, seed);
 
     List<Integer> committed =
-        IntStream.range(0, InterleavedSessions.SESSIONS)
+        IntStream.range(0, SESSIONS)
             .filter(session -> outcome.of(session).stream().noneMatch(Answered::failed))
             .boxed()
             .toList();
@@ -119,7 +125,7 @@ class InterleavingsIT {
   private static Outcome soundOutcome(String isolation, int seed) throws Exception {
     Outcome outcome = halcyon.play(isolation, shuffled(seed));
     String told = "seed %d, %s%s".formatted(seed, isolation, outcome);
-    assertThat(halcyon.violations()).as(told).isEmpty();
+    assertThat(halcyon.query(ConflictingStatements.VIOLATIONS)).as(told).isEmpty();
     assertThat(outcome.steps().stream().filter(Answered::failed).map(Answered::answer))
         .as(told)
         .allMatch(state -> state.matches("! (23...|40001|40P01|25P02)"));
@@ -148,15 +154,10 @@ class InterleavingsIT {
   private static List<Step> shuffled(int seed) {
     RandomGenerator random = new SplittableRandom(seed);
     List<List<Step>> left = new ArrayList<>();
-    for (int session = 0; session < InterleavedSessions.SESSIONS; session++) {
+    for (int session = 0; session < SESSIONS; session++) {
       left.add(transaction(session, random));
     }
-    List<Step> steps = new ArrayList<>();
-    while (!left.isEmpty()) {
-      steps.add(left.get(random.nextInt(left.size())).removeFirst());
-      left.removeIf(List::isEmpty);
-    }
-    return steps;
+    return InterleavedSessions.interleave(left, random);
   }
 
   private static List<Step> transaction(int session, RandomGenerator random) {

@@ -1,0 +1,147 @@
+package io.halcyon.integration.sql;
+
+import io.halcyon.integration.sql.InterleavedSessions.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Random transactions that draw sequence values and read the clock, and meet in a ledger and in
+/// two accounts. A statement draws at most once, and stores the value in a new row with its own
+/// number.
+final class DrawingStatements {
+  static final InterleavedSessions.Tables TABLES =
+      new InterleavedSessions.Tables(
+          """
+          CREATE TABLE ledger (id bigserial PRIMARY KEY, step int, balance int);
+          CREATE SEQUENCE ticket;
+          CREATE TABLE stamp (step int PRIMARY KEY, ticket bigint, at timestamptz);
+          CREATE TABLE account (id int PRIMARY KEY, mail text UNIQUE, n int, step int);
+          CREATE FUNCTION book() RETURNS trigger LANGUAGE plpgsql AS
+            'BEGIN INSERT INTO ledger (step, balance) VALUES (new.step, new.n); RETURN NULL; END';
+          CREATE TRIGGER book AFTER UPDATE OF step ON account FOR EACH ROW EXECUTE FUNCTION book();
+          CREATE FUNCTION refuse_zero(who int, state text) RETURNS int LANGUAGE plpgsql AS
+            'BEGIN IF (SELECT n FROM account WHERE id = who) = 0 THEN RAISE USING errcode = state; END IF; RETURN 1; END';
+          """,
+          """
+          DELETE FROM ledger; DELETE FROM stamp; DELETE FROM account;
+          PERFORM setval('ledger_id_seq', 1);
+          INSERT INTO ledger VALUES (1, 0, 0);
+          INSERT INTO account VALUES (1, 'm1', 0, 0), (2, 'm2', 0, 0)
+          """,
+          """
+          SELECT 'ledger' || x::text FROM ledger x UNION ALL SELECT 'stamp' || x::text FROM stamp x
+          UNION ALL SELECT 'account' || x::text FROM account x
+          """);
+
+  /// Where values come from, and where they are stored.
+  enum Source {
+    SERIAL("ledger", "id"),
+    NEXTVAL("stamp", "ticket"),
+    CLOCK("stamp", "(extract(epoch FROM at) * 1000000)::bigint");
+
+    private final String table;
+    private final String value;
+
+    Source(String table, String value) {
+      this.table = table;
+      this.value = value;
+    }
+
+    /// Returns a query for the steps' numbers and their values.
+    String storedValues() {
+      return "SELECT step, %1$s FROM %2$s WHERE %1$s IS NOT NULL".formatted(value, table);
+    }
+
+    /// Every statement that reads these tables reads their newest row.
+    boolean isReadBy(String sql) {
+      return sql.contains("FROM " + table);
+    }
+  }
+
+  // In these `$` stands for the step's number, `#` for an account, and `?` for an SQLSTATE.
+  private static final List<String> DRAWS =
+      List.of(
+          "INSERT INTO ledger (step, balance) SELECT $, balance + 1 FROM ledger ORDER BY id DESC LIMIT 1",
+          "INSERT INTO ledger (step, balance) VALUES ($, (SELECT sum(balance) + 1 FROM ledger))",
+          "INSERT INTO ledger (step, balance) VALUES ($, 0)",
+          "INSERT INTO stamp VALUES ($, nextval('ticket'), NULL)",
+          "INSERT INTO stamp SELECT $, nextval('ticket'), NULL FROM stamp HAVING count(*) >= 0",
+          "INSERT INTO stamp VALUES ($, NULL, clock_timestamp())",
+          "INSERT INTO stamp SELECT $, NULL, clock_timestamp() FROM stamp HAVING count(*) >= 0",
+          "UPDATE account SET n = n + 1, step = $ WHERE id = #");
+
+  private static final List<String> OTHERS =
+      List.of(
+          "SELECT count(*) > 0 FROM ledger",
+          "SELECT max(id) FROM ledger",
+          "SELECT count(*) >= 0 FROM stamp",
+          "SELECT n FROM account WHERE id = #",
+          "SELECT id FROM account WHERE id = # FOR UPDATE",
+          "SELECT id FROM account WHERE mail = 'm#' FOR SHARE",
+          "UPDATE account SET n = n + 1 WHERE id = #",
+          "INSERT INTO account VALUES (9, 'm#', 0, 0) ON CONFLICT (mail) DO UPDATE SET n = account.n + 1");
+
+  private static final String RAISING = "SELECT refuse_zero(#, '?')";
+  private static final List<String> STATES =
+      List.of("P0001", "55P03", "53400", "57014", "58030", "XX000");
+
+  private static final Pattern NUMBER = Pattern.compile("/\\*step\\*/ (\\d+)");
+
+  private DrawingStatements() {}
+
+  static List<Step> transaction(int session, RandomGenerator random) {
+    List<Step> steps = new ArrayList<>();
+    int statements = random.nextInt(1, 5);
+    for (int i = 0; i < statements; i++) {
+      boolean undone = statements > 1 && random.nextInt(5) == 0;
+      String form = oneOf(random.nextBoolean() ? DRAWS : OTHERS, random);
+      if (undone && random.nextBoolean()) {
+        form = RAISING;
+      } else if (!undone && DRAWS.contains(form) && random.nextInt(4) == 0) {
+        form += " RETURNING *";
+      }
+      String sql =
+          form.replace("$", "/*step*/ " + (10 * session + i + 1))
+              .replace("#", Integer.toString(random.nextInt(1, 3)))
+              .replace("?", oneOf(STATES, random));
+      if (undone) {
+        steps.add(new Step(session, "SAVEPOINT here"));
+        steps.add(new Step(session, sql, true));
+        steps.add(new Step(session, "ROLLBACK TO here"));
+      } else {
+        steps.add(new Step(session, sql));
+      }
+    }
+    if (statements > 1 || random.nextBoolean()) {
+      steps.addFirst(new Step(session, "BEGIN"));
+      steps.add(new Step(session, "COMMIT"));
+    }
+    return steps;
+  }
+
+  /// Returns the number of a statement that draws.
+  static OptionalInt numberOf(String sql) {
+    Matcher number = NUMBER.matcher(sql);
+    return number.find() ? OptionalInt.of(Integer.parseInt(number.group(1))) : OptionalInt.empty();
+  }
+
+  /// Returns a query that sets the ledger's next id, and answers true.
+  static String setNextId(long value) {
+    return "SELECT setval('ledger_id_seq', %d, false) > 0".formatted(value);
+  }
+
+  /// Replaces a statement's call of `nextval` or `clock_timestamp` by its result.
+  static String withValue(String sql, long value) {
+    return sql.replace("nextval('ticket')", Long.toString(value))
+        .replace(
+            "clock_timestamp()",
+            "timestamptz 'epoch' + interval '%d microseconds'".formatted(value));
+  }
+
+  private static String oneOf(List<String> all, RandomGenerator random) {
+    return all.get(random.nextInt(all.size()));
+  }
+}
