@@ -73,6 +73,11 @@ public final class ReplayLog<S> {
     }
   }
 
+  /// Returns the number of steps.
+  public int size() {
+    return entries.size();
+  }
+
   /// Returns why the transaction cannot be replayed; null if it can.
   public @Nullable String obstacle() {
     return obstacle;

@@ -21,8 +21,14 @@ final class RetryPolicy {
     RESULT
   }
 
-  /// The most replays of one transaction. Each costs at most as much as the transaction itself.
-  static final int REPLAYS_MAX = 20;
+  /// The most replays of one transaction. Each loses to a transaction that has made progress.
+  private static final int REPLAYS_MAX = 100;
+
+  /// All replays of a transaction repeat at most this multiple of its steps, and a few more, which
+  /// let a short transaction outlast heavy contention.
+  private static final int REPEATED_STEPS_FACTOR = 5;
+
+  private static final int REPEATED_STEPS_EXTRA = 500;
 
   /// The most retries of a statement after failures other than contention. After contention it is
   /// retried until it succeeds, times out or is cancelled.
@@ -79,6 +85,14 @@ final class RetryPolicy {
           case SNAPSHOT -> !state.isInTransactionBlock();
           case READ_COMMITTED -> false;
         };
+  }
+
+  /// Returns whether a transaction may be replayed once more.
+  ///
+  /// @param repeatedSteps how many steps its replays have repeated so far
+  static boolean allowsReplay(int steps, int replays, long repeatedSteps) {
+    return replays < REPLAYS_MAX
+        && repeatedSteps + steps <= (long) REPEATED_STEPS_FACTOR * steps + REPEATED_STEPS_EXTRA;
   }
 
   /// Prepares a replay of a transaction that has been restarted.

@@ -91,6 +91,7 @@ final class TransactionReplay {
   private long logOwner;
   private boolean begunByStep;
   private int replays;
+  private long repeatedSteps;
 
   /// @param inputs charges the same log
   /// @param timedOut whether `statement_timeout` has cancelled the current request
@@ -189,6 +190,7 @@ final class TransactionReplay {
     log.clear();
     retained = null;
     replays = 0;
+    repeatedSteps = 0;
     begunByStep = false;
     logOwner = transaction.endedCount();
   }
@@ -288,7 +290,7 @@ final class TransactionReplay {
   /// @param lockWaitMillis how long that step may wait for a lock
   private @Nullable SqlError replayAndResume(
       Step step, SqlError conflict, int attempt, long lockWaitMillis) {
-    if (replays == RetryPolicy.REPLAYS_MAX) {
+    if (!RetryPolicy.allowsReplay(log.size(), replays, repeatedSteps)) {
       log.discard("it has been replayed " + replays + " times");
     }
     if (log.obstacle() == null && !transaction.restart()) {
@@ -366,6 +368,7 @@ final class TransactionReplay {
     ReplayLog.Replay<Step> replay = log.replay();
     for (Step step = replay.pending(); step != null; step = replay.pending()) {
       replaying = step;
+      repeatedSteps++;
       transaction.renewStatement(step.micros());
       SqlError error = attempt(step);
       if (error != null && causeOf(error) == Cause.CONFLICT) {

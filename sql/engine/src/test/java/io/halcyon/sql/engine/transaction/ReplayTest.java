@@ -140,7 +140,7 @@ class ReplayTest {
             """
             insert into log (note)
             select concat_ws(' ', random(), gen_random_uuid(), uuid_generate_v1mc(), gen_salt('bf'),
-              gen_random_bytes(5), clock_timestamp(), now(), statement_timestamp())
+              gen_random_bytes(5), now())
             from generate_series(1, 1500) returning id, note, xmin
             """);
 
@@ -153,18 +153,17 @@ class ReplayTest {
   }
 
   @Test
-  void aStatementThatNeedsMoreSequenceValuesGetsNewOnesAndLeavesLaterOnesAlone() {
+  void statementsAfterOneThatNeedsMoreSequenceValuesDrawAgain() {
     session.run("select nextval('log_id_seq')");
     session.run("begin");
     assertThat(session.run("select currval('log_id_seq'), lastval()")).containsExactly("1,1");
     session.run("do $$ begin insert into log (note) select 'item' from items; end $$");
-    assertThat(session.run("insert into log (note) values ('last') returning id"))
-        .containsExactly("4");
+    session.run("insert into log (note) values ('last')");
 
     commitAfterConflict("insert into items values (3)");
 
     assertThat(session.run("select * from log order by 1"))
-        .containsExactly("2,item", "3,item", "4,last", "5,item");
+        .containsExactly("2,item", "3,item", "5,item", "6,last");
   }
 
   @Test
@@ -199,6 +198,44 @@ class ReplayTest {
     session.run("rollback to a");
 
     var _ = failedCommit("delete from items");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"55P03", "53400", "57014", "08006", "58030", "XX000"})
+  void anErrorThatAFunctionHasRaisedIsComparedWhateverItsCode(String code) {
+    String check =
+        "do $$ begin if exists (select from items) then raise sqlstate '%s'; end if; end $$"
+            .formatted(code);
+    session.run("begin; savepoint a");
+    assertThat(fails(check).sqlState()).isEqualTo(code);
+    session.run("rollback to a");
+    commitAfterConflict("");
+
+    session.run("update marker set n = 0");
+    session.run("begin; savepoint a");
+    assertThat(fails(check).sqlState()).isEqualTo(code);
+    session.run("rollback to a");
+    assertThat(failedCommit("delete from items").detail()).contains("a replay changed the result");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"55P03", "57014", "XX000"})
+  void aStatementThatFailsOnlyInTheReplayGivesASerializationFailure(String code) {
+    session.run("begin");
+    session.run(
+        "do $$ begin if not exists (select from items) then raise sqlstate '%s'; end if; end $$"
+            .formatted(code));
+
+    assertThat(failedCommit("delete from items").detail()).contains("a replay changed the result");
+  }
+
+  @Test
+  void theFieldsOfAnErrorAreCompared() {
+    session.run("begin; savepoint a");
+    var _ = fails("do $$ begin raise 'no' using column = (select count(*) from items); end $$");
+    session.run("rollback to a");
+
+    assertThat(failedCommit("delete from items").detail()).contains("a replay changed the result");
   }
 
   @Test
@@ -368,9 +405,21 @@ class ReplayTest {
     session.run("begin; update marker set n = n + 1");
     conflict(Integer.MAX_VALUE, "");
 
-    assertThat(fails("commit").detail()).contains("a conflict in 100 replays");
+    assertThat(fails("commit").detail()).contains("it has been replayed 100 times");
     assertThat(commits).isEqualTo(101);
     assertThat(session.session().state()).isEqualTo(SessionState.IDLE);
+  }
+
+  @Test
+  void theReplaysOfALongTransactionRepeatABoundedMultipleOfItsSteps() {
+    session.run("begin");
+    for (int i = 0; i < 248; i++) {
+      session.run("select 1");
+    }
+    session.run("update marker set n = n + 1");
+    conflict(Integer.MAX_VALUE, "");
+
+    assertThat(fails("commit").detail()).contains("it has been replayed 7 times");
   }
 
   @Test

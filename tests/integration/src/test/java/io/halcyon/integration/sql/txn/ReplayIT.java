@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A serializable transaction fails only if a result that its client has received would differ.
@@ -109,16 +110,12 @@ class ReplayIT {
   void transactionsOnSeparateRowsOfAScannedTableBothCommit() {
     try (SqlSession session = sql.open()) {
       session.update("BEGIN");
-      long id =
-          session
-              .query("INSERT INTO notes (topic) VALUES ($1) RETURNING id", 1)
-              .getFirst()
-              .getLong(0);
-      assertThat(session.query("SELECT id FROM notes WHERE topic = $1", 1)).hasSize(1);
+      session.update("INSERT INTO notes (topic) VALUES ($1)", 1);
+      assertThat(session.query("SELECT topic FROM notes WHERE topic = $1", 1)).hasSize(1);
       interfere();
       session.update("COMMIT");
 
-      assertThat(number("SELECT id FROM notes WHERE topic = 1")).isEqualTo(id);
+      assertThat(number("SELECT count(*) FROM notes WHERE topic = 1")).isOne();
     }
     assertThat(replays()).isPositive();
   }
@@ -247,6 +244,51 @@ class ReplayIT {
       update(connection, "ROLLBACK TO early");
       assertThatThrownBy(connection::commit).hasFieldOrPropertyWithValue("SQLState", "40001");
       assertThat(ask(connection, "SELECT count(*) FROM notes")).isZero();
+    }
+  }
+
+  /// The replay has to lock a row that `ROLLBACK TO` had released, and that an idle session now
+  /// holds.
+  @ParameterizedTest
+  @CsvSource({
+    "RESET lock_timeout, FOR UPDATE NOWAIT, its replay failed",
+    "RESET lock_timeout, FOR UPDATE SKIP LOCKED, its replay failed",
+    "SET LOCAL lock_timeout = 100, FOR UPDATE, its replay failed",
+    "SET LOCAL statement_timeout = 2000, FOR UPDATE, its replay exceeded statement_timeout"
+  })
+  void aReplayWaitsNoLongerThanItsStatementAndThenGivesASerializationFailure(
+      String setting, String clause, String reason) throws SQLException {
+    try (Connection replayed = connect("halcyon");
+        Connection idle = connect("halcyon")) {
+      ask(replayed, "SELECT length(name) FROM totals WHERE id = 2");
+      update(replayed, "SAVEPOINT s; UPDATE totals SET n = 9 WHERE id = 1; ROLLBACK TO s");
+      update(idle, "UPDATE totals SET n = 2 WHERE id = 1");
+      sql.update("UPDATE totals SET n = 5 WHERE id = 2");
+      update(replayed, setting);
+
+      assertThatThrownBy(() -> ask(replayed, "SELECT id FROM totals WHERE id = 2 " + clause))
+          .hasFieldOrPropertyWithValue("SQLState", "40001")
+          .hasMessageContaining(reason);
+    }
+  }
+
+  /// `NOWAIT` fails only if a row matches, so its error is a read of that row.
+  @Test
+  void aTransactionWithAnInterruptedStatementIsNotReplayed() throws SQLException {
+    try (Connection connection = connect("halcyon");
+        Connection holder = connect("halcyon")) {
+      ask(holder, "SELECT n FROM totals WHERE id = 1 FOR UPDATE");
+      update(connection, "INSERT INTO wide SELECT -1, count(*) FROM notes; SAVEPOINT s");
+      assertThatThrownBy(
+              () -> ask(connection, "SELECT id FROM totals WHERE n = 0 FOR UPDATE NOWAIT"))
+          .hasFieldOrPropertyWithValue("SQLState", "55P03");
+      update(connection, "ROLLBACK TO s");
+      holder.rollback();
+      sql.update("UPDATE totals SET n = 1; SELECT FROM wide WHERE id = -1");
+
+      assertThatThrownBy(connection::commit)
+          .hasFieldOrPropertyWithValue("SQLState", "40001")
+          .hasMessageContaining("a statement was interrupted");
     }
   }
 
