@@ -74,7 +74,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   private final DdlRunner ddl;
   private final StatementDispatcher dispatcher;
   private final OpenStatements openStatements = new OpenStatements();
-  private final StatementBinding binding = new StatementBinding(this);
+  private final StatementBinding binding = new StatementBinding(this, openStatements);
   private final Attempts attempts = new Attempts();
   private TransactionState state = TransactionState.initial();
   // The mode of the current transaction, or else of the previous one.
@@ -162,40 +162,23 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       if (state.isAutocommit() && currentTransaction == null && mode.readAt() == null) {
         // Only the bound statement shows which kind of transaction it needs.
         try {
-          return retryWithNewestCatalog(beginQuery(), lookup);
+          return binding.retryWithNewestCatalog(beginQuery(), lookup);
         } finally {
           discardTransaction();
         }
       }
       if (state.hasBegun()) {
-        return retryWithNewestCatalog(currentTransaction(), lookup);
+        return binding.retryWithNewestCatalog(currentTransaction(), lookup);
       }
       EngineTransaction transaction =
           transactions.beginQuery(
               database, TransactionMode.READ_ONLY_SNAPSHOT, temporary, services::timeout);
       try {
-        return retryWithNewestCatalog(transaction, lookup);
+        return binding.retryWithNewestCatalog(transaction, lookup);
       } finally {
         transaction.end();
       }
     });
-  }
-
-  /// Runs a catalog lookup. If it fails, retries with the newest catalog, because the cached one
-  /// may lack a recent change.
-  private <T> T retryWithNewestCatalog(
-      EngineTransaction transaction, Function<EngineTransaction, T> lookup) {
-    try {
-      return lookup.apply(transaction);
-    } catch (SqlError e) {
-      if (transaction.hasSnapshotPerStatement()) {
-        openStatements.materializeAll();
-      }
-      if (!transaction.refreshCatalog()) {
-        throw e;
-      }
-      return lookup.apply(transaction);
-    }
   }
 
   @Override

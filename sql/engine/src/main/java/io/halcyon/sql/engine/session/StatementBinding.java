@@ -5,16 +5,20 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.prepare.StatementPreparer;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
+import java.util.function.Function;
 
 /// Binds a session's statements against the catalog of a transaction. Owned by the session's
 /// thread.
 final class StatementBinding {
   private final StatementScope scope;
+  private final OpenStatements openStatements;
 
-  StatementBinding(StatementScope scope) {
+  StatementBinding(StatementScope scope, OpenStatements openStatements) {
     this.scope = scope;
+    this.openStatements = openStatements;
   }
 
   StatementPreparer preparer(
@@ -56,6 +60,23 @@ final class StatementBinding {
               statement.tables(), statement.written(), statement.nowait())) {
         return statement;
       }
+    }
+  }
+
+  /// Runs a catalog lookup. If it fails, retries with the newest catalog, because the cached one
+  /// may lack a recent change.
+  <T> T retryWithNewestCatalog(
+      EngineTransaction transaction, Function<EngineTransaction, T> lookup) {
+    try {
+      return lookup.apply(transaction);
+    } catch (SqlError e) {
+      if (transaction.hasSnapshotPerStatement()) {
+        openStatements.materializeAll();
+      }
+      if (!transaction.refreshCatalog()) {
+        throw e;
+      }
+      return lookup.apply(transaction);
     }
   }
 }
