@@ -90,9 +90,11 @@ class LocksAcrossConflictsIT {
       third.ok("UPDATE busy SET n = 1; UPDATE stock SET n = 5 WHERE id = 3");
     }
 
-    assertThat(first.run("UPDATE stock SET n = n + 1 WHERE id = 3 RETURNING n")).isEqualTo("6");
+    CompletableFuture<String> replayed =
+        first.start("UPDATE stock SET n = n + 1 WHERE id = 3 RETURNING n");
 
     assertThat(waiting.get()).isEqualTo("!40P01");
+    assertThat(replayed.get()).isEqualTo("6");
     first.ok("COMMIT");
   }
 
