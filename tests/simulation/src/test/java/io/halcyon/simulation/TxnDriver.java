@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The session of a program at its router. It issues the commands in order, restarts when
@@ -38,6 +39,7 @@ final class TxnDriver {
   private Coordinator coordinator;
   private final TxnRouting routing;
   private final long bornNanos;
+  private final LongSupplier routerHlc;
   private final List<Seen> seen = new ArrayList<>();
   private final Map<Key, Value> written = new HashMap<>();
   private Map<Key, Value> atSavepoint = Map.of();
@@ -57,6 +59,7 @@ final class TxnDriver {
   private int attempts;
   private boolean committing;
   private boolean inProgress;
+  private long notBefore;
   private long notAfter = Long.MAX_VALUE;
   private @Nullable Check reliedOn;
   private @Nullable TxnResult end;
@@ -66,7 +69,9 @@ final class TxnDriver {
       TxnProgram program,
       Coordinator coordinator,
       TxnRouting routing,
-      long bornNanos) {
+      long bornNanos,
+      LongSupplier routerHlc) {
+    this.routerHlc = routerHlc;
     this.bornNanos = bornNanos;
     this.context = context;
     this.program = program;
@@ -133,6 +138,11 @@ final class TxnDriver {
 
   Isolation isolation() {
     return program.isolation();
+  }
+
+  /// Returns the minimum commit timestamp of the last commit command.
+  long notBefore() {
+    return notBefore;
   }
 
   /// Returns the maximum commit timestamp of the last commit command.
@@ -392,8 +402,14 @@ final class TxnDriver {
     Key key = TxnSimulationContext.KEYS.get((hash >>> 3) % TxnSimulationContext.KEYS.size());
     boolean relies = snapshot > 0 && (hash & 7) == 1 && !touched().contains(key);
     reliedOn = relies ? new Check(Span.point(key), snapshot + LEEWAY) : null;
+    // Some programs commit after all that their router has seen, as those with clock readings do.
+    notBefore = context.lockingKeys() && (hash & 2) != 0 ? routerHlc.getAsLong() + 1 : 0;
     return new TxnCommand.Commit(
-        report(), remember, notAfter, reliedOn == null ? List.of() : List.of(reliedOn));
+        report(),
+        remember,
+        context.hasMutation(TxnMutation.COMMIT_TOO_EARLY) ? 0 : notBefore,
+        notAfter,
+        reliedOn == null ? List.of() : List.of(reliedOn));
   }
 
   private TxnCommand write(Key key, int step) {

@@ -34,6 +34,7 @@ final class TxnHistory {
       TxnProgram program,
       Owner owner,
       Isolation isolation,
+      long notBefore,
       long notAfter,
       @Nullable Check reliedOn,
       long at,
@@ -55,6 +56,7 @@ final class TxnHistory {
             driver.program(),
             driver.coordinator().id().owner(),
             driver.isolation(),
+            driver.notBefore(),
             driver.notAfter(),
             driver.reliedOn(),
             at,
@@ -93,6 +95,10 @@ final class TxnHistory {
       check(
           each.wrote.isEmpty() || each.at <= each.notAfter,
           "committed at " + each.at + ", although bound to " + each.notAfter,
+          each);
+      check(
+          each.wrote.isEmpty() || each.at >= each.notBefore,
+          "committed at " + each.at + ", which is before " + each.notBefore,
           each);
       unchangedAsReliedOn(each);
       locksHeld(each);

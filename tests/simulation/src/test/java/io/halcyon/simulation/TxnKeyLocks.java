@@ -62,6 +62,18 @@ final class TxnKeyLocks {
         steps.add(lock(keys, WaitPolicy.WAIT, Purpose.ROWS));
         keys.forEach(key -> steps.add(new Step.IfFound(key, new Step.Update(key))));
       }
+      case 6 -> {
+        // DELETE of a row with index entries, which it locks without waiting.
+        Key row = keys.getFirst();
+        steps.add(
+            new Step.Say(
+                new TxnCommand.Lock(
+                    List.of(row), LockMode.EXCLUSIVE, WaitPolicy.WAIT, Purpose.ROWS)));
+        keys.forEach(
+            key -> steps.add(new Step.IfFound(row, new Step.Say(new TxnCommand.Put(key, null)))));
+        var entries = new TxnCommand.LockRemoved(keys.subList(1, keys.size()));
+        steps.add(new Step.IfFound(row, new Step.Say(entries)));
+      }
       default -> {
         // DELETE, often enough that about half of the keys are absent.
         steps.add(

@@ -182,6 +182,8 @@ public enum TxnMutation {
   AMBIGUOUS_COMMIT_REPLAYED(TxnScenario.REPLAYS, 5),
   /// The write of a new key is not validated, although the commit does not verify its lock either.
   INSERT_TRUSTS_ITS_LOCK(TxnScenario.KEY_LOCKS, 411),
+  /// A commit ignores its minimum commit timestamp.
+  COMMIT_TOO_EARLY(TxnScenario.KEY_LOCKS, 1),
   /// A search reads a locked key instead of waiting, even if a commit has an intent on it.
   SEARCH_PASSES_INTENT(TxnScenario.KEY_LOCKS, 2),
   /// Writes from before the end of a snapshot are validated from the later snapshot.

@@ -100,7 +100,8 @@ final class TxnRouter {
     TxnRouting routing = new TxnRouting(context, this::ring, context.writesWithDecision());
     Coordinator coordinator = begin(program, program.request(), name, routing);
     TxnDriver driver =
-        new TxnDriver(context, program, coordinator, routing, cluster.scheduler().now());
+        new TxnDriver(
+            context, program, coordinator, routing, cluster.scheduler().now(), () -> hlcSeen);
     drivers.put(coordinator, driver);
     clients.put(driver, client);
     issue(coordinator, driver, driver.next(null));
