@@ -82,7 +82,7 @@ class SerialOrderIT {
             .filter(session -> outcome.of(session).stream().noneMatch(Answered::failed))
             .boxed()
             .sorted(
-                Comparator.comparing(
+                Comparator.comparingInt(
                     session -> outcome.steps().indexOf(outcome.of(session).getLast())))
             .toList();
     assertThat(someOrderExplains(new Run(outcome, storedValues()), List.of(), committed))
