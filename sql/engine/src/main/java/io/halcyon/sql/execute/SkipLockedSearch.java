@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// An evaluation context tells the scans below a locking operator, including those of its
 /// subqueries, that they belong to a search. Owned by the statement's thread.
 public final class SkipLockedSearch {
-  /// The planner numbers its runtime values from 0.
-  private static final int SLOT = -1;
+  /// The planner numbers its runtime values from 0, and {@link ScanOperands} downwards from -1.
+  private static final int SLOT = Integer.MIN_VALUE;
 
   private final MemoryBudget statement;
   private @Nullable StorageTransaction snapshot;
