@@ -424,7 +424,6 @@
                 <include>src/test/java/**/*.java</include>
               </includes>
               <googleJavaFormat><version>2.0.0</version></googleJavaFormat>
-              <removeUnusedImports/>
             </java>
           </configuration>
         </plugin>
@@ -533,6 +532,8 @@
               <forceLegacyJavacApi>true</forceLegacyJavacApi>
               <compilerArgs combine.children="append">
                 <arg>-XDprocloader=SharedPluginLoader</arg>
+                <!-- That API also warns of missing jars that the manifests of libraries name. -->
+                <arg>-Xlint:-path</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
