@@ -63,10 +63,9 @@ class ClusterChaosTest {
   @Test
   void promisesAreKeptWhileProcessesDieAndFreeze() throws IOException, InterruptedException {
     List<NemesisKind> faults =
-        new ArrayList<>(
-            List.of(NemesisKind.KILL_NODE, NemesisKind.KILL_ROUTER, NemesisKind.PAUSE_NODE));
+        new ArrayList<>(List.of(NemesisKind.KILL_NODE, NemesisKind.PAUSE_NODE));
     if (Tier.configured().compareTo(Tier.ALL) >= 0) {
-      faults.add(NemesisKind.KILL_JOINING);
+      faults.addAll(List.of(NemesisKind.KILL_ROUTER, NemesisKind.KILL_JOINING));
     }
     run(Backend.LOCAL, faults);
   }

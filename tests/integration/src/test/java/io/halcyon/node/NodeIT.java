@@ -60,7 +60,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests nodes in one process with real Raft, stores and connections: bootstrap, serving requests,
 /// restarting a node and adding a fourth.
-@Tag("smoke")
 class NodeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final ShardId NEW = new ShardId(9);

@@ -30,12 +30,14 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.TickerType;
 
 /// Counts the bytes that a replica writes for transactions that append to a table: its log,
 /// flushes, linked files and compactions. Other clients write a table on each side meanwhile.
+@Tag("slow")
 class WriteAmplificationTest {
   /// Few open files, so that small files are merged within the test.
   private static final StorageConfig CONFIG =

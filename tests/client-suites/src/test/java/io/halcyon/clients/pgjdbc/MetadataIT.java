@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.postgresql.PGResultSetMetaData;
 
+@Tag("slow")
 class MetadataIT {
   @RegisterExtension static final ClusterOfSuites CLUSTER = new ClusterOfSuites();
 

@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// serial order of those that commit must give what their clients saw and what was stored, from the
 /// same sequence values and clock readings. In that order, no transaction that has read a table may
 /// have kept a value that is older than one in that table.
-@Tag("smoke")
 @Timeout(120)
 class SerialOrderIT {
   private static final String SERIALIZABLE = "serializable";

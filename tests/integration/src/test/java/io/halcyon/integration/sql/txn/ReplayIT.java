@@ -293,6 +293,7 @@ class ReplayIT {
   }
 
   @Test
+  @Tag("slow")
   void manySessionsOfAPlainRoleNeverFail() throws Exception {
     int sessions = 12;
     long rounds = 10;
