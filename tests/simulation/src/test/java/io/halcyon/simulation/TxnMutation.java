@@ -181,13 +181,13 @@ public enum TxnMutation {
   /// A commit whose outcome is unknown is replayed.
   AMBIGUOUS_COMMIT_REPLAYED(TxnScenario.REPLAYS, 5),
   /// The write of a new key is not validated, although the commit does not verify its lock either.
-  INSERT_TRUSTS_ITS_LOCK(TxnScenario.KEY_LOCKS, 411),
+  INSERT_TRUSTS_ITS_LOCK(TxnScenario.KEY_LOCKS, 3),
   /// A commit ignores its minimum commit timestamp.
   COMMIT_TOO_EARLY(TxnScenario.KEY_LOCKS, 1),
   /// A search reads a locked key instead of waiting, even if a commit has an intent on it.
   SEARCH_PASSES_INTENT(TxnScenario.KEY_LOCKS, 2),
   /// Writes from before the end of a snapshot are validated from the later snapshot.
-  WRITES_FOLLOW_THE_SNAPSHOT(TxnScenario.KEY_LOCKS, 25),
+  WRITES_FOLLOW_THE_SNAPSHOT(TxnScenario.KEY_LOCKS, 3),
   /// T1: a batch's timestamp exceeds only the reads of its first key.
   BATCH_BELOW_READ(TxnScenario.BATCHES, 33),
   /// A batch blocks the writers of all keys between its first and its last.
