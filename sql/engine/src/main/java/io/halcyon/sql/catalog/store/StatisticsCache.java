@@ -26,6 +26,9 @@ public final class StatisticsCache implements KnownStatistics {
   private static final Logger log = LoggerFactory.getLogger(StatisticsCache.class);
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(60);
 
+  /// Replaces the refresh interval until the first read has succeeded.
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
   /// A full read takes about one request for this many tables.
   private static final int TABLES_PER_PAGE = 50;
 
@@ -36,6 +39,7 @@ public final class StatisticsCache implements KnownStatistics {
   private volatile Map<Long, Entry> cached = new ConcurrentHashMap<>();
   // Guarded by this.
   private long version;
+  private volatile boolean filled;
   private volatile long readAgainNanos;
 
   private static final class Entry {
@@ -74,6 +78,15 @@ public final class StatisticsCache implements KnownStatistics {
     return entry.current;
   }
 
+  /// Like {@link #of}, but blocks for the first read, so that null never stands for statistics that
+  /// were stored before this process started.
+  public @Nullable TableStatistics awaitOf(long table) {
+    if (!filled) {
+      read();
+    }
+    return of(table);
+  }
+
   /// Reads the values of a table now, if it is pinned.
   public void readValues(long table) {
     Entry entry = cached.get(table);
@@ -103,7 +116,8 @@ public final class StatisticsCache implements KnownStatistics {
       // Planning continues with the cached statistics.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("no statistics");
     } finally {
-      readAgainNanos = clock.monotonicNanos() + REFRESH_INTERVAL.toNanos();
+      readAgainNanos =
+          clock.monotonicNanos() + (filled ? REFRESH_INTERVAL : RETRY_INTERVAL).toNanos();
       reading.set(false);
     }
   }
@@ -112,6 +126,7 @@ public final class StatisticsCache implements KnownStatistics {
   /// overwrite a newer one.
   public synchronized void read() {
     version = storage.readSnapshot(this::refresh);
+    filled = true;
   }
 
   private long refresh(StorageTransaction transaction) {

@@ -236,7 +236,7 @@ public final class DistributedSessionServices extends CatalogServices
 
   @Override
   public @Nullable TableStatistics statistics(long table) {
-    return readsPast ? null : statistics.of(table);
+    return readsPast ? null : statistics.awaitOf(table);
   }
 
   @Override

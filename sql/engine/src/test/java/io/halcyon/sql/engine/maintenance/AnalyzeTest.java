@@ -101,6 +101,20 @@ class AnalyzeTest {
   }
 
   @Test
+  void theFirstCatalogQueryOfANewEngineShowsTheStoredStatistics() {
+    sql.run("analyze events");
+
+    assertThat(
+            new EngineRunner(sql.storage)
+                .run("select reltuples from pg_class where relname = 'events'"))
+        .containsExactly("2000");
+    assertThat(
+            new EngineRunner(sql.storage)
+                .run("select null_frac from pg_stats where attname = 'at'"))
+        .containsExactly("0.25");
+  }
+
+  @Test
   void whatIsGoneIsForgotten() {
     sql.run("analyze");
     sql.run("drop table events");
