@@ -63,7 +63,11 @@ final class TxnClient {
     if (!stopped) {
       RandomGenerator random = cluster.scheduler().random();
       TxnStalls stalls = context.stalls();
-      if (stalls != null && random.nextInt(4) > 0) {
+      if (context.ledger() != null) {
+        run(TxnLedger.program(nextRequest(), random));
+      } else if (context.upserting()) {
+        run(TxnUpserts.program(context, nextRequest(), random));
+      } else if (stalls != null && random.nextInt(4) > 0) {
         run(stalls.program(nextRequest(), random));
       } else if (context.writingMany() && random.nextBoolean()) {
         run(TxnProgram.large(nextRequest(), context.keysOfLarge(), random));

@@ -416,6 +416,10 @@ final class TxnDriver {
     Value value = program.value(coordinator.id(), step);
     written.put(key, value);
     deleted.remove(key);
+    TxnLedger ledger = context.ledger();
+    if (ledger != null) {
+      ledger.onWrite(this, value);
+    }
     return new TxnCommand.Put(key, value);
   }
 

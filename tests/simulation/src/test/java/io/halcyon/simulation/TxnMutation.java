@@ -82,7 +82,7 @@ public enum TxnMutation {
   /// A commit without writes does not validate the rows that a refresh has skipped.
   SKIPPED_ROWS_NOT_VALIDATED(TxnScenario.HELD_ROWS, 1),
   /// A session reports an error without validating the rows that a refresh has skipped.
-  SKIPPED_ROWS_NOT_CHECKED_BEFORE_ERROR(TxnScenario.STALLS, 2),
+  SKIPPED_ROWS_NOT_CHECKED_BEFORE_ERROR(TxnScenario.STALLS, 6),
   /// A patch's result is returned, but not stored with the request's outcome.
   PATCH_ANSWER_FORGOTTEN(TxnScenario.HELD_ROWS, 363),
   /// C1: a deposed leader serves a sequence from memory.
@@ -104,7 +104,7 @@ public enum TxnMutation {
   /// Leadership is transferred before all locks are saved.
   HANDOVER_AFTER_TRANSFER(TxnScenario.HANDOVERS, 171),
   /// A commit does not verify that the locks on its written keys are still held.
-  WRITTEN_LOCKS_NOT_VERIFIED(TxnScenario.LOCK_MODES, 48),
+  WRITTEN_LOCKS_NOT_VERIFIED(TxnScenario.LOCK_MODES, 33),
   /// A commit does not verify its other locks, but only that their values are unchanged.
   READ_LOCKS_NOT_VERIFIED(TxnScenario.LOCK_MODES, 1),
   /// `NO_KEY_EXCLUSIVE` locks admit `SHARED` ones, and each other.
@@ -177,17 +177,21 @@ public enum TxnMutation {
   /// A read that found nothing is not replayed.
   EMPTY_RESULT_NOT_RECORDED(TxnScenario.REPLAYS, 3),
   /// A scan is replayed only up to its last row.
-  END_OF_SCAN_NOT_RECORDED(TxnScenario.REPLAYS, 57),
+  END_OF_SCAN_NOT_RECORDED(TxnScenario.REPLAYS, 31),
+  /// The reads of a statement that failed and was rolled back are not replayed.
+  FAILED_STATEMENT_NOT_REPLAYED(TxnScenario.REPLAYS, 12),
+  /// A later attempt keeps its sequence value although it has read a row with a greater one.
+  RETRY_KEEPS_SEQUENCE_VALUE(TxnScenario.LEDGER, 1),
   /// A commit whose outcome is unknown is replayed.
-  AMBIGUOUS_COMMIT_REPLAYED(TxnScenario.REPLAYS, 5),
+  AMBIGUOUS_COMMIT_REPLAYED(TxnScenario.REPLAYS, 4),
   /// The write of a new key is not validated, although the commit does not verify its lock either.
-  INSERT_TRUSTS_ITS_LOCK(TxnScenario.KEY_LOCKS, 3),
+  INSERT_TRUSTS_ITS_LOCK(TxnScenario.KEY_LOCKS, 7),
   /// A commit ignores its minimum commit timestamp.
   COMMIT_TOO_EARLY(TxnScenario.KEY_LOCKS, 1),
   /// A search reads a locked key instead of waiting, even if a commit has an intent on it.
   SEARCH_PASSES_INTENT(TxnScenario.KEY_LOCKS, 2),
   /// Writes from before the end of a snapshot are validated from the later snapshot.
-  WRITES_FOLLOW_THE_SNAPSHOT(TxnScenario.KEY_LOCKS, 3),
+  WRITES_FOLLOW_THE_SNAPSHOT(TxnScenario.KEY_LOCKS, 7),
   /// T1: a batch's timestamp exceeds only the reads of its first key.
   BATCH_BELOW_READ(TxnScenario.BATCHES, 33),
   /// A batch blocks the writers of all keys between its first and its last.
@@ -230,9 +234,11 @@ public enum TxnMutation {
   /// Liveness: a router does not resend a read that a former leader has refused.
   REFUSED_READ_NOT_RESENT(TxnScenario.BASIC, 1),
   /// Liveness: a lock keeps the id of the attempt that took it, although a later one holds it.
-  INHERITED_LOCK_NAMES_EARLIER_ATTEMPT(TxnScenario.STALLS, 7),
+  INHERITED_LOCK_NAMES_EARLIER_ATTEMPT(TxnScenario.STALLS, 39),
   /// Liveness: replays and retries do not report which transactions they wait for.
   WAITS_OF_LATER_ATTEMPTS_UNSEEN(TxnScenario.STALLS, 3),
+  /// Liveness: an upsert locks the index entry before the row.
+  UPSERT_LOCKS_ENTRY_FIRST(TxnScenario.UPSERTS, 1),
   /// Liveness: a leader closes the timestamp that a distant commit has reserved.
   CLOSING_IGNORES_RESERVATIONS(TxnScenario.SLOW_LINKS, 1),
   /// R1: the source serves moving keys until the ring assigns them to the target.

@@ -396,6 +396,10 @@ final class TxnOracle {
             driver);
         history.committed(driver, committed.at());
         locks.committed(driver, committed.at());
+        TxnLedger ledger = context.ledger();
+        if (ledger != null) {
+          ledger.onCommit(driver, committed.at());
+        }
       }
     }
   }

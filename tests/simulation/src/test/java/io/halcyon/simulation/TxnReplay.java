@@ -58,6 +58,7 @@ final class TxnReplay {
   private ReplayLog.Replay<TxnCommand> pass = log.replay();
   private State state = State.RECORDING;
   private @Nullable TxnCommand unanswered;
+  private boolean inFailingStatement;
   private int replays;
 
   TxnReplay(TxnSimulationContext context, TxnDriver driver) {
@@ -65,9 +66,15 @@ final class TxnReplay {
     this.driver = driver;
   }
 
-  /// Returns a program that reads, scans or locks, and then writes or deletes, twice at most.
+  /// Returns a program that reads, scans or locks, and then writes or deletes, twice at most. Some
+  /// first read in a statement that fails, whose error tells the client what it has read.
   static TxnProgram program(RequestId request, boolean lockModes, RandomGenerator random) {
     List<Step> steps = new ArrayList<>();
+    if (random.nextInt(4) == 0) {
+      steps.add(new Step.Say(new TxnCommand.Savepoint("s")));
+      steps.add(TxnProgram.get(List.of(TxnProgram.any(random))));
+      steps.add(new Step.Say(new TxnCommand.RollbackTo("s")));
+    }
     for (int i = random.nextInt(1, 3); i > 0; i--) {
       Key read = TxnProgram.any(random);
       steps.add(
@@ -178,6 +185,12 @@ final class TxnReplay {
   }
 
   private void append(TxnCommand command, TxnResult result) {
+    if (command instanceof TxnCommand.Savepoint || command instanceof TxnCommand.RollbackTo) {
+      inFailingStatement = command instanceof TxnCommand.Savepoint;
+    } else if (inFailingStatement
+        && context.hasMutation(TxnMutation.FAILED_STATEMENT_NOT_REPLAYED)) {
+      return;
+    }
     long found =
         result instanceof TxnResult.Rows rows
             ? rows.rows().stream().filter(row -> row.version().exists()).count()

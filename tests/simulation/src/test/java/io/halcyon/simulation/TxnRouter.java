@@ -223,6 +223,9 @@ final class TxnRouter {
     TxnStalls stalls = context.stalls();
     if (stalls != null) {
       stalls.onResult(coordinator, driver, result);
+      if (context.upserting()) {
+        TxnUpserts.onResult(driver, result);
+      }
     }
     TxnReplay replay = driver.replay();
     switch (replay == null ? new TxnReplay.Deliver(result) : replay.onResult(result)) {

@@ -40,7 +40,11 @@ enum TxnScenario {
   /// Routers replay transactions.
   REPLAYS(35),
   /// Replays and retries hold locks for long, and nothing fails.
-  STALLS(20);
+  STALLS(20),
+  /// Transactions number their rows from a sequence, and keep the numbers across attempts.
+  LEDGER(10),
+  /// Upserts and updates lock one row and its index entry, and nothing fails.
+  UPSERTS(10);
 
   private final int seeds;
 
@@ -76,6 +80,8 @@ enum TxnScenario {
       case SLOW_LINKS -> features.slowLinks();
       case REPLAYS -> features.replays();
       case STALLS -> features.stalls();
+      case LEDGER -> features.ledger();
+      case UPSERTS -> features.upserts();
     }
   }
 
@@ -231,6 +237,19 @@ enum TxnScenario {
       context.omitFaults();
       context.lock();
       context.replay();
+      oneIn(2, context::holdRows);
+    }
+
+    void ledger() {
+      context.keepLedger();
+      oneIn(3, context::move);
+      oneIn(4, context::abandonAtRandom);
+    }
+
+    void upserts() {
+      context.omitFaults();
+      context.lockKeys();
+      context.upsert();
       oneIn(2, context::holdRows);
     }
 

@@ -59,6 +59,8 @@ final class TxnSimulationContext {
   private TxnRing.Version first = ring.current();
   private @Nullable TxnSplit split;
   private @Nullable TxnStalls stalls;
+  private @Nullable TxnLedger ledger;
+  private boolean upserting;
 
   TxnSimulationContext(SimulatedCluster cluster, Set<TxnMutation> mutations) {
     this.cluster = cluster;
@@ -166,6 +168,24 @@ final class TxnSimulationContext {
   /// Returns null in a run with faults, and once the liveness check may add one.
   @Nullable TxnStalls stalls() {
     return calm ? null : stalls;
+  }
+
+  /// Makes all clients append to a ledger: see {@link TxnLedger}.
+  void keepLedger() {
+    ledger = new TxnLedger(this);
+  }
+
+  @Nullable TxnLedger ledger() {
+    return ledger;
+  }
+
+  /// Makes all clients change one row: see {@link TxnUpserts}.
+  void upsert() {
+    upserting = true;
+  }
+
+  boolean upserting() {
+    return upserting;
   }
 
   /// Enables erasures: see {@link TxnErasure}.
