@@ -94,7 +94,8 @@ final class RequestDecoder {
         PartDecoder.policy(lock.getPolicy()),
         PartDecoder.timestamp(lock.getReadAt()),
         MessageLimits.nonNegative(lock.getSequence(), "sequence"),
-        lock.hasReadsIfLockedAndExisting() ? reads : ReadsIfLocked.NONE);
+        lock.hasReadsIfLockedAndExisting() ? reads : ReadsIfLocked.NONE,
+        lock.getRemoves());
   }
 
   private static Request.Unlock unlock(TxnUnlock unlock) {

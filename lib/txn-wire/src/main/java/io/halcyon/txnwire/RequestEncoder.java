@@ -103,6 +103,7 @@ final class RequestEncoder {
         .setMode(PartEncoder.mode(lock.mode()))
         .setPolicy(PartEncoder.policy(lock.policy()))
         .setReadAt(lock.readAt())
+        .setRemoves(lock.removes())
         .setSequence(lock.sequence())
         .build();
   }

@@ -58,7 +58,8 @@ final class ResponseDecoder {
         Lists.map(locked.getRowsList(), PartDecoder::row),
         Lists.map(locked.getSkippedList(), PartDecoder::key),
         Lists.map(locked.getIntentsList(), PartDecoder::obstacle),
-        locked.getGrant());
+        locked.getGrant(),
+        locked.getHoldsNone());
   }
 
   private static Response.Ended ended(TxnEnded ended) {

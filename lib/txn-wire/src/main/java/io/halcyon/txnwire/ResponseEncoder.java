@@ -71,6 +71,7 @@ final class ResponseEncoder {
         .addAllSkipped(Lists.map(locked.skipped(), PartEncoder::key))
         .addAllIntents(Lists.map(locked.intents(), PartEncoder::obstacle))
         .setGrant(locked.grant())
+        .setHoldsNone(locked.holdsNone())
         .build();
   }
 

@@ -54,7 +54,14 @@ final class Examples {
       List.of(
           new Request.Read(ID, AT, List.of(Span.point(A), new Span(A, B)), 100, true, KNOWN),
           new Request.Lock(
-              TXN, List.of(A, B), LockMode.EXCLUSIVE, Request.WaitPolicy.SKIP_LOCKED, AT),
+              TXN,
+              List.of(A, B),
+              LockMode.EXCLUSIVE,
+              Request.WaitPolicy.SKIP_LOCKED,
+              AT,
+              0,
+              Request.Lock.ReadsIfLocked.NONE,
+              false),
           new Request.Prepare(TXN, WRITES, AT),
           new Request.CommitOnePhase(TXN, WRITES, CHECKS, AT, true, VALUE, KNOWN),
           new Request.Refresh(ID, CHECKS, AT + 9, KNOWN),

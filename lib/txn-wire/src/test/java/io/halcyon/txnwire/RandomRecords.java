@@ -54,7 +54,9 @@ final class RandomRecords {
               any(LockMode.values()),
               any(Request.WaitPolicy.values()),
               timestamp(),
-              timestamp());
+              timestamp(),
+              any(Request.Lock.ReadsIfLocked.values()),
+              random.nextBoolean());
       case Request.Unlock _ ->
           new Request.Unlock(
               ref(), list(this::key), maybe(() -> any(LockMode.values())), timestamp());
@@ -112,7 +114,8 @@ final class RandomRecords {
               list(this::row),
               list(this::key),
               list(this::obstacle),
-              random.nextLong());
+              random.nextLong(),
+              random.nextBoolean());
       case Response.LockLost _ -> new Response.LockLost(key());
       case Response.Prepared _ -> new Response.Prepared(timestamp());
       case Response.MustMove _ -> new Response.MustMove(timestamp());

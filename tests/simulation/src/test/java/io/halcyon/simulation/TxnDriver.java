@@ -294,7 +294,7 @@ final class TxnDriver {
     return (latest || !inserted.contains(row.key()))
         && switch (lock.purpose()) {
           case KEYS -> true;
-          case ROWS -> exists;
+          case ROWS, REMOVAL -> exists;
           case INSERT ->
               latest
                   || (exists

@@ -68,7 +68,7 @@ final class TxnKeyLocks {
         steps.add(
             new Step.Say(
                 new TxnCommand.Lock(
-                    List.of(row), LockMode.EXCLUSIVE, WaitPolicy.WAIT, Purpose.ROWS)));
+                    List.of(row), LockMode.EXCLUSIVE, WaitPolicy.WAIT, Purpose.REMOVAL)));
         keys.forEach(
             key -> steps.add(new Step.IfFound(row, new Step.Say(new TxnCommand.Put(key, null)))));
         var entries = new TxnCommand.LockRemoved(keys.subList(1, keys.size()));

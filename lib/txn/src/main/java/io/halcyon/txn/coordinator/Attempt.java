@@ -63,8 +63,8 @@ final class Attempt {
   private final Set<Key> assumedAbsent = new HashSet<>();
   // The keys that were absent when they were locked, and whose locks are not verified.
   private final Set<Key> lockedForInsert = new HashSet<>();
-  // The keys whose leaders already take the attempt to delete them, because of a prefetch.
-  private final Set<Key> prefetchedForRemoval = new HashSet<>(0);
+  // The keys whose leaders already take the attempt to delete them.
+  private final Set<Key> lockedForRemoval = new HashSet<>(0);
   // The key whose buffered value is a patch; null if there is none.
   private @Nullable Key patched;
   private PossibleIntents intents = new PossibleIntents(writes);
@@ -162,7 +162,7 @@ final class Attempt {
       snapshot.markRead();
     }
     lockedForInsert.remove(key);
-    prefetchedForRemoval.remove(key);
+    lockedForRemoval.remove(key);
     reads.unlocked(key, isolation == Isolation.SERIALIZABLE);
   }
 
@@ -177,8 +177,8 @@ final class Attempt {
     return isolation == Isolation.SERIALIZABLE && reads.needsChecks(Math.max(readAt(), upTo));
   }
 
-  Set<Key> prefetchedForRemoval() {
-    return prefetchedForRemoval;
+  Set<Key> lockedForRemoval() {
+    return lockedForRemoval;
   }
 
   Set<ShardId> lockShards() {
@@ -350,7 +350,7 @@ final class Attempt {
     intents = new PossibleIntents(writes);
     assumedAbsent.clear();
     lockedForInsert.clear();
-    prefetchedForRemoval.clear();
+    lockedForRemoval.clear();
     patched = null;
     reads.clear();
     newerReferences.clear();

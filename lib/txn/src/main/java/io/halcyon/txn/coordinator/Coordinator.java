@@ -529,6 +529,7 @@ public final class Coordinator {
       Map<Key, @Nullable LockMode> kept = attempt.locks().rollbackTo(depth);
       kept.forEach((key, mode) -> {
         attempt.rows().onUnlocked(key);
+        attempt.lockedForRemoval().remove(key);
         if (mode == null || mode == LockMode.KEY_SHARED) {
           attempt.onUnlocked(key);
         }

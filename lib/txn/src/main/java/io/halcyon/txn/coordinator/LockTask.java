@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -58,6 +59,10 @@ final class LockTask {
   private final List<Key> needless = new ArrayList<>();
   // The keys that this task has requested as speculative locks.
   private final Set<Key> probed = new LinkedHashSet<>();
+  // The shards to which the attempt has sent no lock request but one of this task, and that once.
+  private final Set<ShardId> askedOnce = new HashSet<>();
+  // The keys that a leader has only read.
+  private final Set<Key> neverLocked = new HashSet<>();
   // The chunks that are requested sequentially.
   private final Deque<List<Key>> queuedChunks = new ArrayDeque<>();
   // Whether a blocking request is first sent with `NOWAIT`, because the transaction holds
@@ -116,9 +121,12 @@ final class LockTask {
     }
     List<List<Key>> chunks = new ArrayList<>();
     byShard.forEach((shard, keys) -> {
-      context.attempt().lockShards().add(shard);
-      chunks.addAll(
-          RequestChunker.split(keys, RequestChunker::size, context.config().pieceBytesMax()));
+      List<List<Key>> ofShard =
+          RequestChunker.split(keys, RequestChunker::size, context.config().pieceBytesMax());
+      if (context.attempt().lockShards().add(shard) && ofShard.size() == 1) {
+        askedOnce.add(shard);
+      }
+      chunks.addAll(ofShard);
     });
     pendingChunks = chunks.size();
     if (mayProbeInParallel()) {
@@ -180,7 +188,7 @@ final class LockTask {
     }
     TxnRowCache.CachedRow held = ahead.held();
     if (mode == LockMode.EXCLUSIVE) {
-      attempt.prefetchedForRemoval().add(key);
+      attempt.lockedForRemoval().add(key);
     }
     // A newer row in the same response must not advance the snapshot for this row.
     long at =
@@ -204,6 +212,11 @@ final class LockTask {
     Attempt attempt = context.attempt();
     TxnRef txn = attempt.ensureAnchor(keys.getFirst());
     long readAt = attempt.isolation() == Isolation.READ_COMMITTED ? 0 : attempt.readAt();
+    ShardId shard = context.routing().shardOf(keys.getFirst());
+    ReadsIfLocked reads = mustLockAll(keys) ? ReadsIfLocked.NONE : readsIfLocked();
+    boolean removes =
+        lock.purpose() == Purpose.REMOVAL
+            || (mode == LockMode.EXCLUSIVE && reads == ReadsIfLocked.NONE);
     context
         .requests()
         .send(
@@ -217,23 +230,41 @@ final class LockTask {
                 probes ? WaitPolicy.NOWAIT : lock.policy(),
                 readAt,
                 sequence,
-                mustLockAll(keys) ? ReadsIfLocked.NONE : readsIfLocked()),
+                reads,
+                removes),
             new PendingRequests.ResponseHandler() {
               @Override
               public void answered(CoordinatorStep next, Response response) {
+                if (response instanceof Response.Locked locked) {
+                  recordClaims(shard, locked, removes);
+                } else {
+                  askedOnce.clear();
+                }
                 LockTask.this.onResponse(next, keys, response);
               }
 
               @Override
               public boolean retryAfterFailure(CoordinatorStep next) {
+                askedOnce.clear();
                 return !resendIfSplit(next, keys);
               }
             });
   }
 
+  /// Records what a leader already knows, which spares later requests that would tell it.
+  private void recordClaims(ShardId shard, Response.Locked locked, boolean removes) {
+    List<Key> keys = Lists.map(locked.rows(), Row::key);
+    if (locked.holdsNone() && askedOnce.remove(shard)) {
+      context.attempt().lockShards().remove(shard);
+      neverLocked.addAll(keys);
+    } else if (removes) {
+      context.attempt().lockedForRemoval().addAll(keys);
+    }
+  }
+
   private ReadsIfLocked readsIfLocked() {
     return switch (sequence == 0 ? Purpose.KEYS : lock.purpose()) {
-      case ROWS -> ReadsIfLocked.ABSENT;
+      case ROWS, REMOVAL -> ReadsIfLocked.ABSENT;
       case INSERT_IF_ABSENT -> ReadsIfLocked.EXISTING;
       case KEYS, INSERT -> ReadsIfLocked.NONE;
     };
@@ -460,7 +491,7 @@ final class LockTask {
       if (probed.contains(key)) {
         attempt.speculative().claim(key, mode);
       }
-      if (!attempt.speculative().contains(key)) {
+      if (!attempt.speculative().contains(key) && !neverLocked.contains(key)) {
         released.put(key, null);
       }
     }

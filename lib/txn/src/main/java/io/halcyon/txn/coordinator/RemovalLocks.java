@@ -31,7 +31,7 @@ final class RemovalLocks {
     if (txn == null || attempt.superseded() || !context.routing().hasLockModes()) {
       return;
     }
-    List<Key> keys = Lists.filter(removed, key -> !attempt.prefetchedForRemoval().contains(key));
+    List<Key> keys = Lists.filter(removed, key -> !attempt.lockedForRemoval().contains(key));
     if (keys.isEmpty()) {
       return;
     }

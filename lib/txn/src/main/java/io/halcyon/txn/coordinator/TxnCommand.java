@@ -131,6 +131,8 @@ public sealed interface TxnCommand {
       KEYS,
       /// Locks existing keys; absent keys are only read.
       ROWS,
+      /// As `ROWS`, for rows that are about to be deleted.
+      REMOVAL,
       /// Locks keys that are about to be inserted, whether or not they exist.
       INSERT,
       /// Locks absent keys that are about to be inserted; existing keys are only read.
@@ -153,10 +155,6 @@ public sealed interface TxnCommand {
     /// @param existingOnly whether absent keys are only read and not left locked
     public Lock(List<Key> keys, LockMode mode, WaitPolicy policy, boolean existingOnly) {
       this(keys, mode, policy, existingOnly ? Purpose.ROWS : Purpose.KEYS);
-    }
-
-    public boolean existingOnly() {
-      return purpose == Purpose.ROWS;
     }
   }
 

@@ -263,6 +263,11 @@ public final class LockTable {
             .anyMatch(held -> held.removes && held.mode == LockMode.EXCLUSIVE);
   }
 
+  /// Returns whether an owner holds or waits for any lock.
+  public boolean hasClaims(Owner owner) {
+    return byOwner.containsKey(owner);
+  }
+
   /// Returns whether any owner holds or waits for a key's lock.
   public boolean isClaimed(Key key) {
     return entries.containsKey(key);

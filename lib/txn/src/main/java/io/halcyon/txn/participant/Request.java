@@ -113,6 +113,7 @@ public sealed interface Request {
   ///   no grant number
   /// @param readsIfLocked the keys to read without a lock if another transaction holds it. Leaders
   ///   of release 0.2.0 ignore it, and lock all keys
+  /// @param removes whether the owner deletes the keys. `FOR UPDATE` takes the same mode
   record Lock(
       TxnRef txn,
       List<Key> keys,
@@ -120,7 +121,8 @@ public sealed interface Request {
       WaitPolicy policy,
       long readAt,
       long sequence,
-      ReadsIfLocked readsIfLocked)
+      ReadsIfLocked readsIfLocked,
+      boolean removes)
       implements Request {
     /// The keys whose locks the coordinator would release at once, and so need not wait for.
     public enum ReadsIfLocked {
@@ -136,16 +138,18 @@ public sealed interface Request {
       keys = List.copyOf(keys);
     }
 
-    /// Returns whether the owner is taken to delete the keys. `FOR UPDATE` takes the same mode, but
-    /// only reads absent keys.
-    public boolean removes() {
-      return mode == LockMode.EXCLUSIVE && readsIfLocked == ReadsIfLocked.NONE;
-    }
-
-    /// Creates a request that locks all keys.
+    /// Creates a request that locks all keys. An exclusive one counts as their removal.
     public Lock(
         TxnRef txn, List<Key> keys, LockMode mode, WaitPolicy policy, long readAt, long sequence) {
-      this(txn, keys, mode, policy, readAt, sequence, ReadsIfLocked.NONE);
+      this(
+          txn,
+          keys,
+          mode,
+          policy,
+          readAt,
+          sequence,
+          ReadsIfLocked.NONE,
+          mode == LockMode.EXCLUSIVE);
     }
 
     /// Creates a request for locks that are neither verified nor released early.

@@ -90,12 +90,24 @@ public sealed interface Response {
   /// @param intents some of the intents on skipped keys
   /// @param grant the grant number with which a commit verifies these locks; 0 if none was
   ///   requested
-  record Locked(long at, List<Row> rows, List<Key> skipped, List<Obstacle> intents, long grant)
+  /// @param holdsNone whether the owner has no lock on the shard, because all keys were only read
+  record Locked(
+      long at,
+      List<Row> rows,
+      List<Key> skipped,
+      List<Obstacle> intents,
+      long grant,
+      boolean holdsNone)
       implements Response {
     public Locked {
       rows = List.copyOf(rows);
       skipped = List.copyOf(skipped);
       intents = List.copyOf(intents);
+    }
+
+    /// Creates a response for an owner that holds locks.
+    public Locked(long at, List<Row> rows, List<Key> skipped, List<Obstacle> intents, long grant) {
+      this(at, rows, skipped, intents, grant, false);
     }
 
     /// Creates a response without a grant number.

@@ -84,10 +84,16 @@ final class Writer {
   WaitReason lock(ParticipantStep step, Call call, Request.Lock lock) {
     List<Key> skipped = new ArrayList<>();
     List<Key> locked = new ArrayList<>();
+    List<Key> onlyRead = new ArrayList<>(0);
     for (Key key : lock.keys()) {
       if (readsInsteadOfLocking(step, call, lock, key)) {
         locked.add(key);
+        onlyRead.add(key);
         continue;
+      }
+      if (lock.readsIfLocked() == ReadsIfLocked.EXISTING && context.inFlight().isBusy(key)) {
+        // The change in flight decides whether the key needs a lock.
+        return new WaitReason.ForKey(key);
       }
       List<Blocker> blockers =
           acquire(step, call, lock.txn(), key, lock.mode(), lock.policy() == WaitPolicy.WAIT);
@@ -107,6 +113,9 @@ final class Writer {
       }
       switch (lock.policy()) {
         case WAIT -> {
+          // The request may have queued for these keys while their writers were committing.
+          var _ =
+              context.locks().unlock(lock.txn().id().owner(), onlyRead, null, lock.sequence() + 1);
           return new WaitReason.ForLock(key);
         }
         case NOWAIT -> {
@@ -131,12 +140,9 @@ final class Writer {
         switch (lock.readsIfLocked()) {
           case NONE -> false;
           case ABSENT -> isOnlyLockedByOthers(step, lock.txn(), key, lock.mode());
-          // A request that may wait for one key must not hold the existing others meanwhile.
+          // Even a free key: a request that waits for another must not hold this one meanwhile.
           case EXISTING ->
-              (lock.policy() == WaitPolicy.WAIT
-                      ? isNeitherHeldNorWritten(lock.txn(), key)
-                      : isOnlyLockedByOthers(step, lock.txn(), key, lock.mode()))
-                  && !context.locks().isBeingRemoved(key);
+              isNeitherHeldNorWritten(lock.txn(), key) && !context.locks().isBeingRemoved(key);
         };
     if (!mayRead) {
       return false;
@@ -220,8 +226,9 @@ final class Writer {
       rows.add(row);
     }
     long grant = lock.sequence() == 0 ? 0 : context.locks().lastGrant();
+    boolean holdsNone = !context.locks().hasClaims(lock.txn().id().owner());
     return step.reply(
-        call, new Response.Locked(at, rows, skipped, intentsOn(skipped), grant), shown);
+        call, new Response.Locked(at, rows, skipped, intentsOn(skipped), grant, holdsNone), shown);
   }
 
   private List<Response.Obstacle> intentsOn(List<Key> keys) {

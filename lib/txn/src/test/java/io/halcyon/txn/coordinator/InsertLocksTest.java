@@ -48,6 +48,46 @@ class InsertLocksTest {
     assertThat(txn.sentInAll()).isEqualTo(3);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void keysThatWereOnlyReadAreNeitherUnlockedNorReleased(Isolation isolation) {
+    cluster.put("a1", "old");
+    cluster.put("b1", "old");
+    Session txn = cluster.begin(isolation);
+
+    txn.say(lock(Purpose.INSERT_IF_ABSENT, "a1", "b1"), TxnResult.Locked.class);
+    txn.say(new TxnCommand.Rollback());
+
+    assertThat(txn.sent(Request.Lock.class)).isEqualTo(2);
+    assertThat(txn.sent(Request.Unlock.class) + txn.sent(Request.Release.class)).isZero();
+  }
+
+  @Test
+  void aShardThatHasOnlyReadAKeyStillReleasesItsOtherLocks() {
+    cluster.put("a1", "old");
+    Session txn = cluster.begin(Isolation.SERIALIZABLE);
+    txn.say(lock(Purpose.INSERT, "a2"), TxnResult.Locked.class);
+    txn.say(lock(Purpose.INSERT_IF_ABSENT, "a1"), TxnResult.Locked.class);
+
+    txn.say(new TxnCommand.Rollback());
+
+    cluster.begin(Isolation.SERIALIZABLE).say(lock(Purpose.INSERT, "a2"), TxnResult.Locked.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void oneRequestLocksARowAndMakesItsInsertersWait(Isolation isolation) {
+    cluster.put("a1", "old");
+    List<Key> row = List.of(Key.of("a1"));
+    Session deleter = cluster.begin(isolation);
+
+    deleter.say(new TxnCommand.Lock(row, LockMode.EXCLUSIVE, WaitPolicy.WAIT, Purpose.REMOVAL));
+    deleter.say(new TxnCommand.LockRemoved(row));
+
+    assertThat(deleter.sentInAll()).isOne();
+    assertThat(cluster.begin(isolation).say(lock(Purpose.INSERT_IF_ABSENT, "a1"))).isNull();
+  }
+
   @Test
   void aWaiterHoldsNoKeyThatComesLaterInTheOrder() {
     Session first = cluster.begin(Isolation.SERIALIZABLE);

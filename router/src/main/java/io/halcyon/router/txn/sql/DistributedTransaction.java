@@ -19,6 +19,7 @@ import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.RowPatch;
 import io.halcyon.sql.error.SqlError;
@@ -390,6 +391,15 @@ final class DistributedTransaction implements StorageTransaction {
     refusesToWait = wait != LockWait.WAIT;
     return lock(
         keys, part -> new TxnCommand.Lock(part, mode(strength), policy(wait), existingOnly));
+  }
+
+  @Override
+  public LockedRows lockRows(List<byte[]> keys, RowLock lock) {
+    refusesToWait = lock.policy() != LockWait.WAIT;
+    Purpose purpose = lock.removes() ? Purpose.REMOVAL : Purpose.ROWS;
+    return lock(
+        keys,
+        part -> new TxnCommand.Lock(part, mode(lock.strength()), policy(lock.policy()), purpose));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.halcyon.sql.storage;
 
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.KeyRange;
 import java.time.Duration;
 import java.util.List;
@@ -129,6 +130,11 @@ public interface StorageTransaction {
   /// Locks keys, including absent ones.
   default LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
     return lock(keys, strength, policy, false);
+  }
+
+  /// Locks existing rows as a statement requests it; absent keys are only read.
+  default LockedRows lockRows(List<byte[]> keys, RowLock lock) {
+    return lock(keys, lock.strength(), lock.policy(), true);
   }
 
   /// How {@link #lockForInsert} treats keys that exist or that another transaction has locked.

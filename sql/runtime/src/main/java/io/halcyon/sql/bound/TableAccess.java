@@ -60,6 +60,11 @@ public record TableAccess(
       this(strength, policy, namedOnly, false);
     }
 
+    /// Returns whether this is the lock of a `DELETE`.
+    public boolean removes() {
+      return namedOnly && strength == LockStrength.UPDATE;
+    }
+
     public RowLock defer() {
       return new RowLock(strength, policy, namedOnly, true);
     }

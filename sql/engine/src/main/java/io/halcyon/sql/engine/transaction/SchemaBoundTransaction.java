@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaConflicts;
@@ -377,6 +378,11 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   public LockedRows lock(
       List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
     return locking(() -> inner.lock(keys, strength, policy, existingOnly));
+  }
+
+  @Override
+  public LockedRows lockRows(List<byte[]> keys, RowLock lock) {
+    return locking(() -> inner.lockRows(keys, lock));
   }
 
   @Override

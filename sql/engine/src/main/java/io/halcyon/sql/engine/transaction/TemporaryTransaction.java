@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.transaction;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -100,6 +101,11 @@ final class TemporaryTransaction extends ForwardingTransaction {
         ? LockedRows.uncontended(
             mixed(keys, lasting -> inner.lock(lasting, strength, policy, existingOnly).values()))
         : inner.lock(keys, strength, policy, existingOnly);
+  }
+
+  @Override
+  public LockedRows lockRows(List<byte[]> keys, RowLock lock) {
+    return temporary(keys) ? super.lockRows(keys, lock) : inner.lockRows(keys, lock);
   }
 
   @Override

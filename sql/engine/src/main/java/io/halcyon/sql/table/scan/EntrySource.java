@@ -218,7 +218,7 @@ public final class EntrySource {
   /// The same for table rows. Absent rows are not locked.
   private List<byte @Nullable []> read(List<byte[]> keys, @Nullable RowLock locking) {
     if (locking != null) {
-      return transaction.lock(keys, locking.strength(), locking.policy(), true).values();
+      return transaction.lockRows(keys, locking).values();
     }
     return peeks ? transaction.peek(keys) : transaction.get(keys);
   }

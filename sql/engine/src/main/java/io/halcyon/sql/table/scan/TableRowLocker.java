@@ -144,7 +144,7 @@ public final class TableRowLocker implements RowLocker {
 
   /// Locks rows and returns their current versions; null for a skipped or deleted row.
   private List<@Nullable LockedVersion> lockAndRead(List<byte[]> keys) {
-    LockedRows taken = transaction.lock(keys, lock.strength(), lock.policy(), true);
+    LockedRows taken = transaction.lockRows(keys, lock);
     List<@Nullable LockedVersion> current = new ArrayList<>(keys.size());
     List<Integer> changed = new ArrayList<>();
     for (int row = 0; row < keys.size(); row++) {
@@ -213,7 +213,7 @@ public final class TableRowLocker implements RowLocker {
             "tuple to be locked was already moved to another partition due to concurrent update");
       }
       List<byte[]> key = List.of(move.to());
-      LockedRows taken = transaction.lock(key, lock.strength(), lock.policy(), true);
+      LockedRows taken = transaction.lockRows(key, lock);
       if (taken.skipped()[0]) {
         return null;
       }
