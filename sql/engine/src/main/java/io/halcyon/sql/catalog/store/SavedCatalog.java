@@ -10,6 +10,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// The catalog in a backup: its objects and its next object id. The other rows of the catalog's
@@ -24,9 +25,10 @@ public final class SavedCatalog {
   private final CatalogSnapshot snapshot;
   private final int nextId;
 
-  private SavedCatalog(List<Descriptor> objects, int nextId) {
-    this.objects = List.copyOf(objects);
-    this.snapshot = new CatalogSnapshot(0, objects);
+  /// @param stored as decoded, so their user-defined types may be unresolved
+  private SavedCatalog(List<Descriptor> stored, int nextId) {
+    this.snapshot = new CatalogSnapshot(0, stored);
+    this.objects = Lists.map(stored, each -> Objects.requireNonNull(snapshot.find(each.id())));
     this.nextId = nextId;
   }
 
@@ -55,7 +57,7 @@ public final class SavedCatalog {
     return new SavedCatalog(objects.objects(), nextId);
   }
 
-  /// Decodes one row of the catalog's objects; empty for a grant row.
+  /// Decodes one row of the catalog's objects, without resolving its types; empty for a grant row.
   public static Optional<Descriptor> objectOf(byte[] value) {
     CatalogRows row = new CatalogRows(null);
     row.add(value);
@@ -78,7 +80,8 @@ public final class SavedCatalog {
     return snapshot;
   }
 
-  /// Returns the stored objects. The snapshot also contains the built-in objects.
+  /// Returns the stored objects, with resolved types. The snapshot also contains the built-in
+  /// objects.
   public List<Descriptor> objects() {
     return objects;
   }

@@ -1,0 +1,40 @@
+package io.halcyon.sql.restore;
+
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.catalog.store.SavedCatalog;
+import io.halcyon.sql.engine.InMemoryStorage;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+
+/// The keys that a storage held at one moment, restored as the command does.
+final class MemoryBackup {
+  private final List<SavedCatalog.Row> rows;
+
+  MemoryBackup(InMemoryStorage source) {
+    rows =
+        source.committed().entrySet().stream()
+            .map(row -> new SavedCatalog.Row(row.getKey(), row.getValue()))
+            .toList();
+  }
+
+  /// @return the notes for the user
+  List<String> restore(RestoreScope scope, InMemoryStorage target) {
+    SavedCatalog saved =
+        SavedCatalog.read(rows.stream().filter(row -> SavedCatalog.contains(row.key())).toList());
+    TableRestore restore = new TableRestore(saved, scope);
+    Map<Integer, Integer> storageIds = restore.begin(target);
+    List<String> notes = restore.notes(target);
+    for (SavedCatalog.Row row : rows) {
+      ByteBuffer key = ByteBuffer.wrap(row.key().clone());
+      Integer storageId = key.get(0) == StoredKey.SQL ? storageIds.get(key.getInt(1)) : null;
+      if (storageId != null) {
+        target.store(key.putInt(1, storageId).array(), row.value());
+      }
+    }
+    target.update(transaction -> {
+      var _ = restore.finish(transaction, target.level, storageIds);
+    });
+    return notes;
+  }
+}
