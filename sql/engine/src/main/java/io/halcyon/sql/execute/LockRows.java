@@ -71,15 +71,10 @@ public final class LockRows {
 
   @SuppressWarnings("ReferenceEquality") // Different plans may be equal.
   BatchSource open(PhysicalPlan plan, PhysicalOperator.Lock lock, EvaluationContext outer) {
-    List<LockPlan.Input> inputs = lock.locks().inputs();
-    EvaluationContext context = outer;
-    if (Lists.any(inputs, LockPlan.Input::skipsLockedRows)) {
-      // Without a limit, the other inputs may be those of an enclosing query that has no locking
-      // clause.
-      boolean whole =
-          lock.underLimit() || inputs.stream().allMatch(LockPlan.Input::skipsLockedRows);
-      context = search().enter(outer, whole);
-    }
+    EvaluationContext context =
+        Lists.any(lock.locks().inputs(), LockPlan.Input::skipsLockedRows)
+            ? search().enter(outer, lock.searchesAll())
+            : outer;
     LockingSource rows =
         new LockingSource(
             executor,

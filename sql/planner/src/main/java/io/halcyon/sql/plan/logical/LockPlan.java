@@ -82,6 +82,37 @@ public record LockPlan(
     };
   }
 
+  /// Returns whether some of a query's columns derive only from rows that it locks. A transaction
+  /// depends on any other value that it receives.
+  public static boolean returnsOnlyLockedValues(BoundQuery query, BitSet columns) {
+    if (columns.isEmpty()) {
+      return true;
+    }
+    return switch (query) {
+      case BoundQuery.Scan scan -> reaches(scan, lock -> lock.strength() != LockStrength.KEY_SHARE);
+      case BoundQuery.Filter filter -> returnsOnlyLockedValues(filter.input(), columns);
+      case BoundQuery.Barrier barrier -> returnsOnlyLockedValues(barrier.input(), columns);
+      case BoundQuery.Sort sort -> returnsOnlyLockedValues(sort.input(), columns);
+      case BoundQuery.Project project -> {
+        List<BoundExpression> values =
+            columns.stream().mapToObj(project.expressions()::get).toList();
+        yield !Lists.any(values, each -> BoundTrees.has(each, BoundExpression.Subquery.class))
+            && returnsOnlyLockedValues(project.input(), Builder.with(new BitSet(), values));
+      }
+      case Join join -> {
+        int leftWidth = join.left().columns().size();
+        BitSet ofLeft = columns.get(0, leftWidth);
+        BitSet ofRight = columns.get(leftWidth, join.columns().size());
+        if (join.lateral() && !ofRight.isEmpty()) {
+          ofLeft.or(OuterReferences.columns(join.right()));
+        }
+        yield returnsOnlyLockedValues(join.left(), ofLeft)
+            && returnsOnlyLockedValues(join.right(), ofRight);
+      }
+      default -> false;
+    };
+  }
+
   /// Extra left columns shift the right columns, which would break the references of a correlated
   /// subquery.
   private static boolean passesLeft(Join join) {

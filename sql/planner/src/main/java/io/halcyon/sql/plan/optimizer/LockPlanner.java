@@ -42,13 +42,18 @@ record LockPlanner(Planner planner) {
                 RequiredProperties.ALL,
                 null,
                 required.underLimit()));
+    // Without a limit, the other inputs may be those of an enclosing query that has no locking
+    // clause.
+    boolean searchesAll =
+        (required.underLimit() || locks.inputs().stream().allMatch(LockPlan.Input::skipsLockedRows))
+            && LockPlan.returnsOnlyLockedValues(node, required.needed());
     return new PhysicalPlan(
         new PhysicalOperator.Lock(
             candidates,
             locks,
             required.needed(),
             required.rowsWanted(candidates.sorted()),
-            required.underLimit()),
+            searchesAll),
         node.columns(),
         candidates.rows(),
         candidates.width(),

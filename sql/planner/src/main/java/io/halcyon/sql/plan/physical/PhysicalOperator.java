@@ -128,9 +128,10 @@ public sealed interface PhysicalOperator {
 
   /// Locks candidate rows and rechecks those that have changed.
   ///
-  /// @param underLimit whether a limit may leave candidates unlocked
+  /// @param searchesAll whether the reads of rows that are not locked belong to a search with `SKIP
+  ///   LOCKED`, and so are not validated
   record Lock(
-      PhysicalPlan input, LockPlan locks, BitSet needed, long rowsWanted, boolean underLimit)
+      PhysicalPlan input, LockPlan locks, BitSet needed, long rowsWanted, boolean searchesAll)
       implements Unary {}
 
   /// Matches the left rows against right rows that it holds in memory.

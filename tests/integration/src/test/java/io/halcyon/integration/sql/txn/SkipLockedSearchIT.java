@@ -118,6 +118,22 @@ class SkipLockedSearchIT {
     assertThat(first.run("COMMIT")).isEqualTo("!40001");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT id, open FROM task t JOIN lane ON name = lane",
+        "SELECT id, open FROM task t LEFT JOIN lane ON name = lane",
+        "SELECT id, l.open FROM task t, (SELECT open FROM lane ORDER BY name LIMIT 1) l",
+        "SELECT id, l.open FROM task t, LATERAL (SELECT open FROM lane WHERE name = lane) l",
+        "SELECT id, open FROM (SELECT *, (SELECT open FROM lane WHERE name = lane) FROM task) t"
+      })
+  void aValueThatTheSearchReturnsFromAnUnlockedRowIsValidated(String query) {
+    assertThat(first.run(SERIALIZABLE + query + FIRST)).isEqualTo("1|t");
+    second.ok("UPDATE lane SET open = NULL");
+
+    assertThat(first.run("UPDATE lane SET open = false; COMMIT")).isEqualTo("!40001");
+  }
+
   @Test
   void aSearchSeesTheTransactionsOwnWrites() {
     first.ok(SERIALIZABLE + "UPDATE lane SET open = false");
