@@ -238,6 +238,7 @@ record StatementDispatcher(
               SqlState.NO_ACTIVE_SQL_TRANSACTION,
               "LOCK TABLE can only be used in transaction blocks");
       case PreparedStatement.OfLock lock -> {
+        transaction.onLockTable(lock.mode());
         if (lock.mode().isExclusive()) {
           lockExclusive(statement, transaction, context);
         }

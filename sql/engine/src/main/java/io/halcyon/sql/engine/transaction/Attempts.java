@@ -2,22 +2,27 @@ package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import io.halcyon.sql.engine.lock.SharedMetadataLocks;
+import io.halcyon.sql.engine.lock.TableLockMode;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Begins and ends the attempts of a session's transaction, and passes from each to the next what
-/// outlasts a conflict: the row locks, with the transaction's age, and the row version
-/// (docs/internals/replay.md#locks). Owned by the session's thread.
+/// outlasts a conflict: the row locks, with the transaction's age, the shared locks of `LOCK
+/// TABLE`, and the row version (docs/internals/replay.md#locks). Owned by the session's thread.
 public final class Attempts {
-  private record Restarted(StorageTransaction storage, TransactionMode mode) {}
+  private record Restarted(
+      StorageTransaction storage, @Nullable SharedMetadataLocks tableLocks, TransactionMode mode) {}
 
   // The holder of the locks between two attempts.
   private @Nullable Restarted restarted;
   // Whether the current attempt holds the locks of an earlier one.
   private boolean inherited;
   private boolean explicitLocks;
+  // Whether an attempt has run `LOCK TABLE`.
+  private boolean lockedTables;
   private boolean committing;
   // Whether a commit has failed with the locks intact. The client relies on them no longer.
   private boolean replayingCommit;
@@ -35,7 +40,9 @@ public final class Attempts {
     EngineTransaction transaction;
     if (previous != null && inherited) {
       restarted = null;
-      transaction = transactions.beginAgain(previous.storage(), database, mode, temporary, timeout);
+      transaction =
+          transactions.beginAgain(
+              previous.storage(), previous.tableLocks(), database, mode, temporary, timeout);
     } else {
       // The new transaction would wait for these locks.
       releaseLocks();
@@ -86,14 +93,20 @@ public final class Attempts {
   }
 
   /// Returns whether the locks are kept. A transaction with DDL keeps none: it may hold the lock of
-  /// the whole catalog, for which all other DDL would wait.
+  /// the whole catalog, for which all other DDL would wait. The same goes for an exclusive table
+  /// lock.
   private boolean endAttempt(EngineTransaction transaction, boolean keepLocks) {
     inherited = false;
+    TableLockMode tableLock = transaction.strongestTableLock();
+    lockedTables |= tableLock != null;
+    boolean exclusive =
+        transaction.edit().hasChanges() || (tableLock != null && tableLock.isExclusive());
     try {
-      StorageTransaction next =
-          keepLocks && !transaction.edit().hasChanges() ? transaction.storage().restart() : null;
+      StorageTransaction next = keepLocks && !exclusive ? transaction.storage().restart() : null;
       if (next != null) {
-        restarted = new Restarted(next, transaction.mode());
+        restarted =
+            new Restarted(
+                next, lockedTables ? transaction.passOnSharedLocks() : null, transaction.mode());
       }
       return next != null;
     } finally {
@@ -107,6 +120,7 @@ public final class Attempts {
   public void end(@Nullable EngineTransaction transaction) {
     inherited = false;
     explicitLocks = false;
+    lockedTables = false;
     committing = false;
     replayingCommit = false;
     rowVersion = RowVersions.NONE;
@@ -123,6 +137,9 @@ public final class Attempts {
     Restarted previous = restarted;
     restarted = null;
     if (previous != null) {
+      if (previous.tableLocks() != null) {
+        previous.tableLocks().close();
+      }
       previous.storage().rollback();
     }
   }

@@ -29,6 +29,7 @@ import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
 import io.halcyon.sql.engine.lock.ObjectLocks;
+import io.halcyon.sql.engine.lock.SharedMetadataLocks;
 import io.halcyon.sql.engine.lock.TableLockMode;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.execute.Executor;
@@ -94,6 +95,7 @@ public final class EngineTransaction implements DdlTransaction {
 
   private boolean restartable = true;
   private boolean explicitLocks;
+  private @Nullable TableLockMode strongestTableLock;
   private boolean ended;
 
   /// @param timeout supplies the current statement's lock timeout
@@ -172,6 +174,23 @@ public final class EngineTransaction implements DdlTransaction {
   /// Returns whether a locking clause or `LOCK TABLE` has asked for locks.
   boolean hasExplicitLocks() {
     return explicitLocks;
+  }
+
+  /// Records a `LOCK TABLE`.
+  public void onLockTable(TableLockMode lockMode) {
+    explicitLocks = true;
+    if (strongestTableLock == null || lockMode.compareTo(strongestTableLock) > 0) {
+      strongestTableLock = lockMode;
+    }
+  }
+
+  @Nullable TableLockMode strongestTableLock() {
+    return strongestTableLock;
+  }
+
+  /// See {@link SchemaBoundTransaction#passOnSharedLocks}.
+  SharedMetadataLocks passOnSharedLocks() {
+    return storage.passOnSharedLocks();
   }
 
   void markLocksInherited() {
@@ -424,7 +443,6 @@ public final class EngineTransaction implements DdlTransaction {
   /// metadata locks are lost or released, this transaction fails if another has written meanwhile;
   /// otherwise the later writers fail.
   public void runLockTable(List<Integer> ids, TableLockMode lockMode, boolean nowait) {
-    explicitLocks = true;
     LockWaitTimeout limit = nowait ? timeout().noWait() : timeout();
     if (lockMode == TableLockMode.BLOCK_DDL) {
       var _ = ddlSerializer().lockUpFront(DdlSerializer.ofDefinitions(ids), limit);

@@ -66,6 +66,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   private long lockRequests;
   private boolean hasRead;
   private boolean hasBlindWrites;
+  private boolean sharedLocksPassedOn;
 
   /// Whether a call is in progress that may wait for other transactions' locks.
   private volatile boolean mayBeWaitingForLock;
@@ -295,6 +296,13 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     sharedLocks.acquireAll(waiting);
   }
 
+  /// Returns the shared metadata locks for the next attempt. A rollback no longer releases them.
+  SharedMetadataLocks passOnSharedLocks() {
+    replaceLeaseByLocks();
+    sharedLocksPassedOn = true;
+    return sharedLocks;
+  }
+
   void releaseSharedLocks() {
     sharedLocks.close();
   }
@@ -473,6 +481,8 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   public void rollback() {
     inner.rollback();
     leaveLease();
-    sharedLocks.close();
+    if (!sharedLocksPassedOn) {
+      sharedLocks.close();
+    }
   }
 }

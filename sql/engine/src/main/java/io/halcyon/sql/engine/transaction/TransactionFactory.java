@@ -83,13 +83,18 @@ public final class TransactionFactory {
   /// Begins the next attempt of a session's transaction.
   ///
   /// @param restarted the result of {@link StorageTransaction#restart}
+  /// @param tableLocks the shared metadata locks of the earlier attempt, if it has left any
   public EngineTransaction beginAgain(
       StorageTransaction restarted,
+      @Nullable SharedMetadataLocks tableLocks,
       int database,
       TransactionMode mode,
       TemporaryTables temporary,
       Supplier<LockWaitTimeout> timeout) {
-    EngineTransaction transaction = begin(restarted, database, mode, temporary, timeout, true);
+    SharedMetadataLocks sharedLocks =
+        tableLocks == null ? new SharedMetadataLocks(storage) : tableLocks;
+    EngineTransaction transaction =
+        begin(restarted, sharedLocks, database, mode, temporary, timeout, true);
     transaction.markLocksInherited();
     return transaction;
   }
@@ -147,10 +152,21 @@ public final class TransactionFactory {
       TemporaryTables temporary,
       Supplier<LockWaitTimeout> timeout,
       boolean leased) {
+    return begin(
+        stored, new SharedMetadataLocks(storage), database, mode, temporary, timeout, leased);
+  }
+
+  private EngineTransaction begin(
+      StorageTransaction stored,
+      SharedMetadataLocks sharedLocks,
+      int database,
+      TransactionMode mode,
+      TemporaryTables temporary,
+      Supplier<LockWaitTimeout> timeout,
+      boolean leased) {
     StorageTransaction transaction = temporary.wrap(stored);
     boolean begun = false;
     try {
-      SharedMetadataLocks sharedLocks = new SharedMetadataLocks(storage);
       CatalogLease lease = leased ? leases.enter() : null;
       if (lease != null && lease.layouts().snapshot().find(database) == null) {
         // The lease may have expired unnoticed, and the database may have been created since.
@@ -185,6 +201,7 @@ public final class TransactionFactory {
       return made;
     } finally {
       if (!begun) {
+        sharedLocks.close();
         transaction.rollback();
       }
     }

@@ -111,6 +111,23 @@ class LockTableModesIT {
     assertThat(first.run("TABLE receipt ORDER BY n")).isEqualTo("1 2 3 4");
   }
 
+  @ParameterizedTest
+  @CsvSource({"ACCESS SHARE, 1", "ROW EXCLUSIVE, 1", "SHARE UPDATE EXCLUSIVE, !40001"})
+  void aTableLockLastsThroughAReplayOrPreventsIt(String mode, String updated) throws Exception {
+    first.ok("CREATE TABLE counter AS SELECT 0 AS n");
+    first.ok(
+        "BEGIN ISOLATION LEVEL SERIALIZABLE; " + lock(mode) + "; SELECT count(*) FROM counter");
+    second.ok("UPDATE counter SET n = 1");
+    CompletableFuture<String> waiting = second.startWaiting(BEGIN + lock("ACCESS EXCLUSIVE"));
+
+    assertThat(first.run("SELECT count(*) FROM (SELECT n FROM counter FOR UPDATE) locked"))
+        .isEqualTo(updated);
+
+    assertThat(updated.startsWith("!") || !waiting.isDone()).isTrue();
+    first.ok("ROLLBACK");
+    assertThat(waiting.get()).isEqualTo("0");
+  }
+
   @Test
   void aWaitingWriterSeesWhatTheHolderHasWritten() throws Exception {
     second.ok(BEGIN + "TABLE receipt");
