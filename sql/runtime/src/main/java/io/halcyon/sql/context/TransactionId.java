@@ -1,5 +1,6 @@
 package io.halcyon.sql.context;
 
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -9,9 +10,12 @@ public final class TransactionId {
   private @Nullable Long value;
   private boolean assigned;
 
-  /// Returns the id. A replay receives that of the earlier attempts.
-  public long assign(LongSupplier allocation) {
-    long known = value == null ? allocation.getAsLong() : value;
+  /// Returns the id.
+  ///
+  /// @param reusable tests whether a replay may receive the id of an earlier attempt
+  public long assign(LongPredicate reusable, LongSupplier allocation) {
+    long known =
+        value != null && (assigned || reusable.test(value)) ? value : allocation.getAsLong();
     value = known;
     assigned = true;
     return known;

@@ -374,6 +374,10 @@ public record PreparedStatement(
     };
   }
 
+  public boolean isUpdate() {
+    return bound instanceof OfDml(BoundDml.Update _, _);
+  }
+
   /// Returns whether the binding is still valid for a catalog and session.
   public boolean isValidFor(CatalogSnapshot current, SessionContext context) {
     return bound instanceof OfDdl

@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionServices.SequencePosition;
+import io.halcyon.sql.context.TransactionId;
 import io.halcyon.sql.engine.transaction.InputOrder;
 import io.halcyon.sql.engine.transaction.ObservedState;
 import io.halcyon.sql.engine.transaction.WriteAccess;
@@ -90,7 +91,7 @@ public final class SessionSequences {
           setCurrent(sequence.id(), value);
           last = sequence.id();
         };
-    boolean explicit = sequence.ownerTable() == 0 || !changes.test(sequence.ownerTable());
+    boolean explicit = order.isExplicit(sequence);
     order.beforeDraw(sequence, explicit);
     // A sequence that was restarted has another descriptor, and so gives no value of before.
     long[] values =
@@ -102,6 +103,21 @@ public final class SessionSequences {
     order.onDraw(sequence, values, explicit);
     drawn.accept(values[count - 1]);
     return values;
+  }
+
+  /// Returns the transaction's id, which programs use to order rows as they use a sequence's
+  /// values.
+  ///
+  /// @param nowMicros as in {@link Sequences#nextTransactionId}
+  public long transactionId(TransactionId id, long nowMicros) {
+    SequenceDescriptor counter = Sequences.TRANSACTION_IDS;
+    order.beforeDraw(counter, true);
+    long value =
+        id.assign(
+            known -> order.mayReuse(counter, known),
+            () -> store.nextTransactionId(nowMicros, waiting));
+    order.onDraw(counter, new long[] {value}, true);
+    return value;
   }
 
   private void requireWritable(SequenceDescriptor sequence, String function) {

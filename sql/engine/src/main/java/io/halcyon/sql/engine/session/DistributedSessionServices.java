@@ -346,9 +346,7 @@ public final class DistributedSessionServices extends CatalogServices
       return null;
     }
     requireClusterVersion(CatalogVersionGate.LOGICAL_REPLICATION);
-    return id.assign(() ->
-        sequenceStore.nextTransactionId(
-            Calendar.ofUnixMillis(clock.wallMillis()), this::requireNotCancelled));
+    return sequences.transactionId(id, Calendar.ofUnixMillis(clock.wallMillis()));
   }
 
   private boolean hasWritten() {

@@ -143,6 +143,7 @@ record StatementDispatcher(
     StatementFrame frame =
         new StatementFrame(usesTables, allowed, sessionContext, new HalloweenProtection(budget));
     frame.targets(statement::targets);
+    frame.setUpdate(statement.isUpdate());
     transaction
         .tables()
         .setReadOnly(

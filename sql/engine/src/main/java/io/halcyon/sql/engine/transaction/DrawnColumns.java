@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.transaction;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
@@ -14,14 +15,15 @@ import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Finds, in the entries of one index, the values of the sequences that a transaction has drawn
-/// from. A table *draws from* a sequence if one of its columns owns the sequence, or refers to such
-/// a column by a foreign key. Owned by the session's thread.
+/// from. A table *draws from* a sequence if one of its columns owns the sequence, has it in its
+/// default, or refers to such a column through foreign keys. Owned by the session's thread.
 final class DrawnColumns {
   private static final Set<SqlType> INTEGERS = Set.of(Types.INT2, Types.INT4, Types.INT8);
 
@@ -72,16 +74,19 @@ final class DrawnColumns {
 
   private void add(DrawnValues drawn, CatalogSnapshot catalog) {
     TableDescriptor table = entries.table();
-    List<Integer> drawing = new ArrayList<>();
+    boolean hidden = false;
+    List<Integer> shown = new ArrayList<>();
     for (ColumnDescriptor column : table.columns()) {
-      if (owns(catalog, table, column.id(), drawn.sequence())
-          || refersToOwner(catalog, table, column.id(), drawn.sequence())) {
-        drawing.add(table.ordinal(column.id()));
+      ColumnDescriptor source = source(catalog, table, column, drawn.sequence(), new HashSet<>());
+      int ordinal = table.ordinal(column.id());
+      if (source != null && storesUnchanged(source) && isShown(ordinal)) {
+        shown.add(ordinal);
+      } else {
+        hidden |= source != null;
       }
     }
-    if (!drawing.isEmpty()) {
-      List<Integer> shown = drawing.stream().filter(this::isShown).toList();
-      columns.put(drawn, new Columns(shown, shown.size() < drawing.size()));
+    if (hidden || !shown.isEmpty()) {
+      columns.put(drawn, new Columns(shown, hidden));
     }
   }
 
@@ -107,16 +112,38 @@ final class DrawnColumns {
             .equals(table.columnById(column).name());
   }
 
-  private static boolean refersToOwner(
-      CatalogSnapshot catalog, TableDescriptor table, int column, SequenceDescriptor sequence) {
+  /// Returns the column that draws the values of a column from a sequence; null if there is none.
+  ///
+  /// @param visited the ids of the tables and columns that foreign keys have led to
+  private static @Nullable ColumnDescriptor source(
+      CatalogSnapshot catalog,
+      TableDescriptor table,
+      ColumnDescriptor column,
+      SequenceDescriptor sequence,
+      Set<List<Integer>> visited) {
+    String text = column.defaultText();
+    if (owns(catalog, table, column.id(), sequence)
+        || (text != null && Dependencies.regclassIds(text).contains(sequence.id()))) {
+      return column;
+    }
     for (ForeignKeyDescriptor key : table.foreignKeys()) {
-      int at = key.columns().indexOf(column);
-      if (at >= 0
-          && owns(catalog, catalog.table(key.table()), key.referenced().get(at), sequence)) {
-        return true;
+      int at = key.columns().indexOf(column.id());
+      if (at >= 0 && visited.add(List.of(key.table(), key.referenced().get(at)))) {
+        TableDescriptor parent = catalog.table(key.table());
+        ColumnDescriptor found =
+            source(catalog, parent, parent.columnById(key.referenced().get(at)), sequence, visited);
+        if (found != null) {
+          return found;
+        }
       }
     }
-    return false;
+    return null;
+  }
+
+  /// Returns whether a column's default computes nothing from the value that it draws.
+  static boolean storesUnchanged(ColumnDescriptor column) {
+    String text = column.defaultText();
+    return text == null || (text.startsWith("nextval(") && text.indexOf(')') == text.length() - 1);
   }
 
   boolean drawsFrom(DrawnValues drawn) {

@@ -3,7 +3,12 @@ package io.halcyon.sql.engine.transaction;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.ReadObserver;
@@ -82,9 +87,32 @@ public final class InputOrder implements ReadObserver {
     current.storage().commitAfterPresent();
   }
 
+  /// Returns whether the running statement's draws from a sequence are *explicit*. They are not if
+  /// it inserts them unchanged into the owning column, and no trigger reads rows in between.
+  public boolean isExplicit(SequenceDescriptor sequence) {
+    EngineTransaction current = transaction;
+    if (current == null
+        || !current.statementStack().inserts(sequence.ownerTable())
+        || !(current.snapshot().find(sequence.ownerTable()) instanceof TableDescriptor owner)) {
+      return true;
+    }
+    CatalogSnapshot catalog = current.snapshot();
+    return !DrawnColumns.storesUnchanged(owner.columnById(sequence.ownerColumn()))
+        || Lists.any(
+            owner.partitioned() ? catalog.partitions().withTriggers(owner) : List.of(owner),
+            table -> Lists.any(table.triggers(), each -> readsBeforeInsert(catalog, each)));
+  }
+
+  private static boolean readsBeforeInsert(CatalogSnapshot catalog, TriggerDescriptor trigger) {
+    return trigger.before()
+        && trigger.eachRow()
+        && trigger.events().contains(TriggerDescriptor.Event.INSERT)
+        && catalog.routines().of(trigger.function()).reach() != Reach.NONE;
+  }
+
   /// Must be called before values are drawn.
   ///
-  /// @param explicit whether they may be stored elsewhere than in the column that owns the sequence
+  /// @param explicit see {@link #isExplicit}
   public void beforeDraw(SequenceDescriptor sequence, boolean explicit) {
     if (transaction != null && explicit && isOrdered(sequence)) {
       var _ = takeSnapshot(transaction);
@@ -124,9 +152,9 @@ public final class InputOrder implements ReadObserver {
     }
   }
 
-  /// The values of a sequence that cycles, or that routers cache, have no order to keep.
+  /// The values of a sequence that routers cache have no order to keep.
   private static boolean isOrdered(SequenceDescriptor sequence) {
-    return !sequence.cycle() && sequence.cache() == 1;
+    return sequence.cache() == 1;
   }
 
   private @Nullable DrawnValues find(SequenceDescriptor sequence) {
@@ -140,9 +168,13 @@ public final class InputOrder implements ReadObserver {
 
   /// Returns the snapshot, which it takes now if rows may be read later; otherwise it may be 0.
   private long takeSnapshot(EngineTransaction current) {
-    if (current.storage().readTimestamp() == 0 && mayReadRows.getAsBoolean()) {
+    boolean taken = current.storage().readTimestamp() != 0;
+    // Without a catalog lease there is a snapshot already, which the next statement would replace.
+    if ((!taken || current.isRestartable()) && mayReadRows.getAsBoolean()) {
       current.markUsed();
-      var _ = CatalogStore.peekVersion(current.storage());
+      if (!taken) {
+        var _ = CatalogStore.peekVersion(current.storage());
+      }
     }
     return current.storage().readTimestamp();
   }

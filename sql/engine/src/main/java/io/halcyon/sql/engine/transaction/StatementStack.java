@@ -40,6 +40,7 @@ public final class StatementStack {
     private final HalloweenProtection halloweenProtection;
     private IntPredicate targets = _ -> false;
     private Set<Integer> deferredTables = Set.of();
+    private boolean isUpdate;
     private boolean rowsDone;
     private @Nullable Routine called;
     // The statement's own snapshot, saved while the function that it called uses newer ones.
@@ -63,6 +64,10 @@ public final class StatementStack {
     /// Declares which tables the statement modifies directly.
     public void targets(IntPredicate tables) {
       targets = tables;
+    }
+
+    public void setUpdate(boolean update) {
+      isUpdate = update;
     }
 
     public Reach allowed() {
@@ -162,6 +167,11 @@ public final class StatementStack {
   /// Returns whether the innermost statement directly modifies a table.
   public boolean modifies(int table) {
     return !running.isEmpty() && innermost().targets.test(table);
+  }
+
+  /// As {@link #modifies}, for a statement other than an `UPDATE`.
+  boolean inserts(int table) {
+    return modifies(table) && !innermost().isUpdate;
   }
 
   public int triggerDepth() {

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +45,10 @@ class InputOrderIT {
             CREATE TABLE by_partition (id serial PRIMARY KEY, balance int) PARTITION BY HASH (id);
             CREATE TABLE even PARTITION OF by_partition FOR VALUES WITH (MODULUS 2, REMAINDER 0);
             CREATE TABLE odd PARTITION OF by_partition FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+            CREATE TABLE by_cycle (id int GENERATED ALWAYS AS IDENTITY (CYCLE) PRIMARY KEY, balance int);
+            CREATE TABLE by_transaction (id bigint PRIMARY KEY DEFAULT txid_current(), balance int);
+            CREATE TABLE by_offset (id serial PRIMARY KEY, balance int);
+            ALTER TABLE by_offset ALTER id SET DEFAULT nextval('by_offset_id_seq') - 1000;
             CREATE TABLE account (id int PRIMARY KEY, n int, last int REFERENCES by_serial, mark numeric);
             CREATE TABLE audit (who text PRIMARY KEY, mark numeric)
             """);
@@ -71,7 +76,16 @@ class InputOrderIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"by_serial", "by_identity", "by_default", "by_partition"})
+  @ValueSource(
+      strings = {
+        "by_serial",
+        "by_identity",
+        "by_default",
+        "by_partition",
+        "by_cycle",
+        "by_transaction",
+        "by_offset"
+      })
   void aReplayThatReadsANewerRowDrawsAgain(String ledger) {
     first.ok("INSERT INTO %s (balance) VALUES (0)".formatted(ledger));
     first.ok("BEGIN; " + DEPOSIT.formatted(ledger));
@@ -114,6 +128,79 @@ class InputOrderIT {
 
     assertThat(first.run("SELECT last = (SELECT max(id) FROM by_serial) FROM account WHERE id = 1"))
         .isEqualTo("t");
+  }
+
+  /// `%1$s` owns the sequence, and the rows of `%1$s_all` are ordered by its values.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          sharing | CREATE TABLE %1$s_b (LIKE %1$s INCLUDING ALL); CREATE VIEW %1$s_all AS TABLE %1$s UNION ALL TABLE %1$s_b \
+            | INSERT INTO %1$s (balance) SELECT %2$s | INSERT INTO %1$s_b (balance) SELECT %2$s
+          second | ALTER TABLE %1$s ADD v int DEFAULT nextval('%1$s_id_seq'); CREATE VIEW %1$s_all AS SELECT v id, balance FROM %1$s \
+            | INSERT INTO %1$s (balance) SELECT %2$s | UPDATE %1$s SET v = DEFAULT, balance = %2$s WHERE id = 1
+          updated | ALTER TABLE %1$s ADD v int DEFAULT 0; INSERT INTO %1$s VALUES (-1, 0); CREATE VIEW %1$s_all AS SELECT v id, balance FROM %1$s \
+            | UPDATE %1$s SET v = nextval('%1$s_id_seq'), balance = %2$s WHERE id = -1 \
+            | UPDATE %1$s SET v = nextval('%1$s_id_seq'), balance = %2$s WHERE id = 1
+          chained | CREATE TABLE %1$s_b (id int PRIMARY KEY REFERENCES %1$s); CREATE TABLE %1$s_all (id int REFERENCES %1$s_b, balance int) \
+            | WITH a AS (INSERT INTO %1$s DEFAULT VALUES RETURNING id), b AS (INSERT INTO %1$s_b TABLE a RETURNING id) \
+              INSERT INTO %1$s_all SELECT id, %2$s FROM b |
+          """)
+  void aNewerValueIsFoundInEveryColumnThatTakesIt(
+      String owner, String ddl, String deposit, @Nullable String other) {
+    String next =
+        "coalesce((SELECT balance FROM %s_all ORDER BY id DESC LIMIT 1), 0) + 1".formatted(owner);
+    first.ok(
+        "CREATE TABLE %1$s (id serial PRIMARY KEY, balance int); INSERT INTO %1$s (balance) VALUES (0)"
+            .formatted(owner));
+    first.ok(ddl.formatted(owner));
+    first.ok("BEGIN; " + deposit.formatted(owner, next));
+    second.ok((other == null ? deposit : other).formatted(owner, next));
+
+    first.ok("COMMIT");
+
+    assertThat(newestBalance(owner + "_all")).isEqualTo("2");
+  }
+
+  @Test
+  void aRowWhoseTriggerHasWaitedGetsANewValue() throws Exception {
+    first.ok(
+        """
+        CREATE TABLE booked (id serial PRIMARY KEY, balance int);
+        CREATE FUNCTION book() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          UPDATE account SET n = n + 1 WHERE id = 1 RETURNING n INTO NEW.balance; RETURN NEW;
+        END $$;
+        CREATE TRIGGER book BEFORE INSERT ON booked FOR EACH ROW EXECUTE FUNCTION book()
+        """);
+    String insert = "INSERT INTO booked DEFAULT VALUES";
+    second.ok("BEGIN; " + insert);
+    CompletableFuture<String> waiting = first.startWaiting("BEGIN; " + insert + "; COMMIT");
+
+    second.ok(insert + "; COMMIT");
+
+    assertThat(waiting.get()).doesNotStartWith("!");
+    assertThat(newestBalance("booked")).isEqualTo("3");
+  }
+
+  @Test
+  void aClockReadingInASettingIsTakenAgain() {
+    first.ok("CREATE TABLE timed (id timestamptz DEFAULT clock_timestamp(), balance int)");
+    first.ok("INSERT INTO timed (balance) VALUES (0)");
+    first.ok("BEGIN");
+    first.ok("SELECT set_config('app.at', clock_timestamp()::text, true) IS NULL");
+    second.ok("SELECT pg_sleep(0.002)");
+    second.ok(DEPOSIT.formatted("timed"));
+
+    first.ok(
+        "INSERT INTO timed SELECT current_setting('app.at')::timestamptz, balance + 1 FROM timed ORDER BY id DESC LIMIT 1");
+    first.ok("COMMIT");
+
+    assertThat(
+            first.run(
+                "SELECT count(*) FROM timed a, timed b WHERE a.id < b.id AND a.balance > b.balance"))
+        .isEqualTo("0");
   }
 
   @Test
