@@ -38,7 +38,7 @@ public final class Sequences {
 
   /// The counter of transaction ids. Its storage id follows those of the catalog and of the
   /// key-value leases, and is below those of all objects.
-  static final SequenceDescriptor TRANSACTION_IDS =
+  public static final SequenceDescriptor TRANSACTION_IDS =
       SequenceDescriptor.of(
           3,
           0,

@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.engine.sequence.Sequences;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.VectorBuilder;
@@ -77,8 +78,17 @@ final class DrawnColumns {
     boolean hidden = false;
     List<Integer> shown = new ArrayList<>();
     for (ColumnDescriptor column : table.columns()) {
-      ColumnDescriptor source = source(catalog, table, column, drawn.sequence(), new HashSet<>());
       int ordinal = table.ordinal(column.id());
+      if (drawn.sequence().equals(Sequences.TRANSACTION_IDS)) {
+        // Ids are so large that hardly any other number lies between two recent ones.
+        if (column.sqlType().equals(Types.INT8) && isShown(ordinal)) {
+          shown.add(ordinal);
+        } else {
+          hidden |= takesTransactionIds(column);
+        }
+        continue;
+      }
+      ColumnDescriptor source = source(catalog, table, column, drawn.sequence(), new HashSet<>());
       if (source != null && storesUnchanged(source) && isShown(ordinal)) {
         shown.add(ordinal);
       } else {
@@ -88,6 +98,12 @@ final class DrawnColumns {
     if (hidden || !shown.isEmpty()) {
       columns.put(drawn, new Columns(shown, hidden));
     }
+  }
+
+  private static boolean takesTransactionIds(ColumnDescriptor column) {
+    String text = column.defaultText();
+    return column.sqlType().oid() == Types.XID8_OID
+        || (text != null && (text.contains("txid_current") || text.contains("pg_current_xact_id")));
   }
 
   private boolean isShown(int ordinal) {

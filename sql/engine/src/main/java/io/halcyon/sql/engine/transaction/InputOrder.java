@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.engine.sequence.Sequences;
 import io.halcyon.sql.storage.ReadObserver;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -138,7 +139,9 @@ public final class InputOrder implements ReadObserver {
       indexes.clear();
       current.storage().observeReads(this);
     }
-    drawn.onTaken(values, explicit, current.storage().readTimestamp());
+    // Transaction ids are recognized by their columns, however they were drawn.
+    boolean anywhere = explicit && !sequence.equals(Sequences.TRANSACTION_IDS);
+    drawn.onTaken(values, anywhere, current.storage().readTimestamp());
     if (explicit) {
       // Others know the age of such a value only from the version of its row.
       current.storage().commitAfterPresent();

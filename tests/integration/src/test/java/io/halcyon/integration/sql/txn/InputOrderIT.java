@@ -47,6 +47,7 @@ class InputOrderIT {
             CREATE TABLE odd PARTITION OF by_partition FOR VALUES WITH (MODULUS 2, REMAINDER 1);
             CREATE TABLE by_cycle (id int GENERATED ALWAYS AS IDENTITY (CYCLE) PRIMARY KEY, balance int);
             CREATE TABLE by_transaction (id bigint PRIMARY KEY DEFAULT txid_current(), balance int);
+            CREATE TABLE by_xid (id xid8 DEFAULT pg_current_xact_id(), balance int);
             CREATE TABLE by_offset (id serial PRIMARY KEY, balance int);
             ALTER TABLE by_offset ALTER id SET DEFAULT nextval('by_offset_id_seq') - 1000;
             CREATE TABLE account (id int PRIMARY KEY, n int, last int REFERENCES by_serial, mark numeric);
@@ -84,6 +85,7 @@ class InputOrderIT {
         "by_partition",
         "by_cycle",
         "by_transaction",
+        "by_xid",
         "by_offset"
       })
   void aReplayThatReadsANewerRowDrawsAgain(String ledger) {
