@@ -32,6 +32,11 @@ public record SequenceDescriptor(
     int position,
     @Nullable Long from)
     implements Descriptor, Relation {
+  /// The counter of transaction ids. Its storage id follows those of the catalog and of the
+  /// key-value leases, and is below those of all objects.
+  public static final SequenceDescriptor TRANSACTION_IDS =
+      of(3, 0, "transaction IDs", new Values(Types.INT8_OID, 1, 1, 1, Long.MAX_VALUE, 1, false));
+
   /// The options that determine a sequence's values.
   ///
   /// @param type the OID of their type

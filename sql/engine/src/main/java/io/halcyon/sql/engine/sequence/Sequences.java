@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine.sequence;
 
+import static io.halcyon.sql.catalog.SequenceDescriptor.TRANSACTION_IDS;
+
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.KeyEncoder;
@@ -14,7 +16,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.type.Types;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,15 +36,6 @@ public final class Sequences {
   private static final int TRIES = 50;
   private static final long POLL_MILLIS = 100;
   private static final byte[] NO_MARK = {};
-
-  /// The counter of transaction ids. Its storage id follows those of the catalog and of the
-  /// key-value leases, and is below those of all objects.
-  public static final SequenceDescriptor TRANSACTION_IDS =
-      SequenceDescriptor.of(
-          3,
-          0,
-          "transaction IDs",
-          new SequenceDescriptor.Values(Types.INT8_OID, 1, 1, 1, Long.MAX_VALUE, 1, false));
 
   private final Storage storage;
   private volatile boolean transactionIdsStarted;

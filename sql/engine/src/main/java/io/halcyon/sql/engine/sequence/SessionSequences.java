@@ -110,7 +110,7 @@ public final class SessionSequences {
   ///
   /// @param nowMicros as in {@link Sequences#nextTransactionId}
   public long transactionId(TransactionId id, long nowMicros) {
-    SequenceDescriptor counter = Sequences.TRANSACTION_IDS;
+    SequenceDescriptor counter = SequenceDescriptor.TRANSACTION_IDS;
     order.beforeDraw(counter, true);
     long value =
         id.assign(

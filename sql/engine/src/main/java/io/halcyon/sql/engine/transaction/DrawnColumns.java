@@ -9,7 +9,6 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
-import io.halcyon.sql.engine.sequence.Sequences;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.VectorBuilder;
@@ -79,7 +78,7 @@ final class DrawnColumns {
     List<Integer> shown = new ArrayList<>();
     for (ColumnDescriptor column : table.columns()) {
       int ordinal = table.ordinal(column.id());
-      if (drawn.sequence().equals(Sequences.TRANSACTION_IDS)) {
+      if (drawn.sequence().equals(SequenceDescriptor.TRANSACTION_IDS)) {
         // Ids are so large that hardly any other number lies between two recent ones.
         if (column.sqlType().equals(Types.INT8) && isShown(ordinal)) {
           shown.add(ordinal);

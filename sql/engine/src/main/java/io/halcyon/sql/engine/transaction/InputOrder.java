@@ -11,7 +11,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.encoding.KeyRange;
-import io.halcyon.sql.engine.sequence.Sequences;
 import io.halcyon.sql.storage.ReadObserver;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -140,7 +139,7 @@ public final class InputOrder implements ReadObserver {
       current.storage().observeReads(this);
     }
     // Transaction ids are recognized by their columns, however they were drawn.
-    boolean anywhere = explicit && !sequence.equals(Sequences.TRANSACTION_IDS);
+    boolean anywhere = explicit && !sequence.equals(SequenceDescriptor.TRANSACTION_IDS);
     drawn.onTaken(values, anywhere, current.storage().readTimestamp());
     if (explicit) {
       // Others know the age of such a value only from the version of its row.
