@@ -71,13 +71,12 @@ final class InsertBinder {
         (conflict != null && (!conflict.elements().isEmpty() || conflict.constraint() != null))
             || PolicyBinder.lookAt(returning.expressions(), target.stored().columns().size());
     boolean updates = conflict != null && conflict.update() != null;
-    return new BoundDml.Insert(
-        dmlBinder.policies(resolvedTarget).inserting(target, updates, reads),
-        source,
-        values,
-        conflict,
-        returning,
-        reads);
+    Target checked = dmlBinder.policies(resolvedTarget).inserting(target, updates, reads);
+    if (updates) {
+      checked =
+          checked.checking(checked.checks().andUpdating(resolvedTarget.named().conflictChecks()));
+    }
+    return new BoundDml.Insert(checked, source, values, conflict, returning, reads);
   }
 
   /// Moves the volatile expressions of a single `VALUES` row into `values` if evaluation order

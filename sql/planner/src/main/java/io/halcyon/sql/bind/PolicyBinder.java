@@ -122,6 +122,7 @@ final class PolicyBinder {
         demand ->
             new Check(
                 demand.condition(),
+                SqlState.INSUFFICIENT_PRIVILEGE,
                 "%s row violates row-level security policy%s%s for table \"%s\""
                     .formatted(
                         row,

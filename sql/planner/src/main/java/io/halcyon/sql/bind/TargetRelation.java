@@ -10,6 +10,7 @@ import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.ColumnUse;
 import io.halcyon.sql.bound.Policies.Command;
 import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.RowChecks;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
@@ -111,6 +112,23 @@ record TargetRelation(
       }
     }
     return rows;
+  }
+
+  /// Returns the checks that the views show a row which `ON CONFLICT` has found through an index.
+  /// The innermost view comes first, so that no condition sees a row that is hidden from its view.
+  List<RowChecks.Check> conflictChecks() {
+    List<RowChecks.Check> checks = new ArrayList<>();
+    for (View view : views.reversed()) {
+      if (view.condition() != null) {
+        checks.add(
+            new RowChecks.Check(
+                ConditionOrder.cheapFirst(view.condition()),
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "conflicting row is not visible through view \"%s\""
+                    .formatted(view.relation().name())));
+      }
+    }
+    return checks;
   }
 
   /// Returns the views that the statement writes through, with their check options.

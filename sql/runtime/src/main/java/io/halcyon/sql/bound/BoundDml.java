@@ -55,7 +55,7 @@ public sealed interface BoundDml {
   /// @param defaults each column's default; null for NULL. Only the expressions of generated
   ///   columns reference the table's columns
   /// @param kinds the kind of each column
-  /// @param checks the checks that the table's policies impose on this statement
+  /// @param checks the checks that the table's policies and the views impose on this statement
   /// @param views the views that the statement writes through, outermost first
   record Target(
       RelationDescriptor relation,

@@ -3,7 +3,8 @@ package io.halcyon.sql.bound;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The row-level security checks on the rows that a DML statement changes.
+/// The checks that policies and the conditions of views impose on the rows that a DML statement
+/// changes.
 ///
 /// @param inserted checks of new rows, after triggers have modified them
 /// @param updated checks of updated rows, likewise
@@ -16,7 +17,13 @@ public record RowChecks(
 
   /// @param condition a predicate over the table's columns that must be true
   /// @param violation the error message
-  public record Check(BoundExpression condition, String violation) {}
+  public record Check(BoundExpression condition, String sqlState, String violation) {}
+
+  /// Returns these checks with more for the rows about to be updated, which run last.
+  public RowChecks andUpdating(List<Check> more) {
+    return new RowChecks(
+        inserted, updated, Stream.concat(updating.stream(), more.stream()).toList(), deleting);
+  }
 
   /// Returns the predicates of all checks.
   public List<BoundExpression> conditions() {

@@ -105,6 +105,8 @@ final class PartitionedUpsert {
   private static List<RowChecks.Check> mapped(List<RowChecks.Check> checks, ColumnMapping mapping) {
     return Lists.map(
         checks,
-        check -> new RowChecks.Check(mapping.toPartition(check.condition()), check.violation()));
+        check ->
+            new RowChecks.Check(
+                mapping.toPartition(check.condition()), check.sqlState(), check.violation()));
   }
 }

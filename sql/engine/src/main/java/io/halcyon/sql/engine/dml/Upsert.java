@@ -213,7 +213,7 @@ final class Upsert {
           SqlState.SERIALIZATION_FAILURE, "could not serialize access due to concurrent delete");
     }
     requireUnchanged(before);
-    // Unlike in PostgreSQL, check before WHERE, which could reveal the rows' contents.
+    // Check before WHERE, which could reveal the rows' contents.
     new PolicyChecks(checks.updating(), context).accept(before);
     return before;
   }
