@@ -92,6 +92,10 @@ final class ExtendedQuery {
     // The unsent rows of a statement that the session executes itself, once it has started.
     @Nullable SuspendedPortalRows unsent;
     boolean finished;
+    // How many of the existing savepoints precede it.
+    int savepoints;
+    // Whether it has ended with its transaction or savepoint.
+    boolean ended;
     // The output position of its BindComplete, until the Execute that arrived with its Bind has
     // run; otherwise -1.
     long bindCompletePosition = -1;
@@ -117,6 +121,7 @@ final class ExtendedQuery {
     this.portals = session.named().createPortals(portal -> close(portal));
     this.pipelinedBatch = new PipelinedBatch(session, reader);
     session.utilityStatements().fetchAlsoFrom(this::cursorOf);
+    client.onDone(this::afterStatement);
   }
 
   /// Returns the text of the statement that a message last referred to.
@@ -200,6 +205,7 @@ final class ExtendedQuery {
     close(portals.remove(portal));
     long bytes = portal.isEmpty() ? 0 : PORTAL_BYTES + 2L * message.size();
     Portal newPortal = new Portal(parsed, parameters, results);
+    newPortal.savepoints = session.settings().savepointCount();
     portals.put(portal, newPortal, bytes);
     boolean outlivesRequest = !portal.isEmpty() && session.state() == SessionState.EXPLICIT;
     if (outlivesRequest && prepared != null && prepared.onlyReads() && reader.isNext('S')) {
@@ -252,9 +258,18 @@ final class ExtendedQuery {
         : parsed;
   }
 
-  private Portal portal(String name) {
+  private @Nullable Portal find(String name) {
     Portal portal = portals.get(name);
+    return portal == null || portal.ended ? null : portal;
+  }
+
+  private Portal portal(String name) {
+    Portal portal = find(name);
     if (portal == null) {
+      if (portals.get(name) != null) {
+        // A failed replay destroys all savepoints, and the client must learn of its conflict.
+        session.requireNotAborted();
+      }
       throw new SqlError(
           SqlState.INVALID_CURSOR_NAME, "portal \"%s\" does not exist".formatted(name));
     }
@@ -276,7 +291,7 @@ final class ExtendedQuery {
     String name = message.text();
     // In the protocol, a declared cursor is a portal.
     List<OutputColumn> ofCursor =
-        ofStatement || portals.get(name) != null
+        ofStatement || find(name) != null
             ? null
             : session.utilityStatements().columnsOfCursor(name);
     if (ofCursor != null) {
@@ -464,7 +479,7 @@ final class ExtendedQuery {
 
   /// Returns the rows of a portal for `FETCH` and `MOVE`; null if no such portal has rows left.
   private @Nullable Cursor cursorOf(String name) {
-    Portal portal = portals.get(name);
+    Portal portal = find(name);
     Prepared prepared = portal == null || portal.finished ? null : portal.parsed.prepared();
     return portal == null || prepared == null || !prepared.returnsRows()
         ? null
@@ -502,6 +517,22 @@ final class ExtendedQuery {
   /// Handles a Sync.
   void onSync() {
     pipelinedBatch.reset();
+  }
+
+  /// Marks the portals that a statement has ended. They are closed later, because one of them may
+  /// be running that statement. Tags are followed instead of the session, whose replays repeat
+  /// statements.
+  private void afterStatement(String tag) {
+    boolean ends = tag.equals("COMMIT") || tag.equals("ROLLBACK");
+    if (ends || tag.equals("RELEASE")) {
+      int left = session.settings().savepointCount();
+      portals
+          .values()
+          .forEach(portal -> {
+            portal.ended |= ends && portal.savepoints >= left;
+            portal.savepoints = Math.min(portal.savepoints, left);
+          });
+    }
   }
 
   /// Closes the portals, which end with their transaction.

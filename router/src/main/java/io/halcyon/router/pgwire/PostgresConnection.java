@@ -470,7 +470,9 @@ final class PostgresConnection implements OpenSession.Control {
       SqlError sent = server.services().sql().forClient(session, error);
       client.error("ERROR", sent, simple ? sql : extended.text());
       if (needsReadyForQuery(message)) {
-        extended.onTransactionEnd();
+        if (session.state() == SessionState.IDLE) {
+          extended.onTransactionEnd();
+        }
         client.skipToSync(false);
       } else {
         client.skipToSync(true);

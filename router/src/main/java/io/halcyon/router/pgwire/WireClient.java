@@ -32,6 +32,7 @@ final class WireClient implements Client {
   private long rowsLeft = Long.MAX_VALUE;
   private @Nullable SuspendedPortalRows unsent;
   private boolean skipsToSync;
+  private Consumer<String> doneListener = _ -> {};
 
   WireClient(
       MessageReader reader,
@@ -134,8 +135,14 @@ final class WireClient implements Client {
     }
   }
 
+  /// Sets the listener for the tags of completed statements.
+  void onDone(Consumer<String> listener) {
+    doneListener = listener;
+  }
+
   @Override
   public void done(String tag) {
+    doneListener.accept(tag);
     followEncoding();
     if (unsent != null) {
       unsent.done(tag);

@@ -90,7 +90,7 @@ public final class NamedObjectMap<T> {
     return Lists.any(entries.values(), each -> kind.test(each.value));
   }
 
-  Stream<T> values() {
+  public Stream<T> values() {
     return entries.values().stream().map(SizedEntry::value);
   }
 

@@ -457,6 +457,10 @@ public final class Settings {
     beforeLocal.clear();
   }
 
+  public int savepointCount() {
+    return savepoints.count();
+  }
+
   /// Reserves memory for a savepoint.
   ///
   /// @throws SqlError 54000 if there are too many savepoints; 53200 if memory is exhausted

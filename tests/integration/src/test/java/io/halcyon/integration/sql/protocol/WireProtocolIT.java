@@ -408,6 +408,35 @@ class WireProtocolIT {
     }
   }
 
+  /// `open` stands for a portal that has returned its first row.
+  @ParameterizedTest
+  @CsvSource({
+    "open|savepoint s|select 1/0|rollback to s, D 2",
+    "open|savepoint s|selec|rollback to s, D 2",
+    "open|savepoint s|select 1/0, E 25P02",
+    "savepoint s|open|release s|savepoint t|select 1/0|rollback to t, D 2",
+    "savepoint s|open|savepoint s|select 1/0|rollback to s, D 2",
+    "savepoint s|open|select 1/0|rollback to s, E 34000",
+    "savepoint s|savepoint t|open|release t|rollback to s, E 34000",
+    "open|select 1/0|rollback; begin, E 34000",
+    "open|commit and chain, E 34000",
+    "open|commit; begin; savepoint s; select 1/0|rollback to s, E 34000"
+  })
+  void aPortalEndsWithItsOwnSavepointOrTransaction(String steps, String next) throws IOException {
+    try (RawSession session = raw()) {
+      session.ask(query("begin"));
+      for (String step : steps.split("\\|", -1)) {
+        if (step.equals("open")) {
+          session.ask(
+              parse("select generate_series(1, 3)"), bind("p", false), execute("p", 1), SYNC);
+        } else {
+          session.ask(query(step));
+        }
+      }
+      assertThat(session.ask(execute("p", 1), SYNC)).startsWith(next);
+    }
+  }
+
   @Test
   void aPortalOfFetchMovesItsCursorOnceAndHeedsTheLimit() throws IOException {
     try (RawSession session = raw()) {
