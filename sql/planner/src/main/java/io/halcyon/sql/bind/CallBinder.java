@@ -50,6 +50,11 @@ final class CallBinder {
   /// @param expanded whether the variadic parameter is expanded into separate arguments
   record Choice(Function function, List<SqlType> arguments, int[] order, boolean expanded) {}
 
+  /// The function that takes some argument types.
+  ///
+  /// @param tied whether another function of its schema takes them equally well
+  private record Match(Choice choice, boolean tied) {}
+
   /// The actual arguments of a call.
   ///
   /// @param names the names of the trailing named arguments; null for positional arguments
@@ -224,42 +229,52 @@ final class CallBinder {
   private Choice best(
       String kind, QualifiedName name, Given given, Position at, Expression.@Nullable Call call) {
     List<SqlType> actual = given.types();
-    List<Candidate<Choice>> candidates = candidates(functions(name), given);
-    for (Candidate<Choice> candidate : candidates) {
-      if (candidate.arguments().equals(actual)) {
-        return candidate.target();
-      }
+    List<Candidate<Match>> candidates = candidates(functions(name), given);
+    List<Candidate<Match>> matching =
+        Lists.filter(candidates, each -> each.arguments().equals(actual));
+    if (matching.isEmpty()) {
+      matching = CandidateChoice.matching(actual, candidates, coercion.custom.casts());
     }
-    List<Candidate<Choice>> matching =
-        CandidateChoice.matching(actual, candidates, coercion.custom.casts());
-    if (matching.size() == 1) {
-      return matching.getFirst().target();
-    }
-    @Nullable Candidate<Choice> best =
-        matching.isEmpty() ? null : CandidateChoice.best(actual, matching, coercion.custom.casts());
-    if (best == null) {
+    @Nullable Candidate<Match> best =
+        switch (matching.size()) {
+          case 0 -> null;
+          case 1 -> matching.getFirst();
+          default -> CandidateChoice.best(actual, matching, coercion.custom.casts());
+        };
+    // Stored SQL may be older than the function that causes a tie.
+    boolean stored = context.view != 0 || name.at().stored();
+    if (best == null || (best.target().tied() && !stored)) {
       throw CallErrors.notFound(catalog, kind, name, given, !matching.isEmpty(), at, call);
     }
-    return best.target();
+    return best.target().choice();
   }
 
   /// Chooses between two functions with the same argument types. The earlier schema wins, and
-  /// within a schema the non-variadic function wins.
-  private Choice preferred(Choice known, Choice next) {
-    boolean together = catalog.schemaOf(known.function()) == catalog.schemaOf(next.function());
-    return together && known.expanded() && !next.expanded() ? next : known;
+  /// within a schema the function that needs no variadic expansion wins.
+  private Match preferred(Match known, Match next) {
+    Choice first = known.choice();
+    Choice second = next.choice();
+    if (catalog.schemaOf(first.function()) != catalog.schemaOf(second.function())) {
+      return known;
+    }
+    if (first.expanded() != second.expanded()) {
+      return first.expanded() ? next : known;
+    }
+    boolean yields =
+        first.function().variadicElement() != null && second.function().variadicElement() == null;
+    return new Match(yields ? second : first, first.function().isOfUsers());
   }
 
-  private List<Candidate<Choice>> candidates(List<Function> functions, Given given) {
-    Map<List<SqlType>, Choice> bySignature = new LinkedHashMap<>();
+  private List<Candidate<Match>> candidates(List<Function> functions, Given given) {
+    Map<List<SqlType>, Match> bySignature = new LinkedHashMap<>();
     for (Function function : functions) {
       @Nullable Choice choice = applied(function, given);
       if (choice != null) {
-        bySignature.merge(effective(choice, given), choice, this::preferred);
+        bySignature.merge(effective(choice, given), new Match(choice, false), this::preferred);
       }
     }
-    List<Candidate<Choice>> candidates = new ArrayList<>();
-    bySignature.forEach((arguments, choice) -> candidates.add(new Candidate<>(choice, arguments)));
+    List<Candidate<Match>> candidates = new ArrayList<>();
+    bySignature.forEach((arguments, match) -> candidates.add(new Candidate<>(match, arguments)));
     return candidates;
   }
 
@@ -280,10 +295,10 @@ final class CallBinder {
     int count = given.values().size();
     int declared = function.arguments().size();
     boolean named = count > 0 && given.names().getLast() != null;
-    if (function.variadicElement() != null && !given.variadicArray() && !named) {
-      if (count < declared) {
-        return null;
-      }
+    if (function.variadicElement() != null
+        && !given.variadicArray()
+        && !named
+        && count >= declared) {
       List<SqlType> arguments = new ArrayList<>(function.arguments().subList(0, declared - 1));
       while (arguments.size() < count) {
         arguments.add(function.variadicElement());
