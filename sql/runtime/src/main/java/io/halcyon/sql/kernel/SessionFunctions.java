@@ -131,17 +131,10 @@ final class SessionFunctions {
           }
           return SqlArray.of(Types.NAME, path);
         });
-    table.any(
+    table.oneIn(
         "show_config_by_name",
-        (a, session) -> {
-          String name = (String) of(a[0]);
-          String value = session.services().setting(name);
-          if (value == null) {
-            throw new SqlError(
-                SqlState.UNDEFINED_OBJECT, "unrecognized configuration parameter \"" + name + "\"");
-          }
-          return session.services().shownSetting(name, value);
-        });
+        (String name, SessionContext session) -> setting(name, false, session));
+    table.twoIn("show_config_by_name_missing_ok", SessionFunctions::setting);
     table.any(
         "set_config_by_name",
         (a, session) -> {
@@ -149,13 +142,6 @@ final class SessionFunctions {
             throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "SET requires parameter name");
           }
           return session.services().set(name, (String) a[1], Boolean.TRUE.equals(a[2]));
-        });
-    table.any(
-        "show_config_by_name_missing_ok",
-        (a, session) -> {
-          String name = (String) of(a[0]);
-          String value = session.services().setting(name);
-          return value == null ? null : session.services().shownSetting(name, value);
         });
     table.any(
         "format_type",
@@ -171,6 +157,15 @@ final class SessionFunctions {
           @Nullable String name = session.services().typeName(oid, modifier);
           return name != null ? name : oid == 0 ? "-" : "???";
         });
+  }
+
+  private static @Nullable String setting(String name, Boolean missingOk, SessionContext session) {
+    String value = session.services().setting(name);
+    if (value == null && !missingOk) {
+      throw new SqlError(
+          SqlState.UNDEFINED_OBJECT, "unrecognized configuration parameter \"" + name + "\"");
+    }
+    return value == null ? null : session.services().shownSetting(name, value);
   }
 
   private static String seed(Double seed, SessionContext session) {
