@@ -393,6 +393,14 @@ public interface SessionServices {
     throw SqlError.unsupported("a user's function outside of a session");
   }
 
+  /// Returns whether a user-defined cast that was chosen at run time applies. None does where
+  /// user-defined functions cannot run, as in change feeds.
+  ///
+  /// @throws SqlError 42501 if the running function must not use it
+  default boolean appliesCast(int cast, SessionContext session) {
+    return false;
+  }
+
   /// Runs the body of a function that is {@linkplain #call called}.
   default @Nullable Object run(
       Routine routine, @Nullable Object[] arguments, @Nullable TriggerContext triggerContext) {

@@ -47,7 +47,10 @@ public final class JsonBuild {
           appendScalar(json, Types.JSONB, pairs, session);
       case SqlArray array -> appendArray(json, array, lines, session);
       case Row row -> appendRow(json, row, lines, session);
-      default -> appendScalar(json, type, value, session);
+      default -> {
+        String cast = JsonCasts.apply(type, value, session);
+        appendScalar(json, cast == null ? type : Types.JSON, cast == null ? value : cast, session);
+      }
     }
   }
 
@@ -149,10 +152,12 @@ public final class JsonBuild {
         yield new Json.Members(members);
       }
       default -> {
-        String text = text(type, value, session);
-        if (type.equals(Types.JSON)) {
-          yield JsonText.read(text);
+        String json =
+            type.equals(Types.JSON) ? (String) value : JsonCasts.apply(type, value, session);
+        if (json != null) {
+          yield JsonText.read(json);
         }
+        String text = text(type, value, session);
         yield isNumber(type, text) ? new Json.Numeral(NumericText.read(text)) : new Json.Text(text);
       }
     };
@@ -184,7 +189,11 @@ public final class JsonBuild {
     if (value == null) {
       throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "field name must not be null");
     }
-    if (isStructured(type) || type.equals(Types.JSON) || type.equals(Types.JSONB)) {
+    if (isStructured(type)
+        || type.equals(Types.JSON)
+        || type.equals(Types.JSONB)
+        || type.equals(Types.HSTORE)
+        || JsonCasts.function(type, session) != null) {
       throw new SqlError(
           SqlState.INVALID_PARAMETER_VALUE,
           "key value must be scalar, not array, composite, or json");

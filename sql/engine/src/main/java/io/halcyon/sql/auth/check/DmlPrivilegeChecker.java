@@ -28,7 +28,6 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.AuditAndQuotaHook;
-import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
@@ -537,7 +536,7 @@ public final class DmlPrivilegeChecker implements Catalog {
       if (catalog.snapshot().find(needed) instanceof FunctionDescriptor function) {
         recordCall(function);
         if (object instanceof CastDescriptor cast && !at.stored()) {
-          requireTrusted(cast, function);
+          CastTrust.require(cast.id(), catalog.snapshot(), session);
         }
       }
     }
@@ -546,26 +545,6 @@ public final class DmlPrivilegeChecker implements Catalog {
       if (object instanceof OperatorDescriptor operator) {
         chosenOperators.computeIfAbsent(at.offset(), _ -> new ArrayList<>()).add(operator);
       }
-    }
-  }
-
-  /// The caller of a polymorphic or trigger function chooses the types of its values, and could
-  /// have its own cast run with the privileges of a `SECURITY DEFINER` function.
-  private void requireTrusted(CastDescriptor cast, FunctionDescriptor conversion) {
-    CatalogSnapshot snapshot = catalog.snapshot();
-    FunctionDescriptor running = session.services().runningFunction();
-    if (running != null
-        && SecurityContext.of(session).reason() == SecurityContext.Reason.DEFINER
-        && snapshot.routines().of(running.id()).takesAnyType()
-        && !privilegeChecker.trusts(snapshot.owner(conversion.id()))) {
-      throw new SqlError(
-              SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for " + cast.described(snapshot))
-          .withDetail(
-              "Function %s takes values of any type, and runs with the privileges of \"%s\"."
-                  .formatted(running.name(), session.user()))
-          .withHint(
-              "Call the function %s by name, or give it to that role or to a superuser."
-                  .formatted(conversion.name()));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.session;
 
+import io.halcyon.sql.auth.check.CastTrust;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.bound.RelationDescriptor;
@@ -211,6 +212,12 @@ abstract class CatalogServices implements DeparsingServices {
     // A table's column numbers have gaps where columns were dropped.
     return found.isAssignable(
         catalog.find((int) oid) instanceof ViewDescriptor || column < 1 ? column - 1 : 0);
+  }
+
+  @Override
+  public boolean appliesCast(int cast, SessionContext session) {
+    CastTrust.require(cast, Objects.requireNonNull(lastCatalogView()).snapshot(), session);
+    return true;
   }
 
   @Override

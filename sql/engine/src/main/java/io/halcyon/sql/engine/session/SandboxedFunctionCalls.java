@@ -58,6 +58,11 @@ final class SandboxedFunctionCalls implements SessionServices {
   }
 
   @Override
+  public boolean appliesCast(int cast, SessionContext session) {
+    return true;
+  }
+
+  @Override
   public @Nullable Object call(
       int function,
       List<SqlType> types,

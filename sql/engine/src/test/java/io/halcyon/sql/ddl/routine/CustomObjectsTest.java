@@ -6,13 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.SavedCatalog;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.kernel.JsonBuild;
 import io.halcyon.sql.restore.TableRestore;
 import io.halcyon.sql.table.ChangefeedRowDecoder;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -85,6 +91,59 @@ class CustomObjectsTest {
     assertThat(sql.sqlState("select logged('low'::mood)")).isEqualTo("42501");
     assertThat(sql.sqlState("insert into t values ('low')")).isEqualTo("42501");
     assertThat(sql.run("select logged(1)")).containsExactly("1");
+  }
+
+  @Test
+  void aSecurityDefinerFunctionDoesNotRunACallersCastThroughToJson() {
+    sql.run(
+        """
+        create role plain; grant create on schema public to plain;
+        create function logged(anyelement) returns jsonb language sql security definer
+          as 'select to_jsonb($1)';
+        create function audit() returns trigger language plpgsql security definer
+          as 'begin perform row_to_json(new); return new; end';
+        set role plain;
+        create type mood as enum ('low');
+        create function who(mood) returns json language sql as 'select to_json(current_user)';
+        create cast (mood as json) with function who(mood);
+        create table t (m mood);
+        create trigger a before insert on t for each row execute function audit()
+        """);
+    assertThat(sql.run("select to_jsonb('low'::mood)")).containsExactly("\"plain\"");
+    assertThat(sql.sqlState("select logged(array['low'::mood])")).isEqualTo("42501");
+    assertThat(sql.sqlState("insert into t values ('low')")).isEqualTo("42501");
+  }
+
+  @Test
+  void anIndexPinsTheCastThatToJsonWouldUse() {
+    sql.run(
+        """
+        create type mood as enum ('low'); create table t (m mood);
+        create function shown(mood) returns text language sql immutable as 'select to_json($1)::text';
+        create function zero(mood) returns json language sql immutable as $$ select '0'::json $$;
+        create index on t (shown(m))
+        """);
+    assertThat(sql.sqlState("create cast (mood as json) with function zero(mood)"))
+        .isEqualTo("2BP01");
+  }
+
+  @Test
+  void changeFeedsDoNotRunCastsToJson() {
+    sql.run(
+        """
+        create type mood as enum ('low');
+        create function zero(mood) returns json language sql as $$ select '0'::json $$;
+        create cast (mood as json) with function zero(mood)
+        """);
+    assertThat(sql.run("select to_json('low'::mood)")).containsExactly("0");
+    CatalogSnapshot catalog =
+        Objects.requireNonNull(sql.session().context().services().lastCatalogView()).snapshot();
+    SessionContext feed = SessionContext.forTextsOf(catalog);
+    SqlType mood =
+        catalog.type(Integer.parseInt(sql.run("select 'mood'::regtype::oid").getFirst()));
+    StringBuilder json = new StringBuilder();
+    JsonBuild.append(json, mood, TextFormats.read(mood, -1, "low", feed), feed);
+    assertThat(json).hasToString("\"low\"");
   }
 
   @Test
