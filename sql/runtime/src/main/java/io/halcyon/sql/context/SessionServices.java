@@ -422,6 +422,11 @@ public interface SessionServices {
     return 0;
   }
 
+  /// Returns the name of the schema that holds an extension's objects.
+  default String extensionSchema(Extension extension) {
+    return "pg_catalog";
+  }
+
   /// Returns the catalog as the last statement saw it; null if there is none.
   default @Nullable CatalogView lastCatalogView() {
     return null;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.CustomResolver;
@@ -16,6 +17,7 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.SupportFunctions;
 import io.halcyon.sql.lexer.Keyword;
 import io.halcyon.sql.lexer.Keywords;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.text.CheckedNames;
 import io.halcyon.sql.text.scalar.AclText;
 import io.halcyon.sql.text.scalar.Encoding;
@@ -252,7 +254,9 @@ final class CatalogFunctions {
   /// Returns null instead of failing where there is no such object.
   private static @Nullable Object orNull(SqlType type, String name, SessionContext session) {
     try {
-      return CheckedNames.read(type, -1, name, session);
+      Long oid = (Long) CheckedNames.read(type, -1, name, session);
+      Extension extension = extensionOf(type, oid, session);
+      return extension != null && CheckedNames.isOutside(extension, name, session) ? null : oid;
     } catch (SqlError e) {
       boolean denied = e.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE);
       if ((e.sqlState().startsWith("42") && !denied)
@@ -261,6 +265,20 @@ final class CatalogFunctions {
       }
       throw e;
     }
+  }
+
+  /// Returns the extension of a type or a view; null for any other object.
+  private static @Nullable Extension extensionOf(SqlType alias, long oid, SessionContext session) {
+    if (alias.equals(Types.REGCLASS)) {
+      String name = session.services().relationName(oid);
+      return oid < CatalogSnapshot.FIRST_USER_ID
+              && name != null
+              && Extension.hasView(QuotedName.parts(name).getLast())
+          ? Extension.PG_STAT_STATEMENTS
+          : null;
+    }
+    SqlType type = alias.equals(Types.REGTYPE) ? Types.findDeclared((int) oid) : null;
+    return type != null && Extension.has(type) ? Extension.of(type) : null;
   }
 
   private static int encoding(String name) {

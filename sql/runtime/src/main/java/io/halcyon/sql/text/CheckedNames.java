@@ -2,6 +2,7 @@ package io.halcyon.sql.text;
 
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.type.SqlType;
 import java.util.Set;
@@ -31,5 +32,15 @@ public final class CheckedNames {
       }
     }
     return TextFormats.read(type, modifier, text, session);
+  }
+
+  /// Returns whether a name is qualified with another schema than that of an extension. SQL finds
+  /// an extension's objects in every schema, but a test for their existence must not.
+  public static boolean isOutside(Extension extension, String text, SessionContext session) {
+    Matcher qualified = QUALIFIED.matcher(text);
+    return qualified.lookingAt()
+        && !QuotedName.parts(qualified.group(1))
+            .getFirst()
+            .equals(session.services().extensionSchema(extension));
   }
 }

@@ -1,8 +1,6 @@
 package io.halcyon.sql.text;
 
-import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CustomObject;
-import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.RoutineText;
 import io.halcyon.sql.context.SessionContext;
@@ -16,18 +14,12 @@ import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.text.scalar.IntegerText;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The text format of the OID alias types, such as `regclass` and `regtype`. Stateless.
 final class ObjectNames {
-
-  private static final Pattern SIGNATURE = Pattern.compile("(?s)([^(]*+)\\((.*)\\)\\s*");
 
   private ObjectNames() {}
 
@@ -55,8 +47,8 @@ final class ObjectNames {
                   .require(
                       Objects.requireNonNull(SearchObjects.kindOf(type)), QuotedName.parts(text))
                   .id();
-      case "regproc" -> function(text, session);
-      case "regprocedure" -> procedure(text, session);
+      case "regproc" -> FunctionNames.byName(text, session);
+      case "regprocedure" -> FunctionNames.bySignature(text, session);
       case "regoper" -> OperatorNames.bySymbol(text, session);
       case "regoperator" -> OperatorNames.bySignature(text, session);
       default -> throw SqlError.unsupported("a name of type " + type);
@@ -82,68 +74,6 @@ final class ObjectNames {
       }
     }
     return session.services().type(name);
-  }
-
-  /// Returns the OID of the only function of a name.
-  private static Long function(String text, SessionContext session) {
-    String name = text.startsWith("pg_catalog.") ? text.substring(11) : text;
-
-    List<Integer> found = own(text, session).stream().map(FunctionDescriptor::id).toList();
-    found =
-        found.isEmpty()
-            ? withoutDescriptor(text, name, session).stream().map(Function::id).toList()
-            : found;
-    if (found.size() == 1) {
-      return (long) found.getFirst();
-    }
-    throw found.isEmpty()
-        ? new SqlError(SqlState.UNDEFINED_FUNCTION, "function \"" + text + "\" does not exist")
-        : new SqlError(
-            SqlState.AMBIGUOUS_FUNCTION, "more than one function named \"" + text + "\"");
-  }
-
-  private static List<FunctionDescriptor> own(String name, SessionContext session) {
-    CatalogView seen = session.services().lastCatalogView();
-    return seen == null ? List.of() : seen.visibleUserFunctions(QuotedName.parts(name.strip()));
-  }
-
-  /// Returns the constructors of the user-defined range type that is `written`, or else the
-  /// built-in functions called `name`.
-  private static List<Function> withoutDescriptor(
-      String written, String name, SessionContext session) {
-    CatalogView seen = session.services().lastCatalogView();
-    List<Function> constructors =
-        seen == null ? List.of() : seen.rangeConstructors(QuotedName.parts(written.strip()));
-    return constructors.isEmpty() ? SupportFunctions.orCallable(name) : constructors;
-  }
-
-  /// Resolves `name(types)` to the OID of a function.
-  private static Long procedure(String text, SessionContext session) {
-    Matcher parts = SIGNATURE.matcher(text);
-    if (!parts.matches()) {
-      String missing = text.contains("(") ? "right" : "left";
-      throw new SqlError(
-          SqlState.INVALID_TEXT_REPRESENTATION, "expected a %s parenthesis".formatted(missing));
-    }
-    List<Long> arguments = new ArrayList<>();
-    if (!parts.group(2).isBlank()) {
-      for (String argument : parts.group(2).split(",", -1)) {
-        arguments.add(read(Types.REGTYPE, argument.strip(), session));
-      }
-    }
-    String name = QuotedName.parts(parts.group(1).strip()).getLast();
-
-    for (FunctionDescriptor function : own(parts.group(1), session)) {
-      if (function.argumentTypes().stream().map(Integer::longValue).toList().equals(arguments)) {
-        return (long) function.id();
-      }
-    }
-    for (Function function : withoutDescriptor(parts.group(1), name, session)) {
-      if (function.arguments().stream().map(type -> (long) type.oid()).toList().equals(arguments)) {
-        return (long) function.id();
-      }
-    }
-    return found(null, SqlState.UNDEFINED_FUNCTION, "function", text);
   }
 
   private static @Nullable String signature(long oid, SessionContext session) {

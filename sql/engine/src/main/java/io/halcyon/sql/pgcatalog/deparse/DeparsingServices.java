@@ -26,6 +26,14 @@ public interface DeparsingServices extends SessionServices {
   }
 
   @Override
+  default String extensionSchema(Extension extension) {
+    CatalogView seen = lastCatalogView();
+    return seen == null
+        ? SessionServices.super.extensionSchema(extension)
+        : InstalledExtensions.of(seen.snapshot()).schemaOf(extension);
+  }
+
+  @Override
   default String shownSetting(String name, String value) {
     return SettingValues.formatForShow(name, value);
   }
