@@ -49,7 +49,7 @@ public final class PathEvaluation {
 
   /// Adds the items that a path selects to `found`.
   ///
-  /// @param variables null for `@?` and `@@`, where every variable is a JSON null
+  /// @param variables null for `@?` and `@@`, which have none
   /// @param silent whether the caller will suppress data errors
   /// @throws SqlError if evaluation fails; the items before the error have been added
   public static void collect(
@@ -172,9 +172,7 @@ public final class PathEvaluation {
   }
 
   private Json variable(String name) {
-    if (variables == null) {
-      return new Json.Null();
-    }
+
     @Nullable Json value =
         variables instanceof Json.Members(var members) ? members.get(name) : null;
     if (value != null) {
