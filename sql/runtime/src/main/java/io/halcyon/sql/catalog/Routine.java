@@ -49,7 +49,11 @@ public record Routine(
     }
     List<OutputColumn> columns = Lists.map(results, each -> resolved(each, given));
     SqlType first = columns.getFirst().type();
-    boolean row = !returnsRow && !descriptor.givesParameters() && first.isComposite();
+    boolean row =
+        !returnsRow
+            && !descriptor.givesParameters()
+            && first.isComposite()
+            && first.domain() == null;
     return new Routine(
         descriptor,
         signature,

@@ -210,11 +210,13 @@ public final class Routines {
               outputs.add(new OutputColumn(column.name(), column.type(), column.modifier())));
     }
     SqlType result = resultOf(function);
+    // A domain's constraints apply to the whole row, which is therefore returned as one value.
+    boolean whole = outputs.isEmpty() && result.domain() != null;
     if (outputs.isEmpty()) {
       outputs.addAll(OutputColumn.fieldsOf(result));
     }
     List<OutputColumn> results =
-        outputs.isEmpty() ? List.of(column(function.name(), function.result())) : outputs;
+        outputs.isEmpty() || whole ? List.of(column(function.name(), function.result())) : outputs;
     Function signature =
         new Function(
             function.id(),
@@ -241,7 +243,7 @@ public final class Routines {
         signature,
         List.copyOf(parameters),
         List.copyOf(results),
-        results.size() > 1 || (result.isComposite() && !function.givesParameters()),
+        results.size() > 1 || (result.isComposite() && !whole && !function.givesParameters()),
         reach(function),
         function.definer() ? catalog.owner(function.id()).name() : null);
   }

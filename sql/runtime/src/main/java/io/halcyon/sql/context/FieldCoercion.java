@@ -23,6 +23,11 @@ public interface FieldCoercion {
   /// Applies the length or precision of a field, and checks its domain.
   @Nullable Object toField(TypeDetails.Field field, @Nullable Object value, SessionContext session);
 
+  /// Checks a value against the domain of its type, if there is one.
+  default void requireDomain(SqlType type, @Nullable Object value, SessionContext session) {
+    var _ = toField(new TypeDetails.Field("", type), value, session);
+  }
+
   /// Converts the fields of a row to those of a type. Returns the row unchanged if they cannot be
   /// converted.
   Row toRowType(Row row, SqlType type, SessionContext session);

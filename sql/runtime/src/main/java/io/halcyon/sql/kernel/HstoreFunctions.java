@@ -177,7 +177,9 @@ final class HstoreFunctions {
       }
       values[i] = FieldCoercion.get().toField(field, values[i], session);
     }
-    return new Row(row.names(), row.types(), values);
+    Row populated = new Row(row.names(), row.types(), values);
+    FieldCoercion.get().requireDomain(type, populated, session);
+    return populated;
   }
 
   /// @param a the hstore, the new value, and the subscripts

@@ -47,7 +47,7 @@ final class JsonRecordFunctions {
       Document document = document(arguments, session);
       return document == null
           ? base
-          : document.row(type, JsonFunctions.parse(document.text()), base);
+          : checked(document.row(type, JsonFunctions.parse(document.text()), base), session);
     }
 
     Iterable<Row> all(@Nullable Object[] arguments, SessionContext session) {
@@ -68,7 +68,14 @@ final class JsonRecordFunctions {
             "argument of %s must be an array of objects".formatted(name));
       }
       return () ->
-          array.members().stream().map(each -> document.row(type, each.value(), base)).iterator();
+          array.members().stream()
+              .map(each -> checked(document.row(type, each.value(), base), session))
+              .iterator();
+    }
+
+    private Row checked(Row row, SessionContext session) {
+      FieldCoercion.get().requireDomain(result, row, session);
+      return row;
     }
 
     private @Nullable Document document(@Nullable Object[] arguments, SessionContext session) {

@@ -251,7 +251,7 @@ public final class CreateAggregateExecutor {
             CreateFunctionExecutor.isBuiltIn(name),
             definition);
     if (old != null) {
-      FunctionChecks.requireCompatibleSignature(old, created);
+      new FunctionChecks(editor).requireCompatibleSignature(old, created);
     }
     new FunctionEditor(editor).put(created);
   }

@@ -62,7 +62,7 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
     FunctionDescriptor created = buildDescriptor(old, place, parameters);
     new FunctionChecks(editor).check(created);
     if (old != null) {
-      FunctionChecks.requireCompatibleSignature(old, created);
+      new FunctionChecks(editor).requireCompatibleSignature(old, created);
     } else if (isBuiltIn(name) && !created.overloads()) {
       editor.notice(
           "until the upgrade is finalized, \"%s\" in a function's body means the built-in one: call this one as %s"
@@ -289,6 +289,7 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
     }
     SqlType type = new TypeBinder(editor.view()).bind(returns).type();
     boolean special = (type.equals(Types.VOID) || type.equals(Types.TRIGGER)) && !returns.setOf();
-    return new Result(special || type.isComposite() ? type.oid() : outputTypeOid(type(returns)), 0);
+    return new Result(
+        special || type.isComposite() ? type.declaredOid() : outputTypeOid(type(returns)), 0);
   }
 }

@@ -115,7 +115,7 @@ record FunctionChecks(CatalogEditor editor) {
   }
 
   /// Requires a replacement to keep the signature on which existing callers rely.
-  static void requireCompatibleSignature(FunctionDescriptor old, FunctionDescriptor made) {
+  void requireCompatibleSignature(FunctionDescriptor old, FunctionDescriptor made) {
     if (!old.kind().equals(made.kind())) {
       throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "cannot change routine kind")
           .withDetail(
@@ -124,7 +124,11 @@ record FunctionChecks(CatalogEditor editor) {
                       old.name(),
                       old.aggregate() == null ? "a " + old.kind() : "an aggregate function"));
     }
-    if (old.result() != made.result()
+    // Releases up to 0.3.0 stored a domain over a composite type as that type.
+    SqlType result = editor.snapshot().type(made.result());
+    boolean sameResult =
+        old.result() == made.result() || (result.isComposite() && old.result() == result.oid());
+    if (!sameResult
         || old.rowsOf() != made.rowsOf()
         || old.returnsSet() != made.returnsSet()
         || (old.result() == Types.RECORD.oid() && !outputs(old).equals(outputs(made)))) {

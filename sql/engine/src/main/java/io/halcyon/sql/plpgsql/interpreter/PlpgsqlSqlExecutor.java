@@ -331,7 +331,7 @@ public final class PlpgsqlSqlExecutor {
         targets.stream().map(variables::target).toList();
     if (destinations.size() == 1
         && destinations.getFirst() instanceof Variables.Composite composite) {
-      assignRow(variables.fieldsFor(composite, Types.RECORD, columns), columns, rows, row);
+      assignRow(composite, Types.RECORD, columns, rows, row);
       return;
     }
     if (rows != null) {
@@ -391,6 +391,7 @@ public final class PlpgsqlSqlExecutor {
           SqlState.DATATYPE_MISMATCH, "cannot assign non-composite value to a record variable");
     }
     if (!(value instanceof Row row)) {
+      target.requireAccepts(null, session::context);
       variables.setNull(target);
       return;
     }
@@ -399,12 +400,17 @@ public final class PlpgsqlSqlExecutor {
       columns.add(new OutputColumn(row.names().get(i), row.types().get(i), -1));
     }
     Batch one = Batches.of(List.<@Nullable Object[]>of(row.values()), columns);
-    assignRow(variables.fieldsFor(target, type, columns), columns, one, 0);
+    assignRow(target, type, columns, one, 0);
   }
 
   /// Converts all values first, so that a failure leaves the whole row variable as it was.
   private void assignRow(
-      List<Variables.Single> fields, List<OutputColumn> columns, @Nullable Batch rows, int row) {
+      Variables.Composite target,
+      SqlType type,
+      List<OutputColumn> columns,
+      @Nullable Batch rows,
+      int row) {
+    List<Variables.Single> fields = variables.fieldsFor(target, type, columns);
     if (rows != null) {
       new PlpgsqlChecks(this).requireWidth(columns.size(), fields.size());
     }
@@ -413,6 +419,7 @@ public final class PlpgsqlSqlExecutor {
       OutputColumn field = fields.get(i).column;
       values[i] = converted(cell(columns, rows, row, i), field.type(), field.modifier());
     }
+    target.requireAccepts(values, session::context);
     for (int i = 0; i < values.length; i++) {
       variables.set(fields.get(i), values[i]);
     }
@@ -431,7 +438,9 @@ public final class PlpgsqlSqlExecutor {
           "null value cannot be assigned to variable \"%s\" declared NOT NULL"
               .formatted(column.name()));
     }
-    variables.set(target, converted(value, column.type(), column.modifier()));
+    Object next = converted(value, column.type(), column.modifier());
+    target.requireRowAccepts(next, session::context);
+    variables.set(target, next);
   }
 
   /// Converts by an assignment cast, or else through text (PostgreSQL manual, 43.5.1).

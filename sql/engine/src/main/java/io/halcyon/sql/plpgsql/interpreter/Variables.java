@@ -4,6 +4,8 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.context.FieldCoercion;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
@@ -78,6 +80,18 @@ public final class Variables {
     TypedValue typed() {
       return new TypedValue(column.type(), value);
     }
+
+    /// Requires that the row of which this is a field, if any, would satisfy its domain with a new
+    /// value.
+    void requireRowAccepts(@Nullable Object next, Supplier<SessionContext> session) {
+      if (owner != null && owner.hasDomain()) {
+        owner.requireAccepts(
+            Objects.requireNonNull(owner.fields).stream()
+                .map(field -> field == this ? next : field.value)
+                .toArray(),
+            session);
+      }
+    }
   }
 
   /// A row or record variable.
@@ -125,6 +139,20 @@ public final class Variables {
           Objects.requireNonNull(fields).stream()
               .map(field -> new TypeDetails.Field(field.column.name(), field.column.type()))
               .toList());
+    }
+
+    private boolean hasDomain() {
+      return fixed && named.domain() != null;
+    }
+
+    /// Requires that new fields would satisfy the variable's domain, if it has one.
+    ///
+    /// @param values null for a NULL row
+    void requireAccepts(@Nullable Object @Nullable [] values, Supplier<SessionContext> session) {
+      if (hasDomain()) {
+        FieldCoercion.get()
+            .requireDomain(named, values == null ? null : Row.of(named, values), session.get());
+      }
     }
 
     /// Returns whether its fields are fixed and are exactly the given columns.
@@ -398,7 +426,7 @@ public final class Variables {
   List<Single> fieldsFor(Composite variable, SqlType type, List<OutputColumn> columns) {
     if (!variable.fixed) {
       clear(variable);
-      variable.named = type.isComposite() ? type : Types.RECORD;
+      variable.named = type.isComposite() ? type.declaredAs(null) : Types.RECORD;
       variable.shape(columns);
     }
     return Objects.requireNonNull(variable.fields);
