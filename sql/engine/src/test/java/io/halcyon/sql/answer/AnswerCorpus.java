@@ -90,6 +90,8 @@ public final class AnswerCorpus {
           "search-and-cycle",
           "volatile",
           "overloads",
+          "calls",
+          "hidden-rows",
           "edges",
           "dependants",
           "prepared",

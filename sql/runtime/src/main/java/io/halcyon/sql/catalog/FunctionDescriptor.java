@@ -45,6 +45,10 @@ public record FunctionDescriptor(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean overloads,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable AggregateDefinition aggregate)
     implements Descriptor {
+  /// The comment that marks the text of a `RETURN` or `BEGIN ATOMIC` body whose parameters can have
+  /// collations. Unlike a field, it is kept by dumps and can be read by all releases.
+  public static final String STANDARD_BODY = "/* SQL-standard body */ ";
+
   /// The language of a body.
   public enum Language {
     SQL,
@@ -120,6 +124,12 @@ public record FunctionDescriptor(
   /// Returns the input types, which distinguish overloads.
   public List<Integer> argumentTypes() {
     return parameters.stream().filter(each -> each.mode().takes()).map(Parameter::type).toList();
+  }
+
+  /// Returns whether its parameters take the collation of each call, instead of those of their
+  /// types.
+  boolean takesCollation() {
+    return !body.startsWith(STANDARD_BODY);
   }
 
   /// Returns whether it has output parameters.

@@ -44,7 +44,7 @@ public record Routine(
 
   public Routine taking(List<SqlType> given) {
     if (!Lists.any(signature.arguments(), Polymorphism::isPolymorphic)
-        && !Lists.any(given, each -> each.collation() != null)) {
+        && !(descriptor.takesCollation() && Lists.any(given, each -> each.collation() != null))) {
       return this;
     }
     List<OutputColumn> columns = Lists.map(results, each -> resolved(each, given));

@@ -13,16 +13,19 @@ import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Language;
 import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
+import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.error.SqlError;
@@ -37,6 +40,7 @@ import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +84,8 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
       @Nullable FunctionDescriptor old, SchemaDescriptor place, List<Parameter> parameters) {
     FunctionAttributes attributes =
         new FunctionAttributes(editor, create.attributes(), null, create.procedure());
-    String body = body(attributes);
+    String body =
+        create.body() == null ? body(attributes) : marked(body(attributes), parameters, old);
     FunctionBodySummary summary = FunctionBodySummary.of(body);
     Result result = result(parameters);
     TypeName returns = create.returns();
@@ -144,6 +149,25 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
                       : Printer.print(each))
               .collect(Collectors.joining(";\n"));
     };
+  }
+
+  /// Marks a SQL-standard body if collations matter to it. An unchanged function of an earlier
+  /// release keeps its behavior while a table stores its results.
+  private String marked(String body, List<Parameter> parameters, @Nullable FunctionDescriptor old) {
+    CatalogSnapshot catalog = editor.snapshot();
+    List<SqlType> types = Lists.map(parameters, each -> catalog.type(each.type()));
+
+    boolean kept =
+        old != null
+            && old.body().equals(body)
+            && Lists.any(
+                catalog.ofKind(TableDescriptor.class),
+                table -> new PinnedFunctions(catalog).of(table, Set.of()).contains(old));
+    return kept
+            || !Lists.any(types, SqlType::collatable)
+            || Lists.any(types, Polymorphism::isPolymorphic)
+        ? body
+        : FunctionDescriptor.STANDARD_BODY + body;
   }
 
   List<Parameter> parameters() {
