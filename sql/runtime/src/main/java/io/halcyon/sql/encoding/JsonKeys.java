@@ -33,11 +33,15 @@ final class JsonKeys {
       case Json.Bool(boolean truth) -> kind("3", key).append(Scalar.BOOL, truth, ORDER);
       case Json.Array(var elements) -> {
         kind("4", key).appendInt4(elements.size(), ORDER);
-        elements.forEach(element -> append(element, key));
+        for (Json element : elements) {
+          append(element, key);
+        }
       }
       case Json.Members(var members) -> {
         kind("5", key).appendInt4(members.size(), ORDER);
-        members.forEach((name, member) -> append(member, key.append(Scalar.TEXT, name, ORDER)));
+        for (var member : members.entrySet()) {
+          append(member.getValue(), key.append(Scalar.TEXT, member.getKey(), ORDER));
+        }
       }
     }
   }

@@ -209,10 +209,16 @@ public final class Terms {
 
   private void addBelow(long path, Json json) {
     switch (json) {
-      case Json.Members(var members) ->
-          members.forEach(
-              (key, value) -> addBelow(step(path, 'k').putString(key).getAsLong(), value));
-      case Json.Array(var elements) -> elements.forEach(element -> addBelow(path, element));
+      case Json.Members(var members) -> {
+        for (var member : members.entrySet()) {
+          addBelow(step(path, 'k').putString(member.getKey()).getAsLong(), member.getValue());
+        }
+      }
+      case Json.Array(var elements) -> {
+        for (Json element : elements) {
+          addBelow(path, element);
+        }
+      }
       case Json.Text(String text) -> add(step(path, 's').putString(text).getAsLong());
       case Json.Numeral(Numeric number) ->
           add(step(path, 'n').putDouble(nearest(number)).getAsLong());

@@ -5,7 +5,6 @@ import io.halcyon.sql.value.Numeric;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -55,32 +54,46 @@ final class ObjectIds {
   }
 
   private Json placed(Json item) {
-    switch (item) {
-      case Json.Array(var elements) -> {
-        offset = aligned() + WORD_BYTES * (1L + elements.size());
-        List<Json> copy = new ArrayList<>(elements.size());
-        elements.forEach(element -> copy.add(placed(element)));
-        return new Json.Array(copy);
+    if (item instanceof Json.Array array) {
+      offset = aligned() + WORD_BYTES * (1L + array.elements().size());
+      Json[] elements = array.elements().toArray(Json[]::new);
+      for (int i = 0; i < elements.length; i++) {
+        elements[i] = placed(elements[i]);
       }
-      case Json.Members(var members) -> {
-        return placedObject(members);
-      }
-      case Json.Text(String text) -> offset += bytes(text);
-      case Json.Numeral(Numeric number) -> offset = aligned() + bytes(number.decimal());
-      case Json.Bool _, Json.Null _ -> {}
+      return new Json.Array(List.of(elements));
     }
+    if (item instanceof Json.Members object) {
+      long id = placeKeys(object);
+      SortedMap<String, Json> values = new TreeMap<>(object.members());
+      for (var member : values.entrySet()) {
+        member.setValue(placed(member.getValue()));
+      }
+      return identified(values, id);
+    }
+    placeScalar(item);
     return item;
   }
 
-  private Json placedObject(SortedMap<String, Json> members) {
+  /// Returns the id of an object.
+  private long placeKeys(Json.Members object) {
     long id = aligned();
-    offset = id + WORD_BYTES * (1 + 2L * members.size());
-    members.keySet().forEach(key -> offset += bytes(key));
-    SortedMap<String, Json> values = new TreeMap<>(Json.KEY_ORDER);
-    members.forEach((key, value) -> values.put(key, placed(value)));
-    Json copy = new Json.Members(values);
-    documents.element().put(copy, id);
-    return copy;
+    offset = id + WORD_BYTES * (1 + 2L * object.members().size());
+    object.members().keySet().forEach(key -> offset += bytes(key));
+    return id;
+  }
+
+  private Json identified(SortedMap<String, Json> members, long id) {
+    Json object = new Json.Members(members);
+    documents.element().put(object, id);
+    return object;
+  }
+
+  private void placeScalar(Json item) {
+    if (item instanceof Json.Text(String text)) {
+      offset += bytes(text);
+    } else if (item instanceof Json.Numeral(Numeric number)) {
+      offset = aligned() + bytes(number.decimal());
+    }
   }
 
   private long aligned() {

@@ -258,9 +258,14 @@ public final class PathEvaluation {
             mayFail ? unlessFailed(() -> sink.take(item)) : (Boolean) sink.take(item))) {
       return false;
     }
-    return children == null
-        || level == bounds.to()
-        || all(children, child -> descend(child, level + 1, bounds, sink));
+    if (children != null && level != bounds.to()) {
+      for (Json child : children) {
+        if (!descend(child, level + 1, bounds, sink)) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   private boolean subscript(Json item, List<PathNode.Range> ranges, Json current, Sink sink) {

@@ -6,10 +6,14 @@ import io.halcyon.sql.numeric.Failures;
 import io.halcyon.sql.text.scalar.Spaces;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Navigates and modifies `jsonb` by a `text[]` path, as `#>` and `jsonb_set` do.
@@ -57,38 +61,57 @@ final class JsonPaths {
   }
 
   /// Returns a document with a change at the end of a path.
-  static Json change(Json json, SqlArray path, int level, Change change, Json value) {
-    if (level >= path.size()) {
-      return json;
+  static Json change(Json json, SqlArray path, Change change, Json value) {
+    // Each function puts a changed part back into the container that the path has passed.
+    Deque<UnaryOperator<Json>> containers = new ArrayDeque<>();
+    Json part = json;
+    for (int level = 0; level < path.size(); level++) {
+      if (!(path.elements()[level] instanceof String step)) {
+        throw new SqlError(
+            SqlState.NULL_VALUE_NOT_ALLOWED,
+            "path element at position " + (level + 1) + " is null");
+      }
+      boolean last = level == path.size() - 1;
+      @Nullable Json next = null;
+      if (part instanceof Json.Members(var members)) {
+        next = members.get(step);
+        containers.push(
+            changed -> inObject(members, step, last ? change : Change.REPLACE, changed));
+      } else if (part instanceof Json.Array(var elements)
+          && !(elements.isEmpty() && (change == Change.DELETE || change == Change.REPLACE))) {
+        int index = requireIndex(step, level);
+        next = Json.at(elements, index);
+        containers.push(
+            changed -> inArray(elements, index, last ? change : Change.REPLACE, changed));
+      } else {
+        return json;
+      }
+      if (next == null && !last) {
+        return json;
+      }
+      part = last ? value : Objects.requireNonNull(next);
     }
-    if (!(path.elements()[level] instanceof String step)) {
+    for (UnaryOperator<Json> container : containers) {
+      part = container.apply(part);
+    }
+    return part;
+  }
+
+  private static int requireIndex(String step, int level) {
+    @Nullable Integer index = index(step);
+    if (index == null) {
       throw new SqlError(
-          SqlState.NULL_VALUE_NOT_ALLOWED, "path element at position " + (level + 1) + " is null");
+          SqlState.INVALID_TEXT_REPRESENTATION,
+          "path element at position %d is not an integer: \"%s\"".formatted(level + 1, step));
     }
-    return switch (json) {
-      case Json.Members(var members) -> inObject(members, step, path, level, change, value);
-      case Json.Array(var elements) -> inArray(elements, step, path, level, change, value);
-      default -> json;
-    };
+    return index;
   }
 
   private static Json inObject(
-      SortedMap<String, Json> members,
-      String key,
-      SqlArray path,
-      int level,
-      Change change,
-      Json value) {
+      SortedMap<String, Json> members, String key, Change change, Json value) {
     SortedMap<String, Json> copy = new TreeMap<>(Json.KEY_ORDER);
     copy.putAll(members);
-    boolean last = level == path.size() - 1;
     @Nullable Json old = members.get(key);
-    if (!last) {
-      if (old != null) {
-        copy.put(key, change(old, path, level + 1, change, value));
-      }
-      return new Json.Members(copy);
-    }
     boolean inserts = change == Change.INSERT_BEFORE || change == Change.INSERT_AFTER;
     if (old != null) {
       if (inserts) {
@@ -106,26 +129,10 @@ final class JsonPaths {
     return new Json.Members(copy);
   }
 
-  private static Json inArray(
-      List<Json> elements, String step, SqlArray path, int level, Change change, Json value) {
-    if (elements.isEmpty() && (change == Change.DELETE || change == Change.REPLACE)) {
-      return new Json.Array(elements);
-    }
-    @Nullable Integer index = index(step);
-    if (index == null) {
-      throw new SqlError(
-          SqlState.INVALID_TEXT_REPRESENTATION,
-          "path element at position %d is not an integer: \"%s\"".formatted(level + 1, step));
-    }
+  private static Json inArray(List<Json> elements, int index, Change change, Json value) {
     List<Json> copy = new ArrayList<>(elements);
     int position = index < 0 ? elements.size() + index : index;
     boolean inside = position >= 0 && position < elements.size();
-    if (level < path.size() - 1) {
-      if (inside) {
-        copy.set(position, change(elements.get(position), path, level + 1, change, value));
-      }
-      return new Json.Array(copy);
-    }
     if (inside) {
       switch (change) {
         case REPLACE, SET -> copy.set(position, value);

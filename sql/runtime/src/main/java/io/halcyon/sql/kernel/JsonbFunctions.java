@@ -1,5 +1,6 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.numeric.Failures;
@@ -84,15 +85,20 @@ final class JsonbFunctions {
 
   private static Json stripped(Json json) {
     return switch (json) {
-      case Json.Array(var elements) ->
-          new Json.Array(elements.stream().map(JsonbFunctions::stripped).toList());
+      case Json.Array(var elements) -> {
+        List<Json> all = new ArrayList<>(elements.size());
+        for (Json element : elements) {
+          all.add(stripped(element));
+        }
+        yield new Json.Array(all);
+      }
       case Json.Members(var members) -> {
         SortedMap<String, Json> kept = new TreeMap<>(Json.KEY_ORDER);
-        members.forEach((key, value) -> {
-          if (!(value instanceof Json.Null)) {
-            kept.put(key, stripped(value));
+        for (Map.Entry<String, Json> member : members.entrySet()) {
+          if (!(member.getValue() instanceof Json.Null)) {
+            kept.put(member.getKey(), stripped(member.getValue()));
           }
-        });
+        }
         yield new Json.Members(kept);
       }
       default -> json;
@@ -100,8 +106,8 @@ final class JsonbFunctions {
   }
 
   private static void testing(KernelTable table) {
-    table.two("jsonb_contains", (Json a, Json b) -> contains(a, b, true));
-    table.two("jsonb_contained", (Json a, Json b) -> contains(b, a, true));
+    table.two("jsonb_contains", (Json a, Json b) -> contains(a, b));
+    table.two("jsonb_contained", (Json a, Json b) -> contains(b, a));
     table.two("jsonb_exists", (Json a, String key) -> exists(a, key));
     table.two(
         "jsonb_exists_any",
@@ -114,34 +120,47 @@ final class JsonbFunctions {
   }
 
   /// An array contains a bare scalar only at the top level.
-  private static boolean contains(Json whole, Json part, boolean top) {
-    if (whole instanceof Json.Members(var members) && part instanceof Json.Members(var wanted)) {
-      for (Map.Entry<String, Json> entry : wanted.entrySet()) {
-        @Nullable Json value = members.get(entry.getKey());
-        if (value == null || !contains(value, entry.getValue(), false)) {
+  private static boolean contains(Json whole, Json part) {
+    return (whole instanceof Json.Array(var elements) && isScalar(part))
+        ? elements.contains(part)
+        : containsNested(whole, part);
+  }
+
+  private static boolean isScalar(Json json) {
+    return !(json instanceof Json.Array || json instanceof Json.Members);
+  }
+
+  private static boolean containsNested(Json whole, Json part) {
+    if (whole instanceof Json.Members object && part instanceof Json.Members wanted) {
+      for (Map.Entry<String, Json> entry : wanted.members().entrySet()) {
+        @Nullable Json value = object.members().get(entry.getKey());
+        if (value == null || !containsNested(value, entry.getValue())) {
           return false;
         }
       }
       return true;
     }
-    if (whole instanceof Json.Array(var elements)) {
-      if (part instanceof Json.Array(var wanted)) {
-        return containsAll(elements, wanted);
+    if (whole instanceof Json.Array array && part instanceof Json.Array wanted) {
+      boolean found = containsScalars(array.elements(), wanted.elements());
+      for (int i = 0; found && i < wanted.elements().size(); i++) {
+        Json each = wanted.elements().get(i);
+        found = isScalar(each);
+        for (int j = 0; !found && j < array.elements().size(); j++) {
+          found = containsNested(array.elements().get(j), each);
+        }
       }
-      boolean scalar = !(part instanceof Json.Members);
-      return top && scalar && elements.stream().anyMatch(have -> contains(have, part, false));
+      return found;
     }
     return whole.equals(part);
   }
 
   /// Containment of a scalar is equality, so many scalars are looked up in a hash set.
-  private static boolean containsAll(List<Json> elements, List<Json> wanted) {
-    Collection<Json> equal = wanted.size() > UNHASHED_MAX ? new HashSet<>(elements) : elements;
-    return wanted.stream()
-        .allMatch(each ->
-            (each instanceof Json.Array || each instanceof Json.Members)
-                ? elements.stream().anyMatch(have -> contains(have, each, false))
-                : equal.contains(each));
+  private static boolean containsScalars(List<Json> elements, List<Json> wanted) {
+    Collection<Json> equal =
+        wanted.size() > UNHASHED_MAX
+            ? new HashSet<>(Lists.filter(elements, JsonbFunctions::isScalar))
+            : elements;
+    return wanted.stream().allMatch(each -> !isScalar(each) || equal.contains(each));
   }
 
   private static boolean exists(Json json, String key) {
@@ -233,11 +252,10 @@ final class JsonbFunctions {
     if (path.dimensions() > 1) {
       throw new SqlError(SqlState.ARRAY_SUBSCRIPT_ERROR, "wrong number of array subscripts");
     }
-    boolean container = json instanceof Json.Array || json instanceof Json.Members;
-    if (!container) {
+    if (isScalar(json)) {
       throw JsonFunctions.cannot(action);
     }
-    return JsonPaths.change(json, path, 0, change, value);
+    return JsonPaths.change(json, path, change, value);
   }
 
   private static Json concatenated(Json a, Json b) {

@@ -20,9 +20,10 @@ import io.halcyon.sql.value.TsQuery.Joint;
 import io.halcyon.sql.value.TsVector;
 import io.halcyon.sql.value.TsVector.Lexeme;
 import io.halcyon.sql.value.TsVector.Place;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -150,17 +151,16 @@ final class SearchFunctions {
   }
 
   private static List<String> strings(Json json) {
-    return switch (json) {
-      case Json.Text(String text) -> List.of(text);
-      case Json.Members(var members) -> strings(members.values());
-      case Json.Array(var elements) -> strings(elements);
-      case Json.Null _, Json.Bool _, Json.Numeral _ -> List.of();
-    };
-  }
-
-  private static List<String> strings(Collection<Json> parts) {
     List<String> all = new ArrayList<>();
-    parts.forEach(part -> all.addAll(strings(part)));
+    Deque<Json> left = new ArrayDeque<>(List.of(json));
+    while (!left.isEmpty()) {
+      switch (left.pop()) {
+        case Json.Text(String text) -> all.add(text);
+        case Json.Members(var members) -> members.reversed().values().forEach(left::push);
+        case Json.Array(var elements) -> elements.reversed().forEach(left::push);
+        case Json.Null _, Json.Bool _, Json.Numeral _ -> {}
+      }
+    }
     return all;
   }
 

@@ -1,6 +1,5 @@
 package io.halcyon.sql.value;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +8,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A value of type `jsonb`. Its order is PostgreSQL's: by kind, containers by size first.
+///
+/// A document may have 2,000 levels. A recursive traversal therefore uses one stack frame for each
+/// level: loops, but no streams, `forEach` or mutual recursion.
 public sealed interface Json extends Comparable<Json> {
   /// PostgreSQL's order of keys: by their bytes' number, then bytewise.
   Comparator<String> KEY_ORDER =
@@ -31,6 +33,29 @@ public sealed interface Json extends Comparable<Json> {
     public Array {
       elements = List.copyOf(elements);
     }
+
+    // The generated methods need too much stack for each level of a deep document.
+    @Override
+    public boolean equals(@Nullable Object other) {
+      if (!(other instanceof Array array) || elements.size() != array.elements.size()) {
+        return false;
+      }
+      for (int i = 0; i < elements.size(); i++) {
+        if (!elements.get(i).equals(array.elements.get(i))) {
+          return false;
+        }
+      }
+      return true;
+    }
+
+    @Override
+    public int hashCode() {
+      int hash = 1;
+      for (Json element : elements) {
+        hash = 31 * hash + element.hashCode();
+      }
+      return hash;
+    }
   }
 
   /// An object; the last of equal keys counts.
@@ -39,6 +64,28 @@ public sealed interface Json extends Comparable<Json> {
       SortedMap<String, Json> copy = new TreeMap<>(KEY_ORDER);
       copy.putAll(members);
       members = java.util.Collections.unmodifiableSortedMap(copy);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      if (!(other instanceof Members object) || members.size() != object.members.size()) {
+        return false;
+      }
+      for (Map.Entry<String, Json> member : members.entrySet()) {
+        if (!member.getValue().equals(object.members.get(member.getKey()))) {
+          return false;
+        }
+      }
+      return true;
+    }
+
+    @Override
+    public int hashCode() {
+      int hash = 0;
+      for (Map.Entry<String, Json> member : members.entrySet()) {
+        hash += member.getKey().hashCode() ^ member.getValue().hashCode();
+      }
+      return hash;
     }
   }
 
@@ -65,17 +112,15 @@ public sealed interface Json extends Comparable<Json> {
 
   @Override
   default int compareTo(Json other) {
-    if (this instanceof Array(var left) && other instanceof Array(var right)) {
-      return arrays(left, right);
-    }
-    if (this instanceof Members(var left) && other instanceof Members(var right)) {
-      return objects(left, right);
-    }
     // an empty array at the top sorts below scalars: PostgreSQL keeps that for what is stored
-    if (this instanceof Array(var elements) && elements.isEmpty() && !(other instanceof Members)) {
+    if (this instanceof Array(var elements)
+        && elements.isEmpty()
+        && !(other instanceof Members || other instanceof Array)) {
       return -1;
     }
-    if (other instanceof Array(var elements) && elements.isEmpty() && !(this instanceof Members)) {
+    if (other instanceof Array(var elements)
+        && elements.isEmpty()
+        && !(this instanceof Members || this instanceof Array)) {
       return 1;
     }
     return nested(other);
@@ -83,6 +128,27 @@ public sealed interface Json extends Comparable<Json> {
 
   /// Compares as elements of something, where empty arrays are nothing special.
   private int nested(Json other) {
+    int compared = shallow(other);
+    if (compared == 0 && this instanceof Array left) {
+      List<Json> others = ((Array) other).elements();
+      for (int i = 0; compared == 0 && i < others.size(); i++) {
+        compared = left.elements().get(i).nested(others.get(i));
+      }
+    } else if (compared == 0 && this instanceof Members left) {
+      var mine = left.members().entrySet().iterator();
+      var theirs = ((Members) other).members().entrySet().iterator();
+      while (compared == 0 && mine.hasNext()) {
+        Map.Entry<String, Json> one = mine.next();
+        Map.Entry<String, Json> another = theirs.next();
+        compared = Order.strings(one.getKey(), another.getKey());
+        compared = compared == 0 ? one.getValue().nested(another.getValue()) : compared;
+      }
+    }
+    return compared;
+  }
+
+  /// Compares kinds, the values of scalars and the sizes of containers.
+  private int shallow(Json other) {
     if (this instanceof Text(var left) && other instanceof Text(var right)) {
       return Order.strings(left, right);
     }
@@ -93,42 +159,12 @@ public sealed interface Json extends Comparable<Json> {
       return Boolean.compare(left, right);
     }
     if (this instanceof Array(var left) && other instanceof Array(var right)) {
-      return arrays(left, right);
+      return Integer.compare(left.size(), right.size());
     }
     if (this instanceof Members(var left) && other instanceof Members(var right)) {
-      return objects(left, right);
+      return Integer.compare(left.size(), right.size());
     }
     return Integer.compare(rank(), other.rank());
-  }
-
-  private static int arrays(List<Json> left, List<Json> right) {
-    if (left.size() != right.size()) {
-      return Integer.compare(left.size(), right.size());
-    }
-    for (int i = 0; i < left.size(); i++) {
-      int compared = left.get(i).nested(right.get(i));
-      if (compared != 0) {
-        return compared;
-      }
-    }
-    return 0;
-  }
-
-  private static int objects(SortedMap<String, Json> left, SortedMap<String, Json> right) {
-    if (left.size() != right.size()) {
-      return Integer.compare(left.size(), right.size());
-    }
-    List<Map.Entry<String, Json>> others = new ArrayList<>(right.entrySet());
-    int i = 0;
-    for (Map.Entry<String, Json> entry : left.entrySet()) {
-      Map.Entry<String, Json> other = others.get(i++);
-      int byKey = Order.strings(entry.getKey(), other.getKey());
-      int compared = byKey != 0 ? byKey : entry.getValue().nested(other.getValue());
-      if (compared != 0) {
-        return compared;
-      }
-    }
-    return 0;
   }
 
   /// Returns an element of an array by its index, from the end if negative; null if there is none.
