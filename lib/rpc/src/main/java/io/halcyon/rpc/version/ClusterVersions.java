@@ -95,8 +95,12 @@ public record ClusterVersions(int oldest, int newest) {
   /// extensions and objects that came with them.
   public static final int LOGICAL_REPLICATION = 17;
 
+  /// The catalog may have members of predefined roles, admin options, and privileges on types and
+  /// built-in functions.
+  public static final int PREDEFINED_ROLES = 18;
+
   /// The cluster versions that this build supports.
-  public static final ClusterVersions BUILD = new ClusterVersions(1, LOGICAL_REPLICATION);
+  public static final ClusterVersions BUILD = new ClusterVersions(1, PREDEFINED_ROLES);
 
   public ClusterVersions {
     if (oldest < 1 || newest < oldest) {

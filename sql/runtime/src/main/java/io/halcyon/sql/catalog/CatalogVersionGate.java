@@ -18,7 +18,11 @@ import java.util.stream.Stream;
 /// them. Stateless.
 public final class CatalogVersionGate {
   /// The newest cluster version that added anything to descriptors.
-  static final int NEWEST = 17;
+  static final int NEWEST = 18;
+
+  /// The first cluster version with predefined roles, admin options, and privileges on types and
+  /// built-in functions.
+  public static final int PREDEFINED_ROLES = 18;
 
   /// The first cluster version with logical replication, and with the types, extensions and objects
   /// that came with it.
