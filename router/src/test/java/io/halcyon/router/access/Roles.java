@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -22,24 +21,7 @@ public final class Roles {
 
   final FakeClock clock = new FakeClock();
   final Access access = new Access(this::catalog, clock, false, false);
-  private RoleDescriptor alice =
-      new RoleDescriptor(
-          20_000,
-          "alice",
-          Set.of(Attribute.LOGIN),
-          null,
-          null,
-          RoleDescriptor.UNLIMITED,
-          0,
-          Set.of(),
-          Map.of(),
-          Set.of(),
-          Map.of(),
-          Set.of(),
-          Map.of(),
-          Map.of(),
-          Map.of(),
-          null);
+  private RoleDescriptor alice = RoleDescriptor.of(20_000, "alice", Set.of(Attribute.LOGIN));
   private volatile CatalogSnapshot catalog = new CatalogSnapshot(0, List.of(alice));
   private volatile @Nullable HalcyonException broken;
 

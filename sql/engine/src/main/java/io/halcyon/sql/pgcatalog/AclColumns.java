@@ -2,6 +2,7 @@ package io.halcyon.sql.pgcatalog;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.Acl;
+import io.halcyon.sql.auth.privilege.BuiltInObject;
 import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +63,17 @@ public final class AclColumns {
   public static @Nullable SqlArray acl(
       int object, String kind, CatalogSnapshot catalog, SessionContext session) {
     List<String> usual = AclText.ofNew(kind, ownerName(object, catalog, session));
-    List<String> items = ofColumn(object, AclEntry.WHOLE, catalog, session);
+    // A relation and its row type share one list.
+    String letters = AclText.allOf(kind);
+    List<String> items =
+        items(
+            Lists.filter(
+                Acl.of(catalog, object).items(),
+                each ->
+                    each.column() == AclEntry.WHOLE
+                        && letters.indexOf(each.privilege().letter) >= 0),
+            catalog,
+            session);
     // For schema public, clients would read NULL as its initial ACL, which is open to all roles.
     boolean isPublic =
         kind.equals("n") && catalog.schemaName(object).equals(SchemaDescriptor.PUBLIC_NAME);
@@ -78,6 +90,24 @@ public final class AclColumns {
   public static @Nullable SqlArray acl(
       FunctionDescriptor function, CatalogSnapshot catalog, SessionContext session) {
     return acl(function.id(), "f", catalog, session);
+  }
+
+  /// Returns a function from a built-in object to its ACL, which is null if it equals the default.
+  public static Function<BuiltInObject, @Nullable SqlArray> ofBuiltIns(
+      CatalogSnapshot catalog, SessionContext session) {
+    List<Acl.Item> stored = Acl.of(catalog, catalog.database().id()).items();
+    return object -> {
+      List<Acl.Item> granted =
+          Lists.filter(
+              stored,
+              each -> each.column() == object.oid() && each.privilege() == object.privilege());
+      if (granted.isEmpty() && object.open()) {
+        return null;
+      }
+      List<Acl.Item> all = new ArrayList<>(object.initialItems());
+      all.addAll(granted);
+      return SqlArray.of(Types.TEXT, items(all, catalog, session));
+    };
   }
 
   /// Returns a column's ACL, or null if it is empty.

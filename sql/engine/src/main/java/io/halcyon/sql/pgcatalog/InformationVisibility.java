@@ -8,7 +8,6 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.context.SessionContext;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// The aspects of an object that `information_schema` can show. As in PostgreSQL, the owner sees
 /// all of them, and other roles see those that their privileges relate to.
@@ -21,8 +20,9 @@ public enum InformationVisibility {
 
   public boolean isVisibleTo(PrivilegeChecker user, int object) {
     return user.owns(object)
-        || Stream.of(Privilege.values())
-            .anyMatch(each -> isRevealedBy(each) && user.hasAnyColumnPrivilege(each, object));
+        || Lists.any(
+            user.privilegesOn(object),
+            each -> isRevealedBy(each) && user.hasAnyColumnPrivilege(each, object));
   }
 
   /// @param column the column's `attnum`

@@ -5,6 +5,7 @@ import io.halcyon.sql.auth.role.Owners;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
@@ -52,6 +53,11 @@ record RestoredOwners(CatalogSnapshot saved, CatalogSnapshot target, List<Descri
       RoleDescriptor owner = owner(object);
       if (owner != null) {
         Owners.transfer(edit, Set.of(to.id(object.id())), owner);
+      }
+      // Grants are not restored, but a type must not become usable by all roles.
+      Set<Privilege> revoked = saved.publicRole().forgoneOn(object.id());
+      if (!revoked.isEmpty()) {
+        edit.put(edit.snapshot().publicRole().forgoing(to.id(object.id()), revoked));
       }
     }
   }

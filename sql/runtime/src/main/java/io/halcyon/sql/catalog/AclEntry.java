@@ -2,10 +2,11 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 
-/// One privilege of a role on an object or a column.
+/// One privilege of a role on an object or a column. Built-in functions and types have no
+/// descriptors, and their privileges differ by database, so they count as columns of a database.
 ///
 /// @param grantor id of a role, or {@link #OWNER}
-/// @param column its `attnum`, or {@link #WHOLE}
+/// @param column its `attnum`, the OID of a built-in object, or {@link #WHOLE}
 /// @param grantable whether the role has the grant option
 public record AclEntry(int grantor, int column, Privilege privilege, boolean grantable) {
   /// The grantor id that stands for the object's current owner.

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The objects of all databases, with their resolved types and their {@link Lookup} indexes.
@@ -28,11 +29,14 @@ import org.jspecify.annotations.Nullable;
 /// Only {@link #with} mutates an instance, before it returns it. Thread-safe after that.
 final class CatalogObjects {
   private static final List<Descriptor> BUILT_IN =
-      List.of(
-          DatabaseDescriptor.FIRST,
-          RoleDescriptor.PUBLIC,
-          RoleDescriptor.FIRST,
-          RoleDescriptor.KEY_VALUE);
+      Stream.<Descriptor>concat(
+              Stream.of(
+                  DatabaseDescriptor.FIRST,
+                  RoleDescriptor.PUBLIC,
+                  RoleDescriptor.FIRST,
+                  RoleDescriptor.KEY_VALUE),
+              PredefinedRole.INITIAL.stream())
+          .toList();
 
   record Placed(Descriptor object, int database) {}
 

@@ -445,6 +445,13 @@ public final class CatalogSnapshot {
     return own == null ? null : (UserDefinedType) find(own.definition());
   }
 
+  /// Returns the object that has the owner and privileges of a type or of its array type: a
+  /// user-defined type, or the relation of a row type. Returns null for any other OID.
+  public @Nullable Descriptor definerOf(int oid) {
+    int relation = RowTypes.relation(oid);
+    return relation == 0 ? definitionOf(oid) : find(relation);
+  }
+
   /// Returns the types and functions of a database that the SQL texts may reference, by id.
   List<Descriptor> namedIn(List<String> texts, int database) {
     Map<Integer, Descriptor> found = new TreeMap<>();

@@ -97,10 +97,21 @@ public final class CatalogVersionGate {
     if (!hasDatabases(cluster, before) && needsDatabases(after)) {
       throw versionTooLow();
     }
-    require(
-        cluster,
-        before,
-        DescriptorDiff.written(DescriptorDiff.between(before.whole(), after.whole())));
+    List<DescriptorDiff> changes = DescriptorDiff.between(before.whole(), after.whole());
+    require(cluster, before, DescriptorDiff.written(changes));
+    requireGrants(cluster.clusterVersion(), changes, after.whole());
+  }
+
+  /// Checks that all routers enforce the changed roles and their grants. What a grant needs depends
+  /// on its object, which the role's descriptor does not show.
+  ///
+  /// @throws SqlError 55000
+  public static void requireGrants(
+      int clusterVersion, Collection<DescriptorDiff> changes, CatalogSnapshot after) {
+    if (clusterVersion < PREDEFINED_ROLES
+        && Lists.any(changes, each -> PrivilegeUse.in(each, after))) {
+      throw versionTooLow();
+    }
   }
 
   /// Checks that all routers support the given objects.
@@ -162,6 +173,7 @@ public final class CatalogVersionGate {
   /// Returns the minimum cluster version that is stored with an object; 0 if it needs none.
   static int requiredVersion(Descriptor object) {
     return switch (object) {
+      case Descriptor _ when PrivilegeUse.in(object) -> PREDEFINED_ROLES;
       case PublicationDescriptor _, SubscriptionDescriptor _ -> LOGICAL_REPLICATION;
       case RoleDescriptor role when role.is(RoleDescriptor.Attribute.REPLICATION) ->
           LOGICAL_REPLICATION;

@@ -25,7 +25,9 @@ public record DefaultPrivilege(
   /// Returns whether a role gets the privilege unless it is {@link #revoked}.
   public boolean isBuiltInFor(int role, CatalogSnapshot catalog) {
     return schema == anywhereIn(catalog)
-        && (role == owner || (kind == Kind.FUNCTIONS && role == RoleDescriptor.PUBLIC.id()));
+        && (role == owner
+            || ((kind == Kind.FUNCTIONS || kind == Kind.TYPES)
+                && role == RoleDescriptor.PUBLIC.id()));
   }
 
   /// Returns the `schema` value that denotes all schemas of the catalog's current database.
@@ -45,7 +47,9 @@ public record DefaultPrivilege(
     /// Tablespaces have no default privileges.
     TABLESPACES,
     /// Includes procedures.
-    FUNCTIONS;
+    FUNCTIONS,
+    /// Includes domains. Row types have no default privileges.
+    TYPES;
 
     /// Returns all privileges that exist for this kind.
     public Set<Privilege> privileges() {
@@ -56,7 +60,14 @@ public record DefaultPrivilege(
         case DATABASES -> EnumSet.of(Privilege.CREATE, Privilege.TEMPORARY, Privilege.CONNECT);
         case TABLESPACES -> EnumSet.of(Privilege.CREATE);
         case FUNCTIONS -> EnumSet.of(Privilege.EXECUTE);
+        case TYPES -> EnumSet.of(Privilege.USAGE);
       };
+    }
+
+    /// Returns whether `USAGE` on an object is the privilege on a type. Tables and views have no
+    /// `USAGE` of their own, so theirs stands for their row type.
+    public static boolean definesType(@Nullable Descriptor object) {
+      return object instanceof UserDefinedType || RowTypes.oid(object) != 0;
     }
 
     /// Returns the kind of an object; null if that kind has no privileges.
@@ -70,7 +81,8 @@ public record DefaultPrivilege(
         case FunctionDescriptor _ -> FUNCTIONS;
         case CustomObject _ -> null;
         case PublicationDescriptor _, SubscriptionDescriptor _ -> null;
-        case CollationDescriptor _, UserDefinedType _, RoleDescriptor _ -> null;
+        case UserDefinedType _ -> TYPES;
+        case CollationDescriptor _, RoleDescriptor _ -> null;
       };
     }
   }
@@ -81,6 +93,7 @@ public record DefaultPrivilege(
         && kind == Kind.of(object)
         && (schema == anywhereIn(catalog)
             || (object instanceof Relation made && made.schema() == schema)
+            || (object instanceof UserDefinedType type && type.schema() == schema)
             || (object instanceof FunctionDescriptor function && function.schema() == schema));
   }
 

@@ -8,8 +8,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A role: a user, a group, or both. Ownership and privileges are recorded with the role, by object
@@ -19,13 +21,15 @@ import org.jspecify.annotations.Nullable;
 /// @param connections the session limit at each router; {@link #UNLIMITED} for none
 /// @param requests the limit on requests per second at each router; 0 for none
 /// @param memberOf the ids of the roles whose privileges it has
+/// @param memberships those of its memberships that are not {@linkplain Membership#PLAIN plain}
 /// @param privileges its privileges on objects that it does not own
 /// @param validUntil when its password expires, as a `timestamptz`; null for never
 /// @param owns the objects that it owns; objects that no role lists belong to the first role
 /// @param keys its privileges on the keys of the key-value interface, by key prefix in hexadecimal
 /// @param defaults the privileges that it receives on objects that other roles create in future
 /// @param settings its initial session settings, in any database
-/// @param forgone the privileges that have been revoked from it on objects that it owns
+/// @param forgone the privileges that have been revoked from it on objects that it owns, and from
+///   {@link #PUBLIC} on types
 /// @param entries the privileges that are not {@linkplain AclEntry#plain plain}
 public record RoleDescriptor(
     int id,
@@ -36,6 +40,7 @@ public record RoleDescriptor(
     int connections,
     int requests,
     Set<Integer> memberOf,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Membership> memberships,
     Map<Integer, Set<Privilege>> privileges,
     Set<Integer> owns,
     Map<String, Set<KeyRight>> keys,
@@ -46,69 +51,30 @@ public record RoleDescriptor(
     @Nullable String comment)
     implements Descriptor {
   public static final int UNLIMITED = -1;
+  private static final int FIRST_ID = 10;
   private static final int KEY_VALUE_ID = 11;
   private static final Map<String, Set<KeyRight>> ALL_KEYS =
       Map.of("", EnumSet.allOf(KeyRight.class));
 
   /// The pseudo-role that includes all roles.
   public static final RoleDescriptor PUBLIC =
-      new RoleDescriptor(
-          9,
-          "public",
-          Set.of(),
-          null,
-          null,
-          UNLIMITED,
-          0,
-          Set.of(),
-          Map.of(SchemaDescriptor.PUBLIC.id(), Set.of(Privilege.USAGE)),
-          Set.of(),
-          Map.of(),
-          Set.of(),
-          Map.of(),
-          Map.of(),
-          Map.of(),
-          null);
+      of(9, "public", Set.of()).with(SchemaDescriptor.PUBLIC.id(), Set.of(Privilege.USAGE));
 
   /// The superuser of a new cluster, with the OID of PostgreSQL's first role.
   public static final RoleDescriptor FIRST =
-      new RoleDescriptor(
-          10,
-          "halcyon",
-          Set.of(Attribute.SUPERUSER, Attribute.LOGIN, Attribute.CREATE_ROLE),
-          null,
-          null,
-          UNLIMITED,
-          0,
-          Set.of(),
-          Map.of(),
-          Set.of(),
-          Map.of(),
-          Set.of(),
-          Map.of(),
-          Map.of(),
-          Map.of(),
-          null);
+      of(FIRST_ID, "halcyon", Set.of(Attribute.SUPERUSER, Attribute.LOGIN, Attribute.CREATE_ROLE));
 
   /// The role whose members may read and write all keys of the key-value interface.
   public static final RoleDescriptor KEY_VALUE =
-      new RoleDescriptor(
-          KEY_VALUE_ID,
-          "halcyon_kv",
-          Set.of(),
-          null,
-          null,
-          UNLIMITED,
-          0,
-          Set.of(),
-          Map.of(),
-          Set.of(),
-          ALL_KEYS,
-          Set.of(),
-          Map.of(),
-          Map.of(),
-          Map.of(),
-          null);
+      of(KEY_VALUE_ID, "halcyon_kv", Set.of()).withKeys("", EnumSet.allOf(KeyRight.class));
+
+  /// How a role is a member of another.
+  ///
+  /// @param grantor the id of a role, which may have been dropped since
+  /// @param admin whether the member may grant and revoke the membership of others
+  public record Membership(int grantor, boolean admin) {
+    public static final Membership PLAIN = new Membership(FIRST_ID, false);
+  }
 
   /// An attribute of a role, which members do not inherit.
   public enum Attribute {
@@ -162,6 +128,7 @@ public record RoleDescriptor(
   public RoleDescriptor {
     attributes = Set.copyOf(attributes);
     memberOf = Set.copyOf(memberOf);
+    memberships = memberships == null ? Map.of() : Map.copyOf(memberships);
     privileges = IdMap.copyOf(privileges);
     owns = IdSet.copyOf(owns);
     // Roles that were stored before these privileges existed have none.
@@ -170,6 +137,28 @@ public record RoleDescriptor(
     settings = settings == null ? Map.of() : Map.copyOf(settings);
     forgone = forgone == null ? IdMap.empty() : IdMap.copyOf(forgone);
     entries = entries == null ? IdMap.empty() : IdMap.copyOf(entries);
+  }
+
+  /// Returns a role without a password, limits, memberships or privileges.
+  public static RoleDescriptor of(int id, String name, Set<Attribute> attributes) {
+    return new RoleDescriptor(
+        id,
+        name,
+        attributes,
+        null,
+        null,
+        UNLIMITED,
+        0,
+        Set.of(),
+        Map.of(),
+        Map.of(),
+        Set.of(),
+        Map.of(),
+        Set.of(),
+        Map.of(),
+        Map.of(),
+        Map.of(),
+        null);
   }
 
   /// Returns whether this is a built-in role, which always exists.
@@ -215,7 +204,38 @@ public record RoleDescriptor(
   public RoleDescriptor memberOf(Set<Integer> roles) {
     Builder builder = new Builder(this);
     builder.memberOf = roles;
+    builder.memberships = new HashMap<>(memberships);
+    builder.memberships.keySet().retainAll(roles);
     return builder.build();
+  }
+
+  /// Returns the role's direct membership in a group; null if it has none.
+  public @Nullable Membership membershipIn(int group) {
+    return memberOf.contains(group) ? memberships.getOrDefault(group, Membership.PLAIN) : null;
+  }
+
+  /// Returns whether the role itself has the admin option on a group.
+  public boolean administers(int group) {
+    return memberships.getOrDefault(group, Membership.PLAIN).admin();
+  }
+
+  /// @param membership null to end it
+  public RoleDescriptor withMembership(int group, @Nullable Membership membership) {
+    Builder builder = new Builder(this);
+    builder.memberOf = new HashSet<>(memberOf);
+    var _ = membership == null ? builder.memberOf.remove(group) : builder.memberOf.add(group);
+    builder.memberships = new HashMap<>(memberships);
+    builder.memberships.compute(
+        group, (_, _) -> Membership.PLAIN.equals(membership) ? null : membership);
+    return builder.build();
+  }
+
+  /// Returns the groups in which another version of this role has a different membership.
+  public List<Integer> groupsDifferingIn(RoleDescriptor other) {
+    return Stream.concat(memberOf.stream(), other.memberOf.stream())
+        .distinct()
+        .filter(group -> !Objects.equals(membershipIn(group), other.membershipIn(group)))
+        .toList();
   }
 
   public RoleDescriptor owning(Set<Integer> objects) {
@@ -367,6 +387,7 @@ public record RoleDescriptor(
     private int connections;
     private int requests;
     private Set<Integer> memberOf;
+    private Map<Integer, Membership> memberships;
     private Map<Integer, Set<Privilege>> privileges;
     private Set<Integer> owns;
     private Map<String, Set<KeyRight>> keys;
@@ -385,6 +406,7 @@ public record RoleDescriptor(
       connections = from.connections;
       requests = from.requests;
       memberOf = from.memberOf;
+      memberships = from.memberships;
       privileges = from.privileges;
       owns = from.owns;
       keys = from.keys;
@@ -405,6 +427,7 @@ public record RoleDescriptor(
           connections,
           requests,
           memberOf,
+          memberships,
           privileges,
           owns,
           keys,

@@ -59,6 +59,11 @@ public interface SessionServices {
     return false;
   }
 
+  /// Returns whether the session's user may call a built-in function that `PUBLIC` may not.
+  default boolean mayExecute(String builtIn) {
+    return superuser();
+  }
+
   /// Returns the hook that observes the user's table accesses.
   default AuditAndQuotaHook auditHook() {
     return AuditAndQuotaHook.NONE;

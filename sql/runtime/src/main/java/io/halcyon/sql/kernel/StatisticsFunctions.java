@@ -75,7 +75,7 @@ final class StatisticsFunctions {
   }
 
   private static StatisticsSource forReset(String function, SessionContext session) {
-    boolean allowed = session.services().superuser();
+    boolean allowed = session.services().mayExecute(function);
     session.services().auditHook().onAccess("EXECUTE", function, allowed);
     if (!allowed) {
       throw new SqlError(

@@ -119,9 +119,11 @@ public final class DdlPrivilegeChecker {
       CatalogSnapshot before,
       List<DescriptorDiff> differences) {
     Set<Integer> created = new HashSet<>();
+    var types = new TypeUsageChecker(privilegeChecker, statement, before);
     for (Descriptor current : DescriptorDiff.written(differences)) {
       Descriptor old = before.find(current.id());
       if (!isOwned(current)) {
+        types.check(old, current);
         continue;
       }
       if (old == null) {
@@ -135,6 +137,7 @@ public final class DdlPrivilegeChecker {
           requireCreate(privilegeChecker, current, created);
         }
       }
+      types.check(old, current);
       requireReferences(privilegeChecker, old, current, created);
       // A sequence owned by a table counts as part of that table.
       if (current instanceof SequenceDescriptor sequence

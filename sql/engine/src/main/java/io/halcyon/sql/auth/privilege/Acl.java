@@ -26,12 +26,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// The access control list of one object and its columns. The catalog stores privileges with their
-/// grantees and leaves the built-in ones implicit; this class lists both uniformly. Not
-/// thread-safe.
+/// grantees and leaves the built-in ones implicit; this class lists both uniformly.
+///
+/// A relation's list includes `USAGE` on its row type, and a database's list includes the grants on
+/// its {@link BuiltInObject}s. Not thread-safe.
 public final class Acl {
   /// @param grantee a role id
   /// @param grantor a role id
-  /// @param column an `attnum`, or {@link AclEntry#WHOLE}
+  /// @param column as in {@link AclEntry}
   public record Item(int grantee, int grantor, int column, Privilege privilege, boolean grantable) {
     Item withOption(boolean option) {
       return new Item(grantee, grantor, column, privilege, option);
@@ -47,7 +49,8 @@ public final class Acl {
   private final CatalogSnapshot catalog;
   private final int object;
   private final int owner;
-  private final Set<Privilege> possible;
+  private final boolean definesType;
+  private final Set<Privilege> possible = EnumSet.noneOf(Privilege.class);
   private final Set<Item> items = new LinkedHashSet<>();
 
   private Acl(CatalogSnapshot catalog, int object) {
@@ -56,7 +59,20 @@ public final class Acl {
     this.owner = catalog.owner(object).id();
     Descriptor found = catalog.find(object);
     DefaultPrivilege.Kind kind = found == null ? null : DefaultPrivilege.Kind.of(found);
-    this.possible = kind == null ? Set.of() : kind.privileges();
+    possible.addAll(kind == null ? Set.of() : kind.privileges());
+    this.definesType = DefaultPrivilege.Kind.definesType(found);
+    if (definesType) {
+      possible.add(Privilege.USAGE);
+    }
+  }
+
+  /// Returns whether an object and column stand for a {@link BuiltInObject}.
+  public static boolean isOfBuiltIn(CatalogSnapshot catalog, int object, int column) {
+    return column != AclEntry.WHOLE && catalog.find(object) instanceof DatabaseDescriptor;
+  }
+
+  private int ownerOf(int column) {
+    return isOfBuiltIn(catalog, object, column) ? RoleDescriptor.FIRST.id() : owner;
   }
 
   public static Acl of(CatalogSnapshot catalog, int object) {
@@ -71,6 +87,8 @@ public final class Acl {
     } else if (catalog.find(object) instanceof FunctionDescriptor function
         && !function.restricted()) {
       addPlain(PUBLIC, possible);
+    } else if (definesType && catalog.publicRole().forgoneOn(object).isEmpty()) {
+      addPlain(PUBLIC, Set.of(Privilege.USAGE));
     }
     Set<Privilege> forgone = catalog.owner(object).forgoneOn(object);
     addPlain(owner, Lists.filter(possible, each -> !forgone.contains(each)));
@@ -82,7 +100,7 @@ public final class Acl {
               grant(
                   new Item(
                       role.id(),
-                      each.grantor() == AclEntry.OWNER ? owner : each.grantor(),
+                      each.grantor() == AclEntry.OWNER ? ownerOf(each.column()) : each.grantor(),
                       each.column(),
                       each.privilege(),
                       each.grantable())));
@@ -152,7 +170,7 @@ public final class Acl {
   }
 
   private boolean isSupported(Item item, Set<Item> by) {
-    return item.grantor() == owner
+    return item.grantor() == ownerOf(item.column())
         || Lists.any(
             by,
             each ->
@@ -167,10 +185,12 @@ public final class Acl {
   public Acl transferred(CatalogSnapshot after) {
     Acl next = new Acl(after, object);
     for (Item each : items) {
+      int from = ownerOf(each.column());
+      int to = next.ownerOf(each.column());
       next.grant(
           new Item(
-              each.grantee() == owner ? next.owner : each.grantee(),
-              each.grantor() == owner ? next.owner : each.grantor(),
+              each.grantee() == from ? to : each.grantee(),
+              each.grantor() == from ? to : each.grantor(),
               each.column(),
               each.privilege(),
               each.grantable()));
@@ -189,7 +209,7 @@ public final class Acl {
       for (Item item : byGrantee.getOrDefault(role.id(), List.of())) {
         AclEntry entry =
             new AclEntry(
-                item.grantor() == owner ? AclEntry.OWNER : item.grantor(),
+                item.grantor() == ownerOf(item.column()) ? AclEntry.OWNER : item.grantor(),
                 item.column(),
                 item.privilege(),
                 item.grantable());
@@ -219,6 +239,11 @@ public final class Acl {
       Set<Privilege> forgone = new HashSet<>(possible);
       forgone.removeAll(plain);
       return List.of(role.with(object, Set.of()).forgoing(object, forgone));
+    }
+    if (role.id() == PUBLIC && definesType) {
+      Set<Privilege> granted = new HashSet<>(plain);
+      Set<Privilege> forgone = granted.remove(Privilege.USAGE) ? Set.of() : Set.of(Privilege.USAGE);
+      return List.of(role.with(object, granted).forgoing(object, forgone));
     }
     return switch (role.id() == PUBLIC ? catalog.find(object) : null) {
       case DatabaseDescriptor database -> List.of(role, database.withPublicPrivileges(plain));

@@ -6,9 +6,11 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.DefaultPrivilege;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.OperatorDescriptor;
+import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -135,6 +137,17 @@ public final class PrivilegeChecker {
     return superuser || effectiveRoles.stream().anyMatch(each -> each.id() == other.id());
   }
 
+  /// Returns whether the user is a superuser or inherits the privileges of a predefined role.
+  public boolean hasPrivilegesOf(PredefinedRole predefined) {
+    return superuser || Lists.any(effectiveRoles, each -> each.id() == predefined.id);
+  }
+
+  /// Returns whether the user, or a role that it may act as, has the admin option on a group.
+  public boolean administers(RoleDescriptor group) {
+    return superuser
+        || Lists.any(closure(catalog, role, false), each -> each.administers(group.id()));
+  }
+
   /// Returns whether a role's code may run with the user's privileges without being named. A
   /// superuser has the privileges of every role, but trusts only superusers.
   public boolean trusts(RoleDescriptor author) {
@@ -198,11 +211,34 @@ public final class PrivilegeChecker {
         || object == SchemaDescriptor.TEMPORARY.id()
         || Lists.any(effectiveRoles, each -> catalog.grantee(each, object).has(privilege, object))
         || isShared(privilege, object)
-        || (catalog.find(object) instanceof DatabaseDescriptor database
-            && database.ofEverybody().contains(privilege))
-        || (privilege == Privilege.EXECUTE
-            && catalog.find(object) instanceof FunctionDescriptor function
-            && !function.restricted());
+        || isImplied(privilege, catalog.find(object));
+  }
+
+  /// Returns whether the user has a privilege that no role lists.
+  private boolean isImplied(Privilege privilege, @Nullable Descriptor object) {
+    return switch (object) {
+      case null -> false;
+      case DatabaseDescriptor database -> database.ofEverybody().contains(privilege);
+      case FunctionDescriptor function -> privilege == Privilege.EXECUTE && !function.restricted();
+      case Descriptor type
+          when privilege == Privilege.USAGE && DefaultPrivilege.Kind.definesType(type) ->
+          !catalog.publicRole().forgoneOn(type.id()).contains(privilege);
+      default ->
+          Lists.any(effectiveRoles, each -> PredefinedRole.implies(each.id(), privilege, object));
+    };
+  }
+
+  /// Returns whether the user may call a built-in function, or use a built-in type.
+  public boolean hasPrivilege(BuiltInObject object) {
+    return superuser
+        || object.open()
+        || hasEntry(catalog.database().id(), each -> each.covers(object.privilege(), object.oid()));
+  }
+
+  /// Returns whether the user may define objects with a type. No role lacks that on a built-in one.
+  public boolean mayUseType(int oid) {
+    Descriptor definer = catalog.definerOf(oid);
+    return definer == null || hasPrivilege(Privilege.USAGE, definer.id());
   }
 
   private boolean isShared(Privilege privilege, int object) {
@@ -232,8 +268,13 @@ public final class PrivilegeChecker {
   /// Returns whether the user has the grant option on a column, or on a {@linkplain AclEntry#WHOLE
   /// whole} object.
   public boolean mayGrant(Privilege privilege, int object, int column) {
-    return owns(object)
+    return owns(object, column)
         || hasEntry(object, each -> each.grantable() && each.covers(privilege, column));
+  }
+
+  /// A database's owner does not own its built-in objects.
+  private boolean owns(int object, int column) {
+    return Acl.isOfBuiltIn(catalog, object, column) ? superuser : owns(object);
   }
 
   private boolean hasEntry(int object, Predicate<AclEntry> wanted) {
@@ -244,8 +285,11 @@ public final class PrivilegeChecker {
   /// Returns the id of the role as which the user grants or revokes: the owner, or else the first
   /// of the user's roles that holds the most of the needed grant options.
   public int grantor(Set<Privilege> privileges, int object, int column) {
-    if (owns(object)) {
-      return catalog.owner(object).id();
+    if (owns(object, column)) {
+      return (Acl.isOfBuiltIn(catalog, object, column)
+              ? RoleDescriptor.FIRST
+              : catalog.owner(object))
+          .id();
     }
     int best = Objects.requireNonNullElse(role, catalog.publicRole()).id();
     for (RoleDescriptor each : effectiveRoles) {
@@ -267,7 +311,7 @@ public final class PrivilegeChecker {
     return Lists.filter(
         privileges,
         privilege ->
-            owns(object)
+            owns(object, column)
                 || Lists.any(held, each -> each.grantable() && each.covers(privilege, column)));
   }
 
@@ -306,6 +350,13 @@ public final class PrivilegeChecker {
     if (!owns(object)) {
       throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "must be owner of " + describe(object));
     }
+  }
+
+  /// Returns the privileges that exist for an object, without that on a relation's row type.
+  public Set<Privilege> privilegesOn(int object) {
+    Descriptor found = catalog.find(object);
+    DefaultPrivilege.Kind kind = found == null ? null : DefaultPrivilege.Kind.of(found);
+    return kind == null ? Set.of() : kind.privileges();
   }
 
   public String describe(int object) {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.auth.privilege;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
@@ -20,22 +21,29 @@ public final class SessionPrivileges {
 
   /// Returns whether the user may see the activity and client address of a session of `owner`.
   public boolean maySee(String owner) {
+    return user.hasPrivilegesOf(PredefinedRole.READ_ALL_STATS) || actsAs(owner);
+  }
+
+  private boolean actsAs(String owner) {
     RoleDescriptor role = catalog.role(owner);
-    return user.isSuperuser() || (role != null && user.hasPrivilegesOf(role));
+    return role != null && user.hasPrivilegesOf(role);
   }
 
   /// @throws SqlError 42501 if the user may not cancel or terminate a session of `owner`
   public void requireSignal(int processId, String owner) {
     boolean superuserOnly =
-        !user.isSuperuser() && PrivilegeChecker.of(catalog, owner).isSuperuser();
-    boolean allowed = !superuserOnly && maySee(owner);
+        !user.isSuperuser()
+            && PrivilegeChecker.of(catalog, owner, session.services().authenticated())
+                .isSuperuser();
+    boolean allowed =
+        !superuserOnly && (user.hasPrivilegesOf(PredefinedRole.SIGNAL_BACKEND) || actsAs(owner));
     session.services().auditHook().onAccess("SIGNAL", "session " + processId, allowed);
     if (!allowed) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
           superuserOnly
               ? "must be a superuser to signal a superuser's session"
-              : "must be a member of the role whose session is signalled");
+              : "must be a member of the role whose session is signalled or of pg_signal_backend");
     }
   }
 }

@@ -92,7 +92,7 @@ public final class DefaultPrivileges {
     return Arrays.stream(Kind.values())
         .filter(kind -> kind.name().equals(target.kind().replace("ROUTINES", "FUNCTIONS")))
         .findAny()
-        .orElseThrow(() -> PrivilegeChanges.unsupported(target));
+        .orElseThrow(() -> GrantTargets.unsupported(target));
   }
 
   private List<Integer> schemas(AlterDefaultPrivileges alter, Kind kind) {
@@ -105,7 +105,7 @@ public final class DefaultPrivileges {
           "cannot use IN SCHEMA clause when using GRANT/REVOKE ON SCHEMAS");
     }
     return alter.schemas().stream()
-        .map(name -> PrivilegeChanges.schema(transaction.snapshot(), name).id())
+        .map(name -> GrantTargets.schema(transaction.snapshot(), name).id())
         .toList();
   }
 

@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Transfers the ownership of objects. Stateless.
@@ -187,17 +188,42 @@ public final class Owners {
       transaction.edit().put(role.unprivilegedIn(transaction.snapshot()));
       DefaultPrivileges.removeOwnedBy(role, transaction.edit());
       for (int object : withAclItems(role, transaction.snapshot())) {
-        if (transaction.snapshot().find(object) != null && !owned.contains(object)) {
-          privilegeChecker.requireOwner(object);
-          Acl acl = Acl.of(transaction.snapshot(), object);
-          acl.revoke(each -> each.grantee() == role.id(), false, true);
-          acl.changes().forEach(transaction.edit()::put);
+        if (transaction.snapshot().find(object) != null) {
+          revokeItems(transaction, privilegeChecker, role, object, owned.contains(object));
         }
       }
     }
     return owned.stream()
         .flatMap(id -> Stream.ofNullable(transaction.snapshot().find(id)))
         .toList();
+  }
+
+  /// A database is visible from all others, but its built-in objects are not, and its owner does
+  /// not own them.
+  private static void revokeItems(
+      CatalogTransaction transaction,
+      PrivilegeChecker user,
+      RoleDescriptor role,
+      int object,
+      boolean owned) {
+    CatalogSnapshot catalog = transaction.snapshot();
+    Predicate<Acl.Item> builtIn = each -> Acl.isOfBuiltIn(catalog, object, each.column());
+    Acl acl = Acl.of(catalog, object);
+    List<Acl.Item> revoked =
+        Lists.filter(
+            acl.items(),
+            each ->
+                each.grantee() == role.id()
+                    && (builtIn.test(each) ? object == catalog.database().id() : !owned));
+    if (revoked.isEmpty()) {
+      return;
+    }
+    if (!user.isSuperuser() && Lists.any(revoked, builtIn)) {
+      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to drop objects");
+    }
+    user.requireOwner(object);
+    acl.revoke(revoked::contains, false, true);
+    acl.changes().forEach(transaction.edit()::put);
   }
 
   private static List<Integer> temporaryOf(RoleDescriptor role, CatalogSnapshot catalog) {

@@ -1,40 +1,33 @@
 package io.halcyon.sql.auth.role;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.ast.ObjectRef;
-import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement.GrantPrivileges;
-import io.halcyon.sql.ast.RoleStatement.GrantTarget;
 import io.halcyon.sql.auth.privilege.Acl;
+import io.halcyon.sql.auth.privilege.BuiltInObject;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
-import io.halcyon.sql.bind.RoutineLookup;
+import io.halcyon.sql.auth.role.GrantTargets.Target;
 import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DefaultPrivilege.Kind;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
-import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /// Executes `GRANT` and `REVOKE` of privileges on tables, views, columns, sequences, schemas,
-/// functions, databases and tablespaces.
+/// functions, types, databases and tablespaces.
 final class PrivilegeChanges {
   private static final String NOT_GRANTED = "01007";
   private static final String NOT_REVOKED = "01006";
@@ -51,14 +44,15 @@ final class PrivilegeChanges {
   String run(GrantPrivileges grant) {
     requireOwnGrant(grant);
     PrivilegeChecker user = PrivilegeChecker.of(transaction.snapshot(), session);
-    List<Descriptor> objects = objects(grant.target());
+    List<Target> targets = new GrantTargets(transaction.view(session)).resolve(grant.target());
     List<Integer> grantees =
         Lists.map(
             grant.grantees(), each -> grantee(grant, each, transaction.snapshot(), session).id());
-    for (Descriptor object : objects) {
+    for (Target target : targets) {
+      Descriptor object = target.holder();
       Acl acl = Acl.of(transaction.snapshot(), object.id());
-      Change change = new Change(grant, grantees, user, object, acl);
-      byColumn(grant, object).forEach((column, privileges) -> apply(change, column, privileges));
+      Change change = new Change(grant, grantees, user, target, acl);
+      byColumn(grant, target).forEach((column, privileges) -> apply(change, column, privileges));
       // Every role of a session may use its temporary schema.
       if (object.id() != SchemaDescriptor.TEMPORARY.id()) {
         acl.changes().forEach(transaction.edit()::put);
@@ -72,17 +66,18 @@ final class PrivilegeChanges {
       GrantPrivileges grant,
       List<Integer> grantees,
       PrivilegeChecker user,
-      Descriptor object,
+      Target target,
       Acl acl) {}
 
   private void apply(Change change, int column, Set<Privilege> named) {
     GrantPrivileges grant = change.grant();
-    int object = change.object().id();
+    int object = change.target().holder().id();
     int grantor = change.user().grantor(named, object, column);
     List<Privilege> allowed = change.user().grantOptions(grantor, named, object, column);
     if (allowed.size() < named.size()) {
       lacksOptions(change, column, allowed.isEmpty());
     }
+    List<Integer> grantees = withoutImplicit(change, grantor);
     if (!grant.grant()) {
       // Revoking a privilege on a table also revokes it on the table's columns.
       change
@@ -90,14 +85,14 @@ final class PrivilegeChanges {
           .revoke(
               each ->
                   each.grantor() == grantor
-                      && change.grantees().contains(each.grantee())
+                      && grantees.contains(each.grantee())
                       && named.contains(each.privilege())
                       && (column == AclEntry.WHOLE || each.column() == column),
               grant.grantOption(),
               grant.cascade());
       return;
     }
-    for (int grantee : change.grantees()) {
+    for (int grantee : grantees) {
       for (Privilege privilege : allowed) {
         Acl.Item item = new Acl.Item(grantee, grantor, column, privilege, grant.grantOption());
         if (item.grantable() && !change.acl().isIndependentOfGrantee(item)) {
@@ -109,22 +104,53 @@ final class PrivilegeChanges {
     }
   }
 
+  /// Returns the grantees, except those that have the privilege on a built-in object implicitly.
+  ///
+  /// @throws SqlError 0A000 if the statement would revoke it from one of those
+  private static List<Integer> withoutImplicit(Change change, int grantor) {
+    BuiltInObject builtIn = change.target().builtIn();
+    if (builtIn == null || grantor != RoleDescriptor.FIRST.id()) {
+      return change.grantees();
+    }
+    List<Integer> implicit = Lists.map(builtIn.initialItems(), Acl.Item::grantee);
+    GrantPrivileges grant = change.grant();
+    if (!grant.grant()
+        && !grant.grantOption()
+        && Lists.any(change.grantees(), implicit::contains)) {
+      throw SqlError.unsupported(
+          "revoking %s on the built-in %s %s from %s"
+              .formatted(
+                  builtIn.privilege(),
+                  word(change.target().kind()),
+                  change.target().name(),
+                  builtIn.open() ? "PUBLIC or its owner" : "its owner"),
+          grant.target().at());
+    }
+    return Lists.filter(change.grantees(), each -> !implicit.contains(each));
+  }
+
   /// Fails if the user has no privilege at all on the object, and warns otherwise.
   private void lacksOptions(Change change, int column, boolean all) {
-    Descriptor object = change.object();
-    Set<Privilege> possible = Objects.requireNonNull(Kind.of(object)).privileges();
-    String what = "\"%s\"".formatted(object.name());
-    if (column != AclEntry.WHOLE) {
+    Target target = change.target();
+    Descriptor object = target.holder();
+    BuiltInObject builtIn = target.builtIn();
+    Set<Privilege> possible = target.kind().privileges();
+    String what = "\"%s\"".formatted(target.name());
+    String denied =
+        target.kind() == Kind.of(object)
+            ? change.user().describe(object.id())
+            : word(target.kind()) + " " + target.name();
+    if (builtIn == null && column != AclEntry.WHOLE) {
       possible = Acl.OF_COLUMNS;
       what =
           "column \"%s\" of relation %s"
               .formatted(((Relation) object).numberedColumns().get(column), what);
+      denied = what;
     }
-    if (!Lists.any(possible, each -> change.user().hasColumnPrivilege(each, object.id(), column))) {
-      throw new SqlError(
-          SqlState.INSUFFICIENT_PRIVILEGE,
-          "permission denied for "
-              + (column == AclEntry.WHOLE ? change.user().describe(object.id()) : what));
+    if (builtIn == null
+        ? !Lists.any(possible, each -> change.user().hasColumnPrivilege(each, object.id(), column))
+        : !change.user().hasPrivilege(builtIn)) {
+      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for " + denied);
     }
     boolean grants = change.grant().grant();
     if (all || !change.grant().privileges().isEmpty()) {
@@ -149,79 +175,6 @@ final class PrivilegeChanges {
     return RoleChanges.role(catalog, session, spec);
   }
 
-  private List<Descriptor> objects(GrantTarget target) {
-    List<Descriptor> found = new ArrayList<>();
-    for (ObjectRef object : target.objects()) {
-      if (object instanceof ObjectRef.Routine) {
-        found.add(new RoutineLookup(transaction.view(session)).find(object));
-        continue;
-      }
-      if (!(object instanceof ObjectRef.Named(_, _, QualifiedName name))) {
-        throw unsupported(target);
-      }
-      switch (target.kind()) {
-        case "TABLE", "SEQUENCE" -> found.add(relation(name, target.kind().equals("SEQUENCE")));
-        case "DATABASE" -> found.add(transaction.snapshot().requireDatabase(name.last()));
-        case "TABLESPACE" -> found.add(transaction.snapshot().tablespaces().require(name.last()));
-        case "SCHEMA" -> found.add(schema(transaction.snapshot(), name.last()));
-        case "ALL TABLES IN SCHEMA" ->
-            found.addAll(relations(schema(transaction.snapshot(), name.last()), false));
-        case "ALL SEQUENCES IN SCHEMA" ->
-            found.addAll(relations(schema(transaction.snapshot(), name.last()), true));
-        case "ALL FUNCTIONS IN SCHEMA" -> found.addAll(routines(name, each -> !each.procedure()));
-        case "ALL PROCEDURES IN SCHEMA" ->
-            found.addAll(routines(name, FunctionDescriptor::procedure));
-        case "ALL ROUTINES IN SCHEMA" -> found.addAll(routines(name, _ -> true));
-        default -> throw unsupported(target);
-      }
-    }
-    return found;
-  }
-
-  static SqlError unsupported(GrantTarget target) {
-    return SqlError.unsupported("privileges on " + target.kind(), target.at());
-  }
-
-  private Descriptor relation(QualifiedName name, boolean sequence) {
-    Relation found = transaction.view(session).find(name.parts());
-    if (found == null) {
-      throw new SqlError(
-          SqlState.UNDEFINED_TABLE,
-          "relation \"%s\" does not exist".formatted(String.join(".", name.parts())),
-          name.at());
-    }
-    if (sequence && !(found instanceof SequenceDescriptor)) {
-      throw new SqlError(
-          SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a sequence".formatted(name.last()), name.at());
-    }
-    return (Descriptor) found;
-  }
-
-  static SchemaDescriptor schema(CatalogSnapshot catalog, String name) {
-    SchemaDescriptor found = catalog.schema(name);
-    if (found == null) {
-      throw new SqlError(
-          SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(name));
-    }
-    return found;
-  }
-
-  private List<Descriptor> relations(SchemaDescriptor schema, boolean sequences) {
-    CatalogSnapshot catalog = transaction.snapshot();
-    return catalog.inSchema(schema.id()).stream()
-        .filter(each ->
-            each instanceof Relation relation
-                && relation instanceof SequenceDescriptor == sequences)
-        .toList();
-  }
-
-  private List<FunctionDescriptor> routines(
-      QualifiedName schema, Predicate<FunctionDescriptor> wanted) {
-    int id = schema(transaction.snapshot(), schema.last()).id();
-    return Lists.filter(
-        transaction.snapshot().routines().all(), each -> each.schema() == id && wanted.test(each));
-  }
-
   private void requireOwnGrant(GrantPrivileges grant) {
     RoleSpec by = grant.grantedBy();
     if (by != null
@@ -230,13 +183,14 @@ final class PrivilegeChanges {
     }
   }
 
-  /// Returns the privileges that a statement names, by `attnum` or {@link AclEntry#WHOLE}.
-  private static Map<Integer, Set<Privilege>> byColumn(GrantPrivileges grant, Descriptor object) {
-    Kind kind = Objects.requireNonNull(Kind.of(object));
+  /// Returns the privileges that a statement names, by {@link AclEntry#column}.
+  private static Map<Integer, Set<Privilege>> byColumn(GrantPrivileges grant, Target target) {
+    Kind kind = target.kind();
+    BuiltInObject builtIn = target.builtIn();
     Map<Integer, Set<Privilege>> named = new TreeMap<>();
     Set<Privilege> whole = privileges(grant, kind);
     if (!whole.isEmpty()) {
-      named.put(AclEntry.WHOLE, whole);
+      named.put(builtIn == null ? AclEntry.WHOLE : builtIn.oid(), whole);
     }
     for (var each : grant.privileges()) {
       for (String column : each.columns()) {
@@ -246,7 +200,8 @@ final class PrivilegeChanges {
         }
         named
             .computeIfAbsent(
-                ((Relation) object).columnNumber(column), _ -> EnumSet.noneOf(Privilege.class))
+                ((Relation) target.holder()).columnNumber(column),
+                _ -> EnumSet.noneOf(Privilege.class))
             .addAll(
                 each.name().equals("all")
                     ? Acl.OF_COLUMNS
@@ -264,7 +219,8 @@ final class PrivilegeChanges {
     Set<Privilege> named = EnumSet.noneOf(Privilege.class);
     for (var each : grant.privileges()) {
       if (each.columns().isEmpty()) {
-        named.add(privilege(each.name(), kind.privileges(), word(kind)));
+        String word = grant.target().kind().equals("DOMAIN") ? "domain" : word(kind);
+        named.add(privilege(each.name(), kind.privileges(), word));
       }
     }
     return named;
@@ -289,6 +245,7 @@ final class PrivilegeChanges {
       case DATABASES -> "database";
       case TABLESPACES -> "tablespace";
       case FUNCTIONS -> "function";
+      case TYPES -> "type";
       case TABLES -> "relation";
     };
   }

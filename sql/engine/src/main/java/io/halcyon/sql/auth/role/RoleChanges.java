@@ -8,12 +8,12 @@ import io.halcyon.sql.ast.RoleStatement.AlterRole;
 import io.halcyon.sql.ast.RoleStatement.CreateRole;
 import io.halcyon.sql.ast.RoleStatement.DropRole;
 import io.halcyon.sql.ast.RoleStatement.GrantRole;
-import io.halcyon.sql.ast.RoleStatement.Privilege;
 import io.halcyon.sql.auth.login.PasswordHashes;
 import io.halcyon.sql.auth.login.ScramVerifier;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Policy;
+import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -28,7 +28,6 @@ import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// Executes role statements against a transaction's catalog.
 public final class RoleChanges {
   private static final String RESERVED = "42939";
-  private static final String INVALID_GRANT = "0LP01";
   private static final String REPLICATION_DENIED =
       "must be superuser to alter replication roles or change replication attribute";
   private static final Set<String> SERVERS = Set.of("node", "router");
@@ -75,6 +73,10 @@ public final class RoleChanges {
     return PrivilegeChecker.of(catalog(), session);
   }
 
+  private MembershipChanges memberships() {
+    return new MembershipChanges(transaction, session, clusterVersion);
+  }
+
   private void put(RoleDescriptor role) {
     transaction.edit().put(role);
   }
@@ -85,7 +87,7 @@ public final class RoleChanges {
       case CreateRole create -> create(create);
       case AlterRole alter -> alter(alter);
       case DropRole drop -> drop(drop);
-      case GrantRole grant -> grant(grant);
+      case GrantRole grant -> memberships().run(grant);
       case RoleStatement.GrantPrivileges grant ->
           new PrivilegeChanges(transaction, session).run(grant);
       case RoleStatement.GrantKeys grant -> new KeyGrants(transaction, session).run(grant);
@@ -139,32 +141,16 @@ public final class RoleChanges {
           SqlState.DUPLICATE_OBJECT, "role \"%s\" already exists".formatted(name), create.at());
     }
     Set<Attribute> attributes = create.kind().equals("USER") ? Set.of(Attribute.LOGIN) : Set.of();
-    RoleDescriptor made =
-        new RoleDescriptor(
-            transaction.ids().take(1),
-            name,
-            attributes,
-            null,
-            null,
-            RoleDescriptor.UNLIMITED,
-            0,
-            Set.of(),
-            Map.of(),
-            Set.of(),
-            Map.of(),
-            Set.of(),
-            Map.of(),
-            Map.of(),
-            Map.of(),
-            null);
+    RoleDescriptor made = RoleDescriptor.of(transaction.ids().take(1), name, attributes);
     RoleDescriptor whole = changed(made, create.options());
     put(whole);
-    members(whole, create.options());
+    memberships().apply(whole, create.options());
     return "CREATE ROLE";
   }
 
   private String alter(AlterRole alter) {
     RoleDescriptor role = role(catalog(), session, alter.role());
+    requireUnreserved(role);
     requireAltering(
         privilegeChecker(),
         role,
@@ -174,8 +160,16 @@ public final class RoleChanges {
       throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "the first role must remain a superuser");
     }
     put(changed);
-    members(changed, alter.options());
+    memberships().apply(changed, alter.options());
     return "ALTER ROLE";
+  }
+
+  /// @throws SqlError 42939 for a predefined role
+  static void requireUnreserved(RoleDescriptor role) {
+    if (PredefinedRole.has(role.id())) {
+      throw new SqlError(RESERVED, "role name \"%s\" is reserved".formatted(role.name()))
+          .withDetail("Cannot alter reserved roles.");
+    }
   }
 
   /// @param personal whether a role may make this change to itself
@@ -245,7 +239,7 @@ public final class RoleChanges {
   }
 
   private static boolean isOfMembers(String name) {
-    return Set.of("in role", "role", "user", "add user", "drop user").contains(name);
+    return Set.of("in role", "role", "admin", "user", "add user", "drop user").contains(name);
   }
 
   private static int limit(String text, String what) {
@@ -281,69 +275,6 @@ public final class RoleChanges {
     return verifier.map(ScramVerifier::text).orElse(null);
   }
 
-  private void members(RoleDescriptor role, List<Option> options) {
-    for (Option option : options) {
-      if (option.value() instanceof Option.Roles(List<RoleSpec> roles)) {
-        for (RoleSpec spec : roles) {
-          RoleDescriptor other = role(catalog(), session, spec);
-          switch (option.name()) {
-            case "in role" -> setMembership(role, other, true);
-            case "drop user" -> setMembership(other, role, false);
-            case "role", "user", "add user" -> setMembership(other, role, true);
-            default -> throw SqlError.unsupported("ADMIN of a role", option.at());
-          }
-        }
-      }
-    }
-  }
-
-  private String grant(GrantRole grant) {
-    if (grant.adminOption()) {
-      throw SqlError.unsupported("ADMIN OPTION", grant.at());
-    }
-    // `pg_dumpall` names the grantor. It must exist but is not stored.
-    if (grant.grantedBy() != null) {
-      var _ = role(catalog(), session, grant.grantedBy());
-    }
-    for (Privilege named : grant.roles()) {
-      RoleSpec spec = new RoleSpec(named.at(), RoleSpec.Kind.NAMED, named.name());
-      for (RoleSpec grantee : grant.grantees()) {
-        setMembership(
-            role(catalog(), session, grantee), role(catalog(), session, spec), grant.grant());
-      }
-    }
-    return grant.grant() ? "GRANT ROLE" : "REVOKE ROLE";
-  }
-
-  /// Adds a role to a group or removes it.
-  private void setMembership(RoleDescriptor given, RoleDescriptor group, boolean member) {
-    PrivilegeChecker privilegeChecker = privilegeChecker();
-    PrivilegeChecker ofGroup = privilegeChecker.of(group);
-    if (ofGroup.mayBeSuperuser() || group.isBuiltIn()) {
-      if (!privilegeChecker.isSuperuser()) {
-        throw denied("must be superuser to alter superusers");
-      }
-    } else if (!privilegeChecker.mayCreateRoles()) {
-      throw denied("must have admin option on role \"%s\"".formatted(group.name()));
-    }
-    RoleDescriptor role =
-        (RoleDescriptor) java.util.Objects.requireNonNull(catalog().find(given.id()));
-    boolean circle =
-        group.id() == role.id()
-            || (!ofGroup.isSuperuser() && ofGroup.isMemberOf(role))
-            || group.memberOf().contains(role.id());
-    if (member && circle) {
-      throw new SqlError(
-          INVALID_GRANT,
-          "role \"%s\" is a member of role \"%s\"".formatted(group.name(), role.name()));
-    }
-    Set<Integer> groups = new HashSet<>(role.memberOf());
-    boolean changes = member ? groups.add(group.id()) : groups.remove(group.id());
-    if (changes) {
-      put(role.memberOf(groups));
-    }
-  }
-
   private String drop(DropRole drop) {
     if (!privilegeChecker().mayCreateRoles()) {
       throw denied("permission denied to drop role");
@@ -371,6 +302,12 @@ public final class RoleChanges {
     if (role.is(Attribute.SUPERUSER) && !privilegeChecker().isSuperuser()) {
       throw denied("must be superuser to drop superusers");
     }
+    if (PredefinedRole.has(role.id())) {
+      throw new SqlError(
+          SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+          "cannot drop role %s because it is required by the database system"
+              .formatted(role.name()));
+    }
     boolean holds =
         role.owns().stream().anyMatch(object -> catalog().whole().find(object) != null)
             || Lists.any(role.entries().keySet(), object -> catalog().whole().find(object) != null)
@@ -396,9 +333,7 @@ public final class RoleChanges {
     }
     for (RoleDescriptor member : catalog().roles()) {
       if (member.memberOf().contains(role.id())) {
-        Set<Integer> groups = new HashSet<>(member.memberOf());
-        groups.remove(role.id());
-        put(member.memberOf(groups));
+        put(member.withMembership(role.id(), null));
       }
     }
     transaction.edit().remove(role.id());

@@ -25,6 +25,7 @@ record SettingChanges(CatalogTransaction transaction, SessionContext session, in
     DatabaseDescriptor database = name == null ? null : catalog.requireDatabase(name);
     RoleDescriptor role = spec == null ? catalog.publicRole() : named(spec);
     if (spec != null) {
+      RoleChanges.requireUnreserved(role);
       RoleChanges.requireAltering(privilegeChecker, role, true);
     } else if (database != null) {
       privilegeChecker.requireOwner(database.id());

@@ -87,9 +87,15 @@ final class CatalogChange {
     RoleDescriptor merged =
         redefined(old, own, theirs)
             .withObjectsOf(own)
-            .memberOf(Set.copyOf(merged(old.memberOf(), own.memberOf(), theirs.memberOf())))
+            .memberOf(Set.of())
             .withDefaults(Set.copyOf(merged(old.defaults(), own.defaults(), theirs.defaults())))
             .withSettings((old.settings().equals(own.settings()) ? theirs : own).settings());
+    for (int group : own.memberOf()) {
+      merged = merged.withMembership(group, own.membershipIn(group));
+    }
+    for (int group : old.groupsDifferingIn(theirs)) {
+      merged = merged.withMembership(group, theirs.membershipIn(group));
+    }
     for (int object : old.objectsDifferingIn(theirs)) {
       merged = merged.with(theirs.grantOn(object));
     }

@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.Grant;
+import io.halcyon.sql.catalog.PrivilegeUse;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,15 +23,28 @@ import org.jspecify.annotations.Nullable;
 
 /// Assembles objects from the catalog's rows. A row is an object or, from {@link
 /// CatalogVersionGate#INCREMENTAL} on, one {@link Grant} of a role. The row of a role with separate
-/// grant rows starts with that cluster version's marker; any other role has its grants inline.
+/// grant rows starts with the marker of that cluster version or of {@link
+/// CatalogVersionGate#PREDEFINED_ROLES}; any other role has its grants inline.
 ///
 /// A row id is `object id (32 bits) | 0`, or `role id | object id` for a grant, whose key is the
 /// role's followed by the object id. Not thread-safe.
 final class CatalogRows {
-  private static final String MARK =
-      DescriptorCodec.NEEDS_LEVEL + CatalogVersionGate.INCREMENTAL + " ";
-  private static final byte[] ROLE_MARK = MARK.getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] GRANT_MARK = (MARK + "grant ").getBytes(StandardCharsets.US_ASCII);
+  private static final Marks FIRST = new Marks(CatalogVersionGate.INCREMENTAL);
+
+  /// For rows of which an earlier release, restoring a backup, would lose a part.
+  private static final Marks LATER = new Marks(CatalogVersionGate.PREDEFINED_ROLES);
+
+  /// The prefixes of the rows of roles and of grants that need a cluster version.
+  private static final class Marks {
+    final byte[] role;
+    final byte[] grant;
+
+    Marks(int version) {
+      String mark = DescriptorCodec.NEEDS_LEVEL + version + " ";
+      role = mark.getBytes(StandardCharsets.US_ASCII);
+      grant = (mark + "grant ").getBytes(StandardCharsets.US_ASCII);
+    }
+  }
 
   private final @Nullable CatalogSnapshot known;
   private final Map<Integer, Descriptor> objects = new TreeMap<>();
@@ -64,15 +78,19 @@ final class CatalogRows {
 
   /// Returns whether a stored role has its grants in rows of their own.
   static boolean isSplit(byte @Nullable [] role) {
-    return role != null && Arrays.mismatch(role, ROLE_MARK) == ROLE_MARK.length;
+    return role != null && (startsWith(role, FIRST.role) || startsWith(role, LATER.role));
+  }
+
+  private static boolean startsWith(byte[] value, byte[] mark) {
+    return Arrays.mismatch(value, mark) == mark.length;
   }
 
   static byte[] formatSplit(RoleDescriptor role) {
-    return format(ROLE_MARK, role.withoutObjects());
+    return format((PrivilegeUse.in(role) ? LATER : FIRST).role, role.withoutObjects());
   }
 
-  static byte[] format(Grant grant) {
-    return format(GRANT_MARK, grant);
+  static byte[] format(Grant grant, CatalogSnapshot catalog) {
+    return format((PrivilegeUse.in(grant, catalog) ? LATER : FIRST).grant, grant);
   }
 
   private static byte[] format(byte[] mark, Object value) {
@@ -86,9 +104,11 @@ final class CatalogRows {
 
   /// @throws SqlError as {@link DescriptorCodec#parse}
   void add(byte[] value) {
-    if (Arrays.mismatch(value, GRANT_MARK) == GRANT_MARK.length) {
-      grants.add(DescriptorCodec.parse(value, GRANT_MARK.length, Grant.class));
-      return;
+    for (Marks marks : List.of(FIRST, LATER)) {
+      if (startsWith(value, marks.grant)) {
+        grants.add(DescriptorCodec.parse(value, marks.grant.length, Grant.class));
+        return;
+      }
     }
     Descriptor object = DescriptorCodec.parse(value);
     if (!(object instanceof RoleDescriptor role)) {

@@ -26,12 +26,14 @@ final class CatalogWriter {
   private static final int INLINE_IDS_MAX = 64;
 
   private final StorageTransaction transaction;
+  private final int level;
   private final boolean incremental;
   private final SortedSet<Long> changedRows = new TreeSet<>();
 
   /// @param level the cluster version
   CatalogWriter(StorageTransaction transaction, int level) {
     this.transaction = transaction;
+    this.level = level;
     this.incremental = level >= CatalogVersionGate.INCREMENTAL;
   }
 
@@ -50,6 +52,8 @@ final class CatalogWriter {
       IntPredicate locked) {
     Map<Integer, DescriptorDiff> changes = new TreeMap<>();
     ids.forEach(id -> changes.put(id, new DescriptorDiff(before.find(id), after.find(id))));
+    // A restore adds grants without a statement.
+    CatalogVersionGate.requireGrants(level, changes.values(), after);
     affected
         .accessIds()
         .forEach(id -> ReadVersions.write(transaction, id, before.version() + 1, true));
@@ -71,7 +75,7 @@ final class CatalogWriter {
         changes.put(role.id(), new DescriptorDiff(before.find(role.id()), pruned));
       }
     }
-    changes.forEach(this::writeObject);
+    changes.forEach((id, change) -> writeObject(id, change, after));
     writeVersion(before.version() + 1);
   }
 
@@ -84,10 +88,10 @@ final class CatalogWriter {
     return left;
   }
 
-  private void writeObject(int id, DescriptorDiff change) {
+  private void writeObject(int id, DescriptorDiff change, CatalogSnapshot after) {
     changedRows.add(CatalogRows.rowId(id, 0));
     boolean split =
-        change.versions().anyMatch(RoleDescriptor.class::isInstance) && writeGrants(change);
+        change.versions().anyMatch(RoleDescriptor.class::isInstance) && writeGrants(change, after);
     Descriptor now = change.newDescriptor();
     if (now == null) {
       transaction.delete(CatalogStore.objectKey(id));
@@ -99,7 +103,7 @@ final class CatalogWriter {
   }
 
   /// Returns false if the role keeps its grants inline.
-  private boolean writeGrants(DescriptorDiff change) {
+  private boolean writeGrants(DescriptorDiff change, CatalogSnapshot after) {
     RoleDescriptor role = change.newRole();
     // Another router may have learned of the cluster version before this one.
     boolean wasSplit =
@@ -117,7 +121,7 @@ final class CatalogWriter {
       if (grant.equals(Grant.none(role.id(), object))) {
         transaction.delete(key);
       } else {
-        transaction.put(key, CatalogRows.format(grant));
+        transaction.put(key, CatalogRows.format(grant, after));
       }
     }
     return true;

@@ -265,7 +265,7 @@ public final class Footprints {
       write(SETTINGS, role);
       read(STRUCTURE, role);
     }
-    for (int group : differing(created ? Set.of() : old.memberOf(), now.memberOf())) {
+    for (int group : created ? now.memberOf() : old.groupsDifferingIn(now)) {
       footprint.write(new CatalogItem(MEMBERSHIP, Math.max(role, group), Math.min(role, group)));
       if (now.memberOf().contains(group)) {
         read(STRUCTURE, role);

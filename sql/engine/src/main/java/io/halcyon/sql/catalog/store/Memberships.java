@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Follows the memberships of roles, whether or not privileges are inherited. Stateless.
-final class Memberships {
+public final class Memberships {
   private Memberships() {}
 
   /// Returns the ids of a role and of the roles that it is transitively a member of.
-  static List<Integer> closure(int role, CatalogSnapshot catalog) {
+  public static List<Integer> closure(int role, CatalogSnapshot catalog) {
     List<Integer> found = new ArrayList<>(List.of(role));
     for (int i = 0; i < found.size(); i++) {
       if (catalog.find(found.get(i)) instanceof RoleDescriptor each) {

@@ -7,7 +7,9 @@ import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.PublicationDescriptor;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
@@ -16,6 +18,7 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
+import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,6 +36,8 @@ final class Revocations {
   private final Set<Access> lost = new LinkedHashSet<>();
   // Those that include `USAGE`, the only privilege on a schema that DML needs.
   private final Set<Access> usageLost = new HashSet<>();
+  // The roles that have lost a privilege on all relations.
+  private final Set<Integer> allDataLost = new HashSet<>();
 
   /// @param ids the objects to compare; those that are not roles are ignored
   Revocations(CatalogSnapshot from, CatalogSnapshot to, Collection<Integer> ids) {
@@ -69,6 +74,8 @@ final class Revocations {
         add(old, object, old.has(Privilege.USAGE, object) && !now.has(Privilege.USAGE, object));
       }
     }
+    Lists.filter(old.memberOf(), group -> old.administers(group) && !now.administers(group))
+        .forEach(group -> lost.add(new Access(old.id(), group)));
     if (dropped || inheritance || !now.memberOf().containsAll(old.memberOf())) {
       List<Integer> kept = inheritance ? List.of(old.id()) : Memberships.closure(old.id(), after);
       for (int id : Memberships.closure(old.id(), before)) {
@@ -79,7 +86,7 @@ final class Revocations {
     }
   }
 
-  /// A former member loses the group's privileges and its policies.
+  /// A former member loses the group's privileges, admin options and policies.
   private void addGroup(RoleDescriptor member, RoleDescriptor group) {
     lost.add(new Access(member.id(), group.id()));
     group
@@ -87,6 +94,15 @@ final class Revocations {
         .objectsDifferingIn(group)
         .forEach(object -> add(member, object, group.has(Privilege.USAGE, object)));
     before.dependents(group.id()).forEach(table -> add(member, table.id(), false));
+    Lists.filter(group.memberOf(), group::administers)
+        .forEach(other -> lost.add(new Access(member.id(), other)));
+    if (group.id() == PredefinedRole.READ_ALL_DATA.id
+        || group.id() == PredefinedRole.WRITE_ALL_DATA.id) {
+      allDataLost.add(member.id());
+      Lists.filter(
+              before.all(), each -> each instanceof Relation || each instanceof SchemaDescriptor)
+          .forEach(each -> add(member, each.id(), true));
+    }
   }
 
   private void add(RoleDescriptor role, int object, boolean usage) {
@@ -117,6 +133,10 @@ final class Revocations {
     int id = access.object();
     return switch (after.find(id)) {
       case null -> List.of(id);
+      // One lock for a database replaces one for each of its relations.
+      case Descriptor relation
+          when relation instanceof Relation && allDataLost.contains(access.role()) ->
+          List.of(after.databaseOf(relation));
       case TableDescriptor _, RoleDescriptor _ -> List.of(id);
       case DatabaseDescriptor _,
           TablespaceDescriptor _,
@@ -135,6 +155,10 @@ final class Revocations {
       case FunctionDescriptor function when function.definer() || function.overloads() ->
           List.of(after.databaseOf(function));
       case SchemaDescriptor _ when !usageLost.contains(access) -> List.of();
+      // Only DDL needs `USAGE` on a type.
+      case UserDefinedType _
+          when !Memberships.closure(access.role(), before).contains(before.owner(id).id()) ->
+          List.of();
       // A statement on any table may use a schema, sequence, type or function.
       case Descriptor other -> keepsAccess(access) ? List.of() : List.of(after.databaseOf(other));
     };
@@ -203,7 +227,7 @@ final class Revocations {
                   ? role.owns()
                   : List.of();
           case RoleDescriptor _, DatabaseDescriptor _, TablespaceDescriptor _ -> List.of();
-          case SchemaDescriptor _ when scopes(access).isEmpty() -> List.of();
+          case SchemaDescriptor _, UserDefinedType _ when scopes(access).isEmpty() -> List.of();
           case Descriptor object when keepsAccess(access) -> List.of(object.id());
           case Descriptor object -> new Dependencies(before).on(object.id());
         };

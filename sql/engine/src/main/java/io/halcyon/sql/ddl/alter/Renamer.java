@@ -344,6 +344,16 @@ public final class Renamer {
         requireKind(view, kind);
         put(((ViewDescriptor) view).commented(text));
       }
+      case SEQUENCE -> {
+        Relation sequence = editor.view().find(name.parts());
+        if (sequence == null) {
+          throw new SqlError(
+              SqlState.UNDEFINED_TABLE,
+              "relation \"%s\" does not exist".formatted(String.join(".", name.parts())));
+        }
+        requireKind(sequence, kind);
+        put(((SequenceDescriptor) sequence).commented(text));
+      }
       case COLUMN -> commentColumn(name, text);
       case INDEX -> {
         TableDescriptor table = editor.view().tableOfIndex(name.parts());

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.session;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.auth.privilege.BuiltInObject;
 import io.halcyon.sql.auth.privilege.KeyDescriber;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
@@ -15,6 +16,7 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.SearchObjects;
@@ -53,6 +55,7 @@ import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.notify.SessionNotifications;
@@ -251,14 +254,18 @@ public final class DistributedSessionServices extends CatalogServices
         which instanceof Long oid
             ? catalog.find(oid.intValue())
             : catalog.requireDatabase(which.toString());
+    PrivilegeChecker user = Objects.requireNonNull(privilegeChecker);
+    boolean monitors = user.hasPrivilegesOf(PredefinedRole.READ_ALL_STATS);
     if (!(found instanceof DatabaseDescriptor)) {
-      if (superuser()) {
+      if (monitors) {
         return null;
       }
       throw new SqlError(
           SqlState.INVALID_CATALOG_NAME, "database with OID %s does not exist".formatted(which));
     }
-    Objects.requireNonNull(privilegeChecker).require(Privilege.CONNECT, found.id());
+    if (!monitors) {
+      user.require(Privilege.CONNECT, found.id());
+    }
     return new RelationSizes(storage, catalog.in(found.id())).ofAll();
   }
 
@@ -676,6 +683,12 @@ public final class DistributedSessionServices extends CatalogServices
   }
 
   @Override
+  public boolean mayExecute(String builtIn) {
+    return Objects.requireNonNull(privilegeChecker)
+        .hasPrivilege(BuiltInObject.of(Functions.named(builtIn).getFirst()));
+  }
+
+  @Override
   public BoundQuery.@Nullable TransitionTable transitionTable(String name) {
     return sessionServices.transitionTable(name);
   }
@@ -708,7 +721,7 @@ public final class DistributedSessionServices extends CatalogServices
   @Override
   public boolean reloadSettings() {
     requirePresent("pg_reload_conf");
-    if (!superuser()) {
+    if (!mayExecute("pg_reload_conf")) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function pg_reload_conf");
     }

@@ -1,17 +1,17 @@
 package io.halcyon.sql.pgcatalog.function;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.auth.privilege.BuiltInObject;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
-import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
-import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
@@ -52,13 +52,6 @@ record PrivilegeFunctionEvaluator(
       Set.of("SELECT", "INSERT", "UPDATE", "DELETE", "TRUNCATE", "REFERENCES", "TRIGGER", RULE);
   private static final Set<String> OF_COLUMNS = Set.of("SELECT", "INSERT", "UPDATE", "REFERENCES");
   private static final Set<String> USAGE = Set.of("USAGE");
-  private static final Set<String> SUPERUSERS_FUNCTIONS =
-      Set.of(
-          "pg_reload_conf",
-          "pg_stat_reset",
-          "pg_stat_reset_subscription_stats",
-          "pg_stat_reset_single_table_counters",
-          "pg_stat_statements_reset");
 
   /// One item of the privilege list.
   private record RequestedPrivilege(String name, boolean grantable) {
@@ -175,22 +168,20 @@ record PrivilegeFunctionEvaluator(
     ObjectDirectory.Entry builtIn = ObjectDirectory.of(catalog).all(ObjectClass.FUNCTION).get(oid);
     return builtIn == null
         ? null
-        : any(
-            role,
-            requested,
-            each -> !each.grantable() && !SUPERUSERS_FUNCTIONS.contains(builtIn.name()));
+        : granted(role, requested, BuiltInObject.ofFunction((int) oid, builtIn.name()));
   }
 
-  /// Every role may use every type; that cannot be revoked.
   @Nullable Boolean onType() {
     PrivilegeChecker role = role();
     long oid = oid(Types.REGTYPE);
     List<RequestedPrivilege> requested = requestedPrivileges(USAGE);
-    UserDefinedType userType = catalog.definitionOf((int) oid);
-    int owned = userType == null ? RowTypes.relation((int) oid) : userType.id();
-    return ObjectDirectory.of(catalog).all(ObjectClass.TYPE).containsKey(oid)
-        ? any(role, requested, each -> !each.grantable() || role.owns(owned))
-        : null;
+    if (!ObjectDirectory.of(catalog).all(ObjectClass.TYPE).containsKey(oid)) {
+      return null;
+    }
+    Descriptor definer = catalog.definerOf((int) oid);
+    return definer == null
+        ? granted(role, requested, BuiltInObject.ofType((int) oid))
+        : granted(role, requested, definer.id());
   }
 
   @Nullable Boolean onLanguage() {
@@ -227,7 +218,6 @@ record PrivilegeFunctionEvaluator(
     return null;
   }
 
-  /// Only superusers have the admin option.
   boolean onRole() {
     Long memberId = arguments.size() == 2 ? null : roleId(arguments.getFirst());
     long groupId = roleId(object());
@@ -237,8 +227,11 @@ record PrivilegeFunctionEvaluator(
         member,
         requestedPrivileges(Set.of("USAGE", "MEMBER"), List.of(GRANT_OPTION, ADMIN_OPTION)),
         each -> {
-          if (each.grantable() || group == null) {
+          if (group == null) {
             return !each.grantable() && memberId != null && memberId == groupId;
+          }
+          if (each.grantable()) {
+            return member.administers(group);
           }
           return each.name().equals("MEMBER")
               ? member.isMemberOf(group)
@@ -255,6 +248,17 @@ record PrivilegeFunctionEvaluator(
             each.grantable()
                 ? role.mayGrant(each.privilege(), object, AclEntry.WHOLE)
                 : role.hasPrivilege(each.privilege(), object));
+  }
+
+  private boolean granted(
+      PrivilegeChecker role, List<RequestedPrivilege> requested, BuiltInObject object) {
+    return any(
+        role,
+        requested,
+        each ->
+            each.grantable()
+                ? role.mayGrant(object.privilege(), catalog.database().id(), object.oid())
+                : role.hasPrivilege(object));
   }
 
   private static boolean any(

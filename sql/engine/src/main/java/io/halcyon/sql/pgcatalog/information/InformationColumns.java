@@ -91,7 +91,7 @@ final class InformationColumns {
   }
 
   private void composites() {
-    for (Descriptor descriptor : catalog.all()) {
+    for (Descriptor descriptor : InformationVisibility.NAME.visibleObjects(catalog, session)) {
       if (descriptor instanceof CompositeDescriptor type) {
         var _ =
             rows.next()
@@ -105,7 +105,7 @@ final class InformationColumns {
   }
 
   private void attributes() {
-    for (Descriptor descriptor : catalog.all()) {
+    for (Descriptor descriptor : InformationVisibility.NAME.visibleObjects(catalog, session)) {
       if (descriptor instanceof CompositeDescriptor type) {
         for (TypeDetails.Field field : catalog.type(type.id()).fields()) {
           int number = field.number();
@@ -129,7 +129,7 @@ final class InformationColumns {
   }
 
   private void domains() {
-    for (Descriptor descriptor : catalog.all()) {
+    for (Descriptor descriptor : InformationVisibility.NAME.visibleObjects(catalog, session)) {
       if (descriptor instanceof DomainDescriptor domain) {
         SqlType type = catalog.type(domain.type()).collated(domain.collation());
         String text =

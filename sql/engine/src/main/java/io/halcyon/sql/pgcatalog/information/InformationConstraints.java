@@ -261,7 +261,8 @@ final class InformationConstraints {
 
   private void ofDomains() {
     for (Descriptor descriptor : catalog.all()) {
-      if (descriptor instanceof DomainDescriptor domain) {
+      if (descriptor instanceof DomainDescriptor domain
+          && InformationVisibility.NAME.isVisibleTo(user, domain.id())) {
         for (CheckDescriptor check : domain.checks()) {
           var _ =
               named(domain.schema(), check.name())

@@ -59,7 +59,7 @@ record InformationObjectPrivileges(
 
   private void routines() {
     for (SystemRow each : SystemRow.of("pg_proc", catalog, session)) {
-      if (each.number("oid") >= CatalogSnapshot.FIRST_USER_ID) {
+      if (each.number("oid") >= CatalogSnapshot.FIRST_USER_ID || each.get("proacl") != null) {
         String schema = SystemOids.schemaName(each.number("pronamespace"), catalog);
         String name = each.text("proname");
         grants(

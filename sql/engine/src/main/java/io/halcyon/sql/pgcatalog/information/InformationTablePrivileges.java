@@ -27,8 +27,8 @@ final class InformationTablePrivileges {
   static List<SystemTable> tables() {
     return List.of(
         SystemTable.of("information_schema.enabled_roles", InformationTablePrivileges::enabled),
-        SystemTable.of(
-            "information_schema.applicable_roles", InformationTablePrivileges::applicable),
+        memberships("applicable_roles", false),
+        memberships("administrable_role_authorizations", true),
         new PrivilegeView(false, true).named("table_privileges"),
         new PrivilegeView(false, false).named("role_table_grants"),
         new PrivilegeView(true, true).named("column_privileges"),
@@ -47,16 +47,21 @@ final class InformationTablePrivileges {
     }
   }
 
-  private static void applicable(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (RoleDescriptor role : own(catalog, session)) {
-      for (int group : role.memberOf()) {
-        var _ =
-            rows.next()
-                .set("grantee", AclColumns.name(role, catalog, session))
-                .set("role_name", AclColumns.roleName(group, catalog, session))
-                .set("is_grantable", "NO");
-      }
-    }
+  private static SystemTable memberships(String name, boolean onlyGrantable) {
+    return SystemTable.of(
+        "information_schema." + name,
+        (catalog, session, rows) -> {
+          for (RoleDescriptor role : own(catalog, session)) {
+            for (int group :
+                Lists.filter(role.memberOf(), each -> !onlyGrantable || role.administers(each))) {
+              var _ =
+                  rows.next()
+                      .set("grantee", AclColumns.name(role, catalog, session))
+                      .set("role_name", AclColumns.roleName(group, catalog, session))
+                      .set("is_grantable", role.administers(group) ? "YES" : "NO");
+            }
+          }
+        });
   }
 
   /// @param withPublic whether the view includes other roles' grants to `PUBLIC`
@@ -84,7 +89,8 @@ final class InformationTablePrivileges {
     private List<Acl.Item> items(Relation table, CatalogSnapshot catalog) {
       List<Acl.Item> all = Acl.of(catalog, table.id()).items();
       if (!ofColumns) {
-        return Lists.filter(all, each -> each.column() == AclEntry.WHOLE);
+        return Lists.filter(
+            all, each -> each.column() == AclEntry.WHOLE && each.privilege() != Privilege.USAGE);
       }
       return table.numberedColumns().keySet().stream()
           .flatMap(column ->

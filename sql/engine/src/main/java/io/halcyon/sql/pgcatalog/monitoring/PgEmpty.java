@@ -41,7 +41,6 @@ final class PgEmpty {
           "pg_catalog.pg_statio_sys_tables",
           "pg_catalog.pg_stats_ext",
           "pg_catalog.pg_stats_ext_exprs",
-          "information_schema.administrable_role_authorizations",
           "information_schema.column_options",
           "information_schema.foreign_data_wrapper_options",
           "information_schema.foreign_data_wrappers",

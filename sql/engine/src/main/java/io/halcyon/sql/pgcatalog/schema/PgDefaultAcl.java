@@ -71,6 +71,7 @@ final class PgDefaultAcl {
       case DATABASES -> "d";
       case TABLESPACES -> "t";
       case FUNCTIONS -> "f";
+      case TYPES -> "T";
     };
   }
 

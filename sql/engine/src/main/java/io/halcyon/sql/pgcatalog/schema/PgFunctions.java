@@ -1,8 +1,8 @@
 package io.halcyon.sql.pgcatalog.schema;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.auth.privilege.BuiltInObject;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
-import io.halcyon.sql.catalog.BuiltInTriggers;
 import io.halcyon.sql.catalog.CastDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -20,7 +20,6 @@ import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.function.RangeConstructors;
 import io.halcyon.sql.function.SupportFunctions;
-import io.halcyon.sql.kernel.Kernels;
 import io.halcyon.sql.pgcatalog.AclColumns;
 import io.halcyon.sql.pgcatalog.InformationVisibility;
 import io.halcyon.sql.pgcatalog.RecordedRows;
@@ -65,22 +64,17 @@ final class PgFunctions {
         SystemTable.of("pg_catalog.pg_cast", PgFunctions::casts));
   }
 
-  private static boolean works(Function function) {
-    return function.isAggregate()
-        || function.kind() == Function.Kind.WINDOW
-        || Kernels.has(function)
-        || BuiltInTriggers.has(function.id());
-  }
-
   private static void functions(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    var acls = AclColumns.ofBuiltIns(catalog, session);
     for (Function function : Functions.all()) {
-      if (works(function)) {
+      if (BuiltInObject.isImplemented(function)) {
         function(rows, function);
+        var _ = rows.set("proacl", acls.apply(BuiltInObject.of(function)));
       }
     }
     for (Function support : SupportFunctions.all()) {
       Function callable = Functions.find(support.id());
-      if (callable == null || !works(callable)) {
+      if (callable == null || !BuiltInObject.isImplemented(callable)) {
         function(rows, support);
       }
     }
@@ -316,7 +310,7 @@ final class PgFunctions {
   private static void operators(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (Operator operator : Operators.all()) {
       Function function = Functions.find(operator.function());
-      if (function != null && works(function)) {
+      if (function != null && BuiltInObject.isImplemented(function)) {
         SqlType left = operator.left();
         var _ =
             rows.next()

@@ -1,5 +1,6 @@
 package io.halcyon.sql.pgcatalog.schema;
 
+import io.halcyon.sql.auth.privilege.BuiltInObject;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -15,8 +16,8 @@ import io.halcyon.sql.value.SqlArray;
 import java.util.List;
 import java.util.Set;
 
-/// The fixed privileges on system schemas and tables. `pg_init_privs` lists them too, so that
-/// `pg_dump` does not mistake them for grants. Stateless.
+/// The initial privileges on system schemas, tables and functions. `pg_init_privs` lists them too,
+/// so that `pg_dump` does not mistake them for grants. Stateless.
 final class PgInitialPrivileges {
   private static final Set<String> SUPERUSERS_ONLY = Set.of("pg_authid", "pg_shadow");
 
@@ -51,6 +52,10 @@ final class PgInitialPrivileges {
 
   private static void fill(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     add(rows, ObjectClass.SCHEMA, SystemOids.PG_CATALOG, ofSchemas(catalog, session));
+    for (BuiltInObject function : BuiltInObject.restricted()) {
+      List<String> items = AclColumns.items(function.initialItems(), catalog, session);
+      add(rows, ObjectClass.FUNCTION, function.oid(), SqlArray.of(Types.TEXT, items));
+    }
     for (SystemTable table : SystemTables.all()) {
       if (table.relation().schema().equals("pg_catalog")) {
         add(rows, ObjectClass.RELATION, table.relation().id(), of(table, catalog, session));

@@ -67,11 +67,11 @@ record PgSharedDependencies(CatalogSnapshot catalog, SessionContext session, Sys
   private void objects(ObjectClass kind, String owner, String acl) {
     for (SystemRow row : SystemRow.of(kind.table, catalog, session)) {
       ObjectAddress object = kind.at(row.number("oid"));
-      // Indexes, row types and array types are omitted: they follow their parent object.
+      // Indexes, row types and array types have the owner of their parent object.
       if (kind == DEFAULT_ACL || catalog.find((int) object.id()) != null) {
         add(object, row.number(owner), "o");
-        grants(object, row.acl(acl), row.number(owner));
       }
+      grants(object, row.acl(acl), row.number(owner));
     }
   }
 

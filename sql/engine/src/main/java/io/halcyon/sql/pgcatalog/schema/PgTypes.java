@@ -1,7 +1,10 @@
 package io.halcyon.sql.pgcatalog.schema;
 
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.auth.privilege.BuiltInObject;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.DefaultPrivilege;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
@@ -12,6 +15,7 @@ import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.pgcatalog.AclColumns;
 import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
@@ -21,8 +25,10 @@ import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails.Label;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// `pg_type` and `pg_enum`. Stateless.
 final class PgTypes {
@@ -38,6 +44,7 @@ final class PgTypes {
 
   private static void types(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     InstalledExtensions installed = InstalledExtensions.of(catalog);
+    var acls = AclColumns.ofBuiltIns(catalog, session);
     for (SqlType type : Types.all()) {
       type(
           rows,
@@ -46,6 +53,8 @@ final class PgTypes {
               ? SystemOids.schemaId(installed.schemaOf(Extension.of(type)), catalog)
               : SystemOids.PG_CATALOG,
           SystemOids.OWNER);
+      var _ =
+          rows.set("typacl", type.isArray() ? null : acls.apply(BuiltInObject.ofType(type.oid())));
     }
     long earthSchema = SystemOids.schemaId(installed.schemaOf(Extension.EARTHDISTANCE), catalog);
     type(rows, Types.CUBE, earthSchema, SystemOids.OWNER);
@@ -53,21 +62,23 @@ final class PgTypes {
     var _ =
         rows.set("oid", Types.EARTH.declaredOid())
             .set("typname", "earth")
+            .set("typacl", acls.apply(BuiltInObject.ofType(Types.EARTH.declaredOid())))
             .set("typtype", "d")
             .set("typbasetype", Types.CUBE.oid())
             .set("typarray", DomainDescriptor.arrayOf(Types.EARTH.declaredOid()));
     arrayOfDomain(rows, Types.EARTH.declaredOid(), "earth", earthSchema, SystemOids.OWNER, catalog);
     for (SystemTable table : SystemTables.all()) {
       long schema = SystemOids.schemaId(table.relation().schema(), catalog);
-      withArray(rows, table.rowType(), schema, SystemOids.OWNER, table.relation().id());
+      withArray(rows, table.rowType(), schema, SystemOids.OWNER, table.relation().id(), null);
     }
-    for (Descriptor descriptor : catalog.all()) {
+    for (Descriptor descriptor : Lists.filter(catalog.all(), DefaultPrivilege.Kind::definesType)) {
+      SqlArray acl = AclColumns.acl(descriptor.id(), "T", catalog, session);
       if (descriptor instanceof EnumDescriptor listed) {
-        withArray(rows, listed.type(), listed.schema(), catalog.owner(listed.id()).id(), 0);
+        withArray(rows, listed.type(), listed.schema(), catalog.owner(listed.id()).id(), 0, acl);
       }
       if (descriptor instanceof UserDefinedType own
           && (own instanceof RangeDescriptor || own instanceof MultirangeDescriptor)) {
-        withArray(rows, catalog.type(own.id()), own.schema(), catalog.owner(own.id()).id(), 0);
+        withArray(rows, catalog.type(own.id()), own.schema(), catalog.owner(own.id()).id(), 0, acl);
       }
       if (descriptor instanceof CompositeDescriptor own) {
         withArray(
@@ -75,27 +86,38 @@ final class PgTypes {
             catalog.type(own.id()),
             own.schema(),
             catalog.owner(own.id()).id(),
-            own.relationId());
+            own.relationId(),
+            acl);
       }
       SqlType type = RowTypes.of(descriptor, catalog);
       if (descriptor instanceof Relation relation && type != null) {
-        withArray(rows, type, relation.schema(), catalog.owner(relation.id()).id(), relation.id());
+        withArray(
+            rows, type, relation.schema(), catalog.owner(relation.id()).id(), relation.id(), acl);
       }
       if (descriptor instanceof DomainDescriptor domain) {
-        domain(rows, domain, catalog, session);
+        domain(rows, domain, acl, catalog, session);
       }
     }
   }
 
   private static void withArray(
-      SystemRows rows, SqlType type, long schema, long owner, long relation) {
+      SystemRows rows,
+      SqlType type,
+      long schema,
+      long owner,
+      long relation,
+      @Nullable SqlArray acl) {
     type(rows, type, schema, owner);
-    var _ = rows.set("typrelid", relation);
+    var _ = rows.set("typrelid", relation).set("typacl", acl);
     type(rows, Objects.requireNonNull(Types.arrayOf(type)), schema, owner);
   }
 
   private static void domain(
-      SystemRows rows, DomainDescriptor domain, CatalogSnapshot catalog, SessionContext session) {
+      SystemRows rows,
+      DomainDescriptor domain,
+      @Nullable SqlArray acl,
+      CatalogSnapshot catalog,
+      SessionContext session) {
     SqlType type = catalog.type(domain.type()).collated(domain.collation());
     String text =
         DefaultValueDeparser.of(domain.defaultText(), type, session.searchPath(), catalog);
@@ -105,6 +127,7 @@ final class PgTypes {
         rows.set("oid", domain.id())
             .set("typndims", type.isArray() ? 1 : 0)
             .set("typname", domain.name())
+            .set("typacl", acl)
             .set("typtype", "d")
             .set("typispreferred", false)
             .set("typbasetype", domain.type())

@@ -5,6 +5,7 @@ import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SequenceDescriptor;
@@ -131,7 +132,10 @@ public record RelationArgument(long oid, String name, Kind kind, int owned) {
   public boolean allows(PrivilegeChecker role, Privilege privilege, boolean grantable, int column) {
     return switch (kind) {
       case SYSTEM ->
-          privilege == Privilege.SELECT && !grantable && PgInitialPrivileges.isReadable(name);
+          privilege == Privilege.SELECT
+              && !grantable
+              && (PgInitialPrivileges.isReadable(name)
+                  || role.hasPrivilegesOf(PredefinedRole.READ_ALL_DATA));
       case OTHER -> role.owns(owned);
       case TABLE, VIEW, SEQUENCE ->
           grantable

@@ -5,6 +5,7 @@ import io.halcyon.sql.auth.privilege.KeyPrivileges;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
@@ -12,7 +13,6 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.pgcatalog.AclColumns;
-import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemRow;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.type.Types;
@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// The tables of `pg_catalog` about roles. Stateless.
 final class RoleRows {
@@ -39,7 +40,7 @@ final class RoleRows {
 
   /// Produces `pg_authid`, from which `pg_dumpall` reads password verifiers.
   static void secrets(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    if (!PrivilegeChecker.of(catalog, session).isSuperuser()) {
+    if (!PrivilegeChecker.of(catalog, session).hasPrivilegesOf(PredefinedRole.READ_ALL_DATA)) {
       throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for table pg_authid");
     }
     for (RoleDescriptor role : AclColumns.roles(catalog)) {
@@ -86,7 +87,7 @@ final class RoleRows {
   }
 
   static void shadow(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    if (!PrivilegeChecker.of(catalog, session).isSuperuser()) {
+    if (!PrivilegeChecker.of(catalog, session).hasPrivilegesOf(PredefinedRole.READ_ALL_DATA)) {
       throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for view pg_shadow");
     }
     for (SystemRow user : SystemRow.of("pg_user", catalog, session)) {
@@ -116,12 +117,13 @@ final class RoleRows {
   static void members(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (RoleDescriptor role : AclColumns.roles(catalog)) {
       for (int group : role.memberOf()) {
+        int grantor = Objects.requireNonNull(role.membershipIn(group)).grantor();
         var _ =
             rows.next()
                 .set("roleid", group)
                 .set("member", role.id())
-                .set("grantor", SystemOids.OWNER)
-                .set("admin_option", false);
+                .set("grantor", grantor)
+                .set("admin_option", role.administers(group));
       }
     }
   }

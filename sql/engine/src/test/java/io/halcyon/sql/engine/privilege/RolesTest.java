@@ -358,7 +358,7 @@ class RolesTest {
         .containsExactly("t,f,t,t,f,t,t,f");
     assertThat(
             alice.run(
-                "select rolname, rolsuper, rolcanlogin from pg_roles where oid >= 10 order by 1"))
+                "select rolname, rolsuper, rolcanlogin from pg_roles where rolname !~ '^pg_' order by 1"))
         .containsExactly("alice,f,t", "halcyon,t,t", "halcyon_kv,f,f", "readers,f,f");
   }
 

@@ -70,12 +70,6 @@ final class ServerChecks {
               "Before the cutover, set it again in PostgreSQL with password_encryption = 'scram-sha-256'."),
           new Rule(
               false,
-              "select distinct 'role ' || rolname from pg_auth_members a"
-                  + " join pg_roles r on r.oid = a.member where admin_option and not rolsuper",
-              "its memberships are copied without ADMIN OPTION, which Halcyon lacks",
-              "In Halcyon, let a role with CREATEROLE grant them."),
-          new Rule(
-              false,
               """
               select distinct 'role ' || coalesce(r.rolname, 'public')
               from pg_class c, aclexplode(c.relacl) a left join pg_roles r on r.oid = a.grantee

@@ -26,12 +26,12 @@ public final class Roles {
       """;
   private static final String MEMBERSHIPS =
       """
-      select distinct g.rolname, m.rolname
+      select g.rolname, m.rolname, case when bool_or(admin_option) then ' WITH ADMIN OPTION' else '' end
       from pg_auth_members a join pg_roles g on g.oid = a.roleid join pg_roles m on m.oid = a.member
       where m.rolname !~ '^pg_'
         and (coalesce((to_jsonb(a) ->> 'inherit_option')::bool, true)
              or (to_jsonb(a) ->> 'set_option')::bool)
-      order by 1, 2
+      group by 1, 2 order by 1, 2
       """;
 
   private Roles() {}
@@ -61,7 +61,8 @@ public final class Roles {
             new SchemaObject(
                 predefined ? SchemaObject.PREDEFINED_MEMBERSHIP : "ROLE MEMBERSHIP",
                 member + " in " + group,
-                "GRANT %s TO %s".formatted(Sql.name(group), Sql.name(member))));
+                "GRANT %s TO %s%s"
+                    .formatted(Sql.name(group), Sql.name(member), membership.text(2))));
       }
     }
     return objects;

@@ -63,6 +63,9 @@ public final class SchemaChanges {
           array(select enumlabel from pg_enum where enumtypid = t.oid order by enumsortorder))::text
         from pg_type t join schemas n on n.oid = typnamespace where typtype in ('e', 'd', 'r')
         union all
+        select 'ACL of type ' || t.oid::regtype::text, typacl::text
+        from pg_type t join schemas n on n.oid = typnamespace where typacl is not null
+        union all
         select 'extension ' || extname, extversion from pg_extension
         union all
         select 'large objects', '' where exists (select from pg_largeobject_metadata))

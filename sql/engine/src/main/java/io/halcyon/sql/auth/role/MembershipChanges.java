@@ -1,0 +1,144 @@
+package io.halcyon.sql.auth.role;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Option;
+import io.halcyon.sql.ast.RoleSpec;
+import io.halcyon.sql.ast.RoleStatement;
+import io.halcyon.sql.ast.RoleStatement.GrantRole;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
+import io.halcyon.sql.catalog.RoleDescriptor.Membership;
+import io.halcyon.sql.catalog.store.CatalogTransaction;
+import io.halcyon.sql.catalog.store.Memberships;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.List;
+import java.util.Objects;
+
+/// Executes `GRANT` and `REVOKE` of roles, and the membership options of `CREATE ROLE` and `ALTER
+/// ROLE`.
+record MembershipChanges(
+    CatalogTransaction transaction, SessionContext session, int clusterVersion) {
+  /// @return the command tag
+  String run(GrantRole grant) {
+    RoleSpec by = grant.grantedBy();
+    int grantor = by == null ? currentRole() : member(by).id();
+    for (RoleStatement.Privilege named : grant.roles()) {
+      if (!named.columns().isEmpty()) {
+        throw new SqlError(
+            PrivilegeChanges.INVALID_GRANT_OPERATION,
+            "column names cannot be included in GRANT/REVOKE ROLE");
+      }
+      RoleSpec group = new RoleSpec(named.at(), RoleSpec.Kind.NAMED, named.name());
+      // An administrator may end its own membership before those of the other grantees.
+      requireAdministration(role(group));
+      if (grant.grant() && grantor != currentRole() && !user().isSuperuser()) {
+        throw denied("must be superuser to set grantor");
+      }
+      for (RoleSpec grantee : grant.grantees()) {
+        if (grant.grant()) {
+          add(member(grantee), role(group), grantor, grant.adminOption());
+        } else {
+          remove(role(grantee), role(group), grant.adminOption());
+        }
+      }
+    }
+    return grant.grant() ? "GRANT ROLE" : "REVOKE ROLE";
+  }
+
+  /// Applies the membership options among those of a role.
+  void apply(RoleDescriptor role, List<Option> options) {
+    for (Option option : options) {
+      if (option.value() instanceof Option.Roles(List<RoleSpec> roles)) {
+        boolean joins = option.name().equals("in role");
+        (joins ? Lists.map(roles, this::member) : List.of(role))
+            .forEach(this::requireAdministration);
+        for (RoleSpec spec : roles) {
+          RoleDescriptor current =
+              (RoleDescriptor) Objects.requireNonNull(transaction.snapshot().find(role.id()));
+          switch (option.name()) {
+            case "in role" -> add(current, role(spec), currentRole(), false);
+            case "drop user" -> remove(role(spec), current, false);
+            default -> add(member(spec), current, currentRole(), option.name().equals("admin"));
+          }
+        }
+      }
+    }
+  }
+
+  private PrivilegeChecker user() {
+    return PrivilegeChecker.of(transaction.snapshot(), session);
+  }
+
+  /// Without authentication, a user that has no role acts as the first role.
+  private int currentRole() {
+    return Objects.requireNonNullElse(user().role(), RoleDescriptor.FIRST).id();
+  }
+
+  private RoleDescriptor role(RoleSpec spec) {
+    return RoleChanges.role(transaction.snapshot(), session, spec);
+  }
+
+  /// `PUBLIC` cannot join a role. It can leave one, because earlier releases let it join.
+  private RoleDescriptor member(RoleSpec spec) {
+    if (spec.kind() == RoleSpec.Kind.PUBLIC) {
+      throw new SqlError(SqlState.UNDEFINED_OBJECT, "role \"public\" does not exist");
+    }
+    return role(spec);
+  }
+
+  /// `CREATEROLE` must lead neither to a superuser nor to all keys.
+  private void requireAdministration(RoleDescriptor group) {
+    PrivilegeChecker user = user();
+    if (user.isSuperuser() || (user.administers(group) && !group.is(Attribute.SUPERUSER))) {
+      return;
+    }
+    if (user.of(group).mayBeSuperuser() || group.id() == RoleDescriptor.KEY_VALUE.id()) {
+      throw denied("must be superuser to alter superusers");
+    }
+    if (!user.mayCreateRoles()) {
+      throw denied("must have admin option on role \"%s\"".formatted(group.name()));
+    }
+  }
+
+  private void add(RoleDescriptor member, RoleDescriptor group, int grantor, boolean admin) {
+    if (Memberships.closure(group.id(), transaction.snapshot()).contains(member.id())) {
+      throw new SqlError(
+          PrivilegeChanges.INVALID_GRANT_OPERATION,
+          "role \"%s\" is a member of role \"%s\"".formatted(group.name(), member.name()));
+    }
+    Membership held = member.membershipIn(group.id());
+    if (held != null && (held.admin() || !admin)) {
+      String message =
+          "role \"%s\" is already a member of role \"%s\"".formatted(member.name(), group.name());
+      session.services().notice(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
+      return;
+    }
+    // Earlier cluster versions have memberships, but cannot store their grantors.
+    int stored =
+        clusterVersion < CatalogVersionGate.PREDEFINED_ROLES ? RoleDescriptor.FIRST.id() : grantor;
+    transaction.edit().put(member.withMembership(group.id(), new Membership(stored, admin)));
+  }
+
+  private void remove(RoleDescriptor member, RoleDescriptor group, boolean onlyOption) {
+    Membership held = member.membershipIn(group.id());
+    if (held == null) {
+      String message =
+          "role \"%s\" is not a member of role \"%s\"".formatted(member.name(), group.name());
+      session.services().notice(new SqlError(SqlState.WARNING, message));
+      return;
+    }
+    transaction
+        .edit()
+        .put(
+            member.withMembership(
+                group.id(), onlyOption ? new Membership(held.grantor(), false) : null));
+  }
+
+  private static SqlError denied(String message) {
+    return new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, message);
+  }
+}
