@@ -167,7 +167,8 @@ class RecordedFormatIT {
         ClusterVersions.FAULT_ISOLATION,
         ClusterVersions.SPLITS,
         ClusterVersions.PARTITIONS,
-        ClusterVersions.INTENT_BATCHES);
+        ClusterVersions.INTENT_BATCHES,
+        ClusterVersions.PREDEFINED_ROLES);
   }
 
   @Tag("slow")
@@ -194,7 +195,7 @@ class RecordedFormatIT {
     try (EmbeddedCluster cluster = cluster()) {
       readFirstLevel(cluster);
       requireLaterFeaturesRefused(cluster, level);
-      if (level < ClusterVersions.LOGICAL_REPLICATION) {
+      if (level < ClusterVersions.BUILD.newest()) {
         finalizeUpgrade(cluster);
       }
       readLaterLevels(cluster, level, true);
@@ -277,6 +278,9 @@ class RecordedFormatIT {
     if (level < ClusterVersions.LOGICAL_REPLICATION) {
       refusedUntilFinalized(sql, LevelSeventeen.DEFINITIONS.toArray(String[]::new));
     }
+    if (level < ClusterVersions.PREDEFINED_ROLES) {
+      refusedUntilFinalized(sql, LevelEighteen.DEFINITIONS.toArray(String[]::new));
+    }
   }
 
   /// Reads what each cluster version has added to the archive.
@@ -292,6 +296,9 @@ class RecordedFormatIT {
           }
           return level >= version || completes;
         };
+    if (has.test(ClusterVersions.PREDEFINED_ROLES, () -> LevelEighteen.write(sql))) {
+      LevelEighteen.read(sql);
+    }
     if (has.test(ClusterVersions.LOGICAL_REPLICATION, () -> LevelSeventeen.write(sql))) {
       LevelSeventeen.read(sql);
     }
@@ -629,6 +636,7 @@ class RecordedFormatIT {
     writeLevelThirteen(cluster);
     LevelFifteen.write(cluster);
     LevelSeventeen.write(sql);
+    LevelEighteen.write(sql);
     LevelSixteen.write(sql);
   }
 
