@@ -41,6 +41,15 @@ class DumpIT {
       create index on embedded using ivfflat (v) with (lists = 3);
       """;
 
+  private static final String PRIVILEGES =
+      """
+      grant pg_read_all_data to dump_owner with admin option; grant pg_read_all_data to "dump reader" granted by dump_owner;
+      revoke usage on type mood from public; grant usage on type mood to dump_owner;
+      alter default privileges for role dump_owner revoke usage on types from public;
+      grant execute on function pg_stat_reset(), md5(text) to dump_owner; grant select on users to pg_monitor;
+      comment on sequence zz_numbers is 'odd';
+      """;
+
   private static final String VIEWS =
       "table starred; table a_over; table of_renamed; table a_doubled; table grouped order by id";
 
@@ -76,6 +85,7 @@ class DumpIT {
           source,
           "alter role dump_owner createdb password 'p'; alter role dump_owner set timezone = 'UTC'");
       psql(source, VECTORS);
+      psql(source, PRIVILEGES);
       psql(
           source,
           "create tablespace near owner dump_owner with (labels = 'region=eu', leader_zone = 'eu-1')");
@@ -91,7 +101,10 @@ class DumpIT {
 
       assertThat(unguarded(roles(target)))
           .isEqualTo(unguarded(roles(source)))
-          .contains("ALTER TABLESPACE near SET (labels='region=eu', leader_zone='eu-1');")
+          .contains(
+              "ALTER TABLESPACE near SET (labels='region=eu', leader_zone='eu-1');",
+              "GRANT pg_read_all_data TO dump_owner WITH ADMIN OPTION GRANTED BY halcyon;",
+              "GRANT pg_read_all_data TO \"dump reader\" GRANTED BY dump_owner;")
           .anyMatch(line -> line.contains("CREATEDB NOLOGIN") && line.contains("SCRAM-SHA-256"));
       assertThat(dump(target))
           .isEqualTo(dump(source))
@@ -100,6 +113,12 @@ class DumpIT {
               "COMMENT ON POLICY small ON public.guarded IS 'not many';",
               "ALTER TABLE app.orders OWNER TO dump_owner;",
               "CREATE TYPE app.pair AS (",
+              "REVOKE ALL ON TYPE public.mood FROM PUBLIC;",
+              "GRANT ALL ON TYPE public.mood TO dump_owner;",
+              "GRANT ALL ON FUNCTION pg_catalog.pg_stat_reset() TO dump_owner;",
+              "GRANT ALL ON FUNCTION pg_catalog.md5(text) TO dump_owner;",
+              "GRANT SELECT ON TABLE public.users TO pg_monitor;",
+              "COMMENT ON SEQUENCE public.zz_numbers IS 'odd';",
               "SET default_tablespace = near;",
               "CREATE INDEX embedded_v_idx ON public.embedded USING hnsw (v public.vector_cosine_ops) WITH (m='8');",
               "COMMENT ON CONSTRAINT one_each ON public.seats IS 'in the end';",

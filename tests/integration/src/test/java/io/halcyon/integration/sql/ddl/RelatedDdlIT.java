@@ -199,6 +199,32 @@ class RelatedDdlIT {
   }
 
   @Test
+  void revokingAPredefinedRoleWaitsForTheMembersWrites() throws Exception {
+    send(observer, "grant pg_write_all_data to #_idle");
+    send(first, READ_COMMITTED + "; set role #_idle; insert into u values (1)");
+
+    Future<String> outcome =
+        waiting(second, READ_COMMITTED + "; revoke pg_write_all_data from #_idle; commit");
+    send(first, "commit");
+
+    assertThat(outcome.get()).isEqualTo(SUCCESS);
+    failsWith("42501", () -> send(first, "insert into #.u values (2)"));
+  }
+
+  @Test
+  void aRevocationOfAPredefinedRoleThatStopsWaitingFailsTheMembersCommit() throws SQLException {
+    send(observer, "insert into u values (1); grant all on u to public");
+    send(observer, "grant pg_write_all_data to #_idle");
+    send(first, "set role #_idle");
+    send(first, READ_COMMITTED + "; insert into t values (2, 2)");
+    String revocation = "revoke pg_write_all_data from " + name + "_idle";
+    DeadlockedDdl.commit(second, revocation, first, "select from u for update");
+    assertThat(rows(observer, "select id from t")).containsExactly("1");
+
+    failsWith("40001", () -> run(first, "commit"));
+  }
+
+  @Test
   void atReadCommittedDdlThatHoldsARowLockKeepsWaiting() throws SQLException {
     send(first, READ_COMMITTED + "; insert into u values (1)");
     send(second, READ_COMMITTED + "; update t set n = 2; set lock_timeout = 1500");

@@ -360,6 +360,21 @@ class SessionsOfAllRoutersIT {
   }
 
   @Test
+  void predefinedRolesSeeAllSessionsAndSignalAllButThoseOfSuperusers() throws Exception {
+    run(operator, "create user watcher in role pg_monitor; create user worker");
+    run(operator, "create user stopper in role pg_signal_backend; create user chief superuser");
+    Connection watcher = connect(cluster.routerPostgresAddress(), "watcher");
+    Connection stopper = connect(cluster.routerPostgresAddress(), "stopper");
+    int worker = pid(farAway("worker"));
+    int chief = pid(farAway("chief"));
+    awaitRows(watcher, about(chief, "state"), "idle");
+    failsWith("42501", () -> run(watcher, "select pg_cancel_backend(" + worker + ")"));
+    assertThat(rows(stopper, about(worker, "query"))).containsExactly("<insufficient privilege>");
+    failsWith("42501", () -> run(stopper, "select pg_terminate_backend(" + chief + ")"));
+    assertThat(rows(stopper, "select pg_terminate_backend(" + worker + ")")).containsExactly("t");
+  }
+
+  @Test
   void transactionsOfOtherRoutersAreListedShownAndAborted() throws Exception {
     run(operator, "create table read (id int primary key)");
     Connection reader = farAway();

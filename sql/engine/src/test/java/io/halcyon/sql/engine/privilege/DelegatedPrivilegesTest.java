@@ -1,0 +1,135 @@
+package io.halcyon.sql.engine.privilege;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.engine.EngineRunner;
+import io.halcyon.sql.error.SqlError;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The limits of predefined roles, admin options, and privileges on types and built-in functions,
+/// beyond the single sessions that `SessionAnswerTest` compares with PostgreSQL.
+class DelegatedPrivilegesTest {
+  private static final String MAY_RESET =
+      "select has_function_privilege('bob', 'pg_stat_reset()', 'execute')";
+
+  private final EngineRunner admin = new EngineRunner();
+  private final EngineRunner ann = admin.as("ann");
+
+  @BeforeEach
+  void create() {
+    admin.run("create user ann");
+    admin.run("create user bob");
+    admin.run("create role team");
+    admin.run("create table t (n int)");
+    admin.run("create type mood as enum ('calm')");
+    admin.run("grant create on schema public to ann");
+  }
+
+  private static void fails(EngineRunner user, String sql, String state) {
+    assertThatThrownBy(() -> user.run(sql))
+        .as(sql)
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo(state));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          grant usage on type mood to public  | create table u (m mood)          | revoke usage on type mood from public
+          grant pg_read_all_data to ann       | create table u as table t        | revoke pg_read_all_data from ann
+          grant team to ann with admin option | grant team to bob                | revoke admin option for team from ann
+          grant team to ann with admin option | grant team to bob                | revoke team from ann
+          """)
+  void ddlCannotCommitWhatARevokedPrivilegeAllowed(String grant, String use, String revoke) {
+    admin.run(grant);
+
+    assertThatThrownBy(() -> ann.block(() -> admin.run(revoke), use, "meanwhile"))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("40001"));
+    fails(ann, use, "42501");
+  }
+
+  @Test
+  void aDatabasesOwnerDoesNotOwnItsBuiltInFunctions() {
+    admin.run("create database shop owner ann");
+    EngineRunner owner = ann.in("shop");
+    fails(owner, "grant execute on function pg_stat_reset() to bob", "42501");
+    fails(owner, "grant execute on database shop to bob", "0LP01");
+    owner.run("grant all on database shop to bob with grant option");
+    assertThat(owner.run(MAY_RESET)).containsExactly("f");
+
+    admin.in("shop").run("grant execute on function pg_stat_reset() to bob");
+    owner.run("revoke all on database shop from bob");
+    admin.run("alter database shop owner to bob");
+    admin.run("alter database shop owner to team");
+    assertThat(owner.run(MAY_RESET)).containsExactly("t");
+    assertThat(admin.run(MAY_RESET)).containsExactly("f");
+    assertThat(owner.run(MAY_RESET.replace("bob", "team"))).containsExactly("f");
+    fails(admin, "drop role bob", "2BP01");
+  }
+
+  @Test
+  void createRoleLeadsToNoAdministratorOfASuperuser() {
+    admin.run("create role boss superuser");
+    admin.run("grant boss to team with admin option");
+    admin.run("alter role ann createrole");
+
+    fails(ann, "grant team to ann", "42501");
+    fails(ann, "create role helper in role team", "42501");
+    fails(ann, "grant halcyon_kv to ann", "42501");
+    fails(admin.as("team"), "grant boss to bob", "42501");
+  }
+
+  @Test
+  void aColumnOfARevokedTypeCannotBeCopiedOrMadeTemporary() {
+    admin.run("create table moods (m mood)");
+    admin.run("grant select on moods to ann");
+    admin.run("revoke usage on type mood from public");
+
+    assertThat(ann.run("table moods")).isEmpty();
+    fails(ann, "create table u (like moods)", "42501");
+    fails(ann, "create table u as table moods", "42501");
+    fails(ann, "create temp table u (m mood[])", "42501");
+    fails(ann, "create materialized view u as table moods", "42501");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "grant pg_monitor to ann",
+        "grant team to pg_monitor",
+        "grant team to ann with admin option",
+        "grant select on t to pg_monitor",
+        "alter table t owner to pg_monitor",
+        "create policy p on t to pg_monitor using (true)",
+        "grant usage on type mood to ann",
+        "revoke usage on type t from public",
+        "alter default privileges grant usage on types to ann",
+        "grant execute on function md5(text) to ann"
+      })
+  void whatEarlierRoutersWouldIgnoreWaitsForTheClusterVersion(String sql) {
+    admin.storage.level = CatalogVersionGate.PREDEFINED_ROLES - 1;
+    fails(admin, sql, "55000");
+
+    admin.storage.level = CatalogVersionGate.PREDEFINED_ROLES;
+    admin.run(sql);
+  }
+
+  @Test
+  void plainMembershipsAndGrantsNeedNoNewClusterVersion() {
+    admin.storage.level = CatalogVersionGate.PREDEFINED_ROLES - 1;
+    admin.run("alter role ann createrole");
+    ann.run("grant team to bob");
+    admin.run("grant all on t to team");
+    admin.run("alter table t owner to ann");
+    admin.run("alter type mood owner to ann");
+
+    assertThat(admin.run("select has_table_privilege('bob', 't', 'select')")).containsExactly("t");
+  }
+}
