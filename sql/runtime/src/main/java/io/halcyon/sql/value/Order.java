@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// The sort order of a type's values, as used by `<`, `ORDER BY`, `min` and equality. Strings are
 /// compared by the type's collation. `NaN` is above all numbers.
 public final class Order {
+  private static final int ACL_ITEM_OID = 1033;
+
   private Order() {}
 
   /// Returns whether values of a type can be compared.
@@ -212,6 +214,10 @@ public final class Order {
   private static Comparator<Object> required(SqlType type, boolean equality) {
     if (equality && type.isRow()) {
       return (left, right) -> rows((Row) left, (Row) right, true);
+    }
+    // ACL items have equality but no order. Their text is canonical.
+    if (equality && type.oid() == ACL_ITEM_OID) {
+      return (left, right) -> strings((String) left, (String) right);
     }
     @Nullable Comparator<Object> order = find(type);
     if (order == null) {
