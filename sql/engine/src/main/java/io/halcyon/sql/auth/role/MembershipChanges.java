@@ -40,7 +40,8 @@ record MembershipChanges(
       }
       for (RoleSpec grantee : grant.grantees()) {
         if (grant.grant()) {
-          add(member(grantee), role(group), grantor, grant.adminOption());
+          RoleDescriptor joining = grant.adminOption() ? member(grantee) : role(grantee);
+          add(joining, role(group), grantor, grant.adminOption());
         } else {
           remove(role(grantee), role(group), grant.adminOption());
         }
@@ -82,7 +83,7 @@ record MembershipChanges(
     return RoleChanges.role(transaction.snapshot(), session, spec);
   }
 
-  /// `PUBLIC` cannot join a role. It can leave one, because earlier releases let it join.
+  /// Refuses `PUBLIC`, which only a plain `GRANT` accepts, unlike in PostgreSQL.
   private RoleDescriptor member(RoleSpec spec) {
     if (spec.kind() == RoleSpec.Kind.PUBLIC) {
       throw new SqlError(SqlState.UNDEFINED_OBJECT, "role \"public\" does not exist");

@@ -56,6 +56,16 @@ class DelegatedPrivilegesTest {
   }
 
   @Test
+  void aRoleThatIsGrantedToPublicAppliesToEveryone() {
+    admin.run("grant select on t to team");
+    admin.run("grant team to public");
+    assertThat(ann.run("table t")).isEmpty();
+
+    admin.run("revoke team from public");
+    fails(ann, "table t", "42501");
+  }
+
+  @Test
   void aDatabasesOwnerDoesNotOwnItsBuiltInFunctions() {
     admin.run("create database shop owner ann");
     EngineRunner owner = ann.in("shop");
