@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A change feed: delivers every change to a set of tables or keys once, in commit order.
 ///
-/// If its stream breaks, the feed resumes after the last batch, on another router if necessary. To
-/// resume in another process without gaps or duplicates, store each batch's position atomically
-/// with the results of processing the batch.
+/// If its stream breaks or makes no progress, the feed resumes after the last batch, on another
+/// router if necessary. To resume in another process without gaps or duplicates, store each batch's
+/// position atomically with the results of processing the batch.
 ///
 /// Only one thread may call {@link #next} and {@link #poll}. Interrupting that thread while it
 /// waits closes the feed. Any thread may call {@link #close}.
@@ -44,7 +44,10 @@ public final class Feed implements AutoCloseable {
     Duration silence = spec.progress().multipliedBy(SILENT_INTERVALS).plus(SILENCE_MARGIN);
     this.stream =
         new ReconnectingStream<>(
-            session, silence, router -> session.watches().open(router, request()));
+            session,
+            silence,
+            (streams, router) -> streams.open(router, request()),
+            response -> response.hasPart() || !response.getPosition().equals(position));
   }
 
   private FollowRequest request() {
@@ -64,8 +67,13 @@ public final class Feed implements AutoCloseable {
     return request.build();
   }
 
-  void open() {
-    stream.open();
+  /// Opens the stream, and waits up to `timeout` until its start is fixed.
+  void open(Duration timeout) {
+    if (position.isEmpty() && spec.after().packed() <= 0) {
+      stream.openAndAwaitStart(timeout);
+    } else {
+      stream.open();
+    }
   }
 
   /// Returns the position after the last batch. A new feed of the same tables and keys can resume

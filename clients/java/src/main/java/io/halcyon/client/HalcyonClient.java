@@ -295,9 +295,9 @@ public final class HalcyonClient implements AutoCloseable {
   /// Watches a range of keys. Changes include the previous value. The caller must close the watch.
   ///
   /// @param after the watch delivers only changes with a greater timestamp; [HlcTimestamp#ZERO]
-  ///   starts at the current time
+  ///   starts at the current time, as for [#watch(WatchSpec)]
   public RangeWatch watchRange(KeyRange range, HlcTimestamp after) {
-    return RangeWatch.open(session, range, after);
+    return RangeWatch.open(session, range, after, calls.timeout());
   }
 
   /// Begins an explicit transaction. The caller must close it.
@@ -319,10 +319,14 @@ public final class HalcyonClient implements AutoCloseable {
 
   /// Watches a key or a prefix. The caller polls the watch for changes, and must close it.
   ///
-  /// @throws HalcyonException with `Invalid` if the key is invalid
+  /// For a watch from the current time, this method blocks until the start is fixed. The watch
+  /// delivers every write that begins after it returns.
+  ///
+  /// @throws HalcyonException with `Invalid` if the key is invalid, or with `DeadlineExceeded` or
+  ///   `Overloaded` if the start is not fixed within the timeout
   public Watch watch(WatchSpec spec) {
     Watch watch = new Watch(session, spec);
-    watch.open();
+    watch.open(calls.timeout());
     return watch;
   }
 
@@ -335,10 +339,11 @@ public final class HalcyonClient implements AutoCloseable {
   }
 
   /// Opens a change feed of tables or keys. The caller polls the feed for changes, and must close
-  /// it.
+  /// it. A feed without a position or timestamp starts at the current time, as for
+  /// [#watch(WatchSpec)].
   public Feed feed(FeedSpec spec) {
     Feed feed = new Feed(session, spec);
-    feed.open();
+    feed.open(calls.timeout());
     return feed;
   }
 

@@ -148,9 +148,12 @@ public final class Locks {
     return holder(name, calls.read(UnaryMethod.GET_HOLDER, request));
   }
 
-  /// Watches the holder of a lock. The caller must close the observation.
+  /// Watches the holder of a lock, from before this method returns. The caller must close the
+  /// observation.
+  ///
+  /// @throws HalcyonException if no router starts the observation within the timeout
   public Observation observe(String name) {
-    return Observation.open(calls.session(), name);
+    return Observation.open(calls.session(), name, calls.timeout());
   }
 
   static Optional<Holder> holder(String name, LockHolder message) {

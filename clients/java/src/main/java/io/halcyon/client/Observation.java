@@ -29,14 +29,15 @@ public final class Observation implements AutoCloseable {
     this.name = name;
     ObserveRequest request =
         ObserveRequest.newBuilder().setName(Text.byteString(name)).setHeartbeats(true).build();
+    // A heartbeat has no timestamp. A router that has lost the lock's shard ends the stream itself.
     this.stream =
         new ReconnectingStream<>(
-            session, SILENCE, router -> session.watches().open(router, request));
+            session, SILENCE, (streams, router) -> streams.open(router, request), message -> true);
   }
 
-  static Observation open(Session session, String name) {
+  static Observation open(Session session, String name, Duration timeout) {
     Observation observation = new Observation(session, name);
-    observation.stream.open();
+    observation.stream.openAndAwaitStart(timeout);
     return observation;
   }
 

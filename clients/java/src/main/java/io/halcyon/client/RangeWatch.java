@@ -37,15 +37,18 @@ public final class RangeWatch implements AutoCloseable {
         new ReconnectingStream<>(
             session,
             SILENCE,
-            router ->
-                session
-                    .watches()
-                    .open(router, request.toBuilder().setAfterTimestamp(resolved).build()));
+            (streams, router) ->
+                streams.open(router, request.toBuilder().setAfterTimestamp(resolved).build()),
+            response -> Watch.isProgress(response, resolved));
   }
 
-  static RangeWatch open(Session session, KeyRange range, HlcTimestamp after) {
+  static RangeWatch open(Session session, KeyRange range, HlcTimestamp after, Duration timeout) {
     RangeWatch watch = new RangeWatch(session, range, after);
-    watch.stream.open();
+    if (after.packed() == 0) {
+      watch.stream.openAndAwaitStart(timeout);
+    } else {
+      watch.stream.open();
+    }
     return watch;
   }
 

@@ -1,73 +1,133 @@
 package io.halcyon.client;
 
 import io.halcyon.client.rpc.ResponseStream;
+import io.halcyon.client.rpc.ResponseStream.Item;
+import io.halcyon.client.rpc.WatchStreams;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A response stream that reconnects when it breaks or times out, to another router if necessary.
-/// It retries indefinitely and fails only on a non-retryable error.
+/// A response stream that reconnects when it breaks or makes no progress, to another router if
+/// necessary. It retries indefinitely and fails only on a non-retryable error.
 ///
 /// Only one thread may call {@link #poll}. Any thread may call {@link #close}.
 ///
 /// @param <A> the message type
 final class ReconnectingStream<A> implements AutoCloseable {
+  /// The longest wait for a router's first message, before any doubling.
+  private static final Duration FIRST_MESSAGE_MAX = Duration.ofSeconds(5);
+
+  /// The timeouts double whenever all routers have timed out, so that a slow cluster can respond.
+  private static final int DOUBLINGS_MAX = 4;
+
+  /// Opens a stream to a router, resuming where the previous stream ended.
+  interface Opener<A> {
+    ResponseStream<?, A> open(WatchStreams streams, int router);
+  }
+
   private final Session session;
-  private final long idleTimeoutNanos;
-  private final IntFunction<ResponseStream<?, A>> opener;
+  private final long progressTimeoutNanos;
+  private final long firstMessageTimeoutNanos;
+  private final Opener<A> opener;
+  private final Predicate<A> isProgress;
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile @Nullable ResponseStream<?, A> stream;
-  private long lastMessageNanos;
+  private WatchStreams streams;
+
+  /// The item that {@link #openAndAwaitStart} has received for the first {@link #poll}.
+  private @Nullable Item<A> first;
+
+  private Failure lastFailure = new Failure.Unavailable("no router has started the stream");
+  private boolean answered;
+  private long openedNanos;
+  private long progressNanos;
   private long reopenNanos;
   private int router;
   private int failures;
+  private int timeouts;
 
-  /// @param idleTimeout the time without a message after which the stream counts as broken
-  /// @param opener opens a stream to a router, resuming where the previous stream ended
+  /// @param progressTimeout the time without progress after which the stream counts as broken
+  /// @param isProgress whether a message is more than a heartbeat; asked before {@link #poll}
+  ///   returns it
   ReconnectingStream(
-      Session session, Duration idleTimeout, IntFunction<ResponseStream<?, A>> opener) {
+      Session session, Duration progressTimeout, Opener<A> opener, Predicate<A> isProgress) {
     this.session = session;
-    this.idleTimeoutNanos = idleTimeout.toNanos();
+    this.streams = session.watches();
+    this.progressTimeoutNanos = progressTimeout.toNanos();
+    this.firstMessageTimeoutNanos =
+        streams.routers() == 1
+            ? FIRST_MESSAGE_MAX.toNanos()
+            : Math.min(FIRST_MESSAGE_MAX.toNanos(), session.attemptTimeout().floorNanos());
     this.opener = opener;
+    this.isProgress = isProgress;
     this.router = session.anyRouter();
     this.reopenNanos = session.nowNanos();
   }
 
-  /// Opens the first stream immediately, so that events before the first {@link #poll} are not
-  /// missed.
+  /// Opens a stream whose request names its start. Does not block.
   void open() {
     session.opened(this);
-    openStream();
+    if (!isClosed()) {
+      openStream();
+    }
+  }
+
+  /// Opens a stream that starts at the current time, and waits for its first message, which fixes
+  /// the start. The first {@link #poll} returns that message, or throws a router's refusal.
+  ///
+  /// @throws HalcyonException if no router has started the stream in time
+  void openAndAwaitStart(Duration timeout) {
+    if (session.inLoop()) {
+      streams = session.watchesOnSpareLoop();
+    }
+    open();
+    first = receive(timeout);
+    if (first == null && !isClosed()) {
+      close();
+      throw new HalcyonException(RetryRules.conclusion(lastFailure, false, true));
+    }
   }
 
   private void openStream() {
-    lastMessageNanos = session.nowNanos();
-    ResponseStream<?, A> opened = opener.apply(router);
+    openedNanos = session.nowNanos();
+    progressNanos = openedNanos;
+    answered = false;
+    ResponseStream<?, A> opened = opener.open(streams, router);
     stream = opened;
     if (isClosed()) {
       opened.close();
     }
   }
 
-  /// Waits up to `timeout` for the next message.
+  /// Waits up to `timeout` for the next message. A message that has arrived is returned even if the
+  /// timeout is zero or negative.
   ///
   /// @return null if the wait timed out or the stream is closed
   /// @throws HalcyonException on a non-retryable failure
   @Nullable A poll(Duration timeout) {
-    long until = session.nowNanos() + timeout.toNanos();
+    Item<A> item = first == null || isClosed() ? receive(timeout) : first;
+    first = null;
+    if (item instanceof Item.Ended<A> ended) {
+      close();
+      throw new HalcyonException(ended.failure());
+    }
+    return item instanceof Item.Message<A> message ? message.response() : null;
+  }
+
+  /// Returns the next message or a non-retryable failure; null on timeout or if closed.
+  private @Nullable Item<A> receive(Duration timeout) {
+    long left = Math.max(0, timeout.toNanos());
+    long until = session.nowNanos() + left;
     try {
       while (!isClosed()) {
-        long left = until - session.nowNanos();
-        if (left <= 0) {
-          return null;
-        }
-        A message = step(left);
-        if (message != null) {
-          return message;
+        Item<A> item = step(left);
+        left = until - session.nowNanos();
+        if (item != null || left <= 0) {
+          return item;
         }
       }
     } catch (InterruptedException e) {
@@ -79,7 +139,7 @@ final class ReconnectingStream<A> implements AutoCloseable {
 
   /// Performs one step: opens a stream, waits for its next item, or waits for the reconnect
   /// backoff.
-  private @Nullable A step(long timeoutNanos) throws InterruptedException {
+  private @Nullable Item<A> step(long timeoutNanos) throws InterruptedException {
     ResponseStream<?, A> current = stream;
     long now = session.nowNanos();
     if (current == null) {
@@ -91,35 +151,45 @@ final class ReconnectingStream<A> implements AutoCloseable {
       return null;
     }
     // Take a queued message before checking the timeout, even if it arrived long ago.
-    long silentAt = lastMessageNanos + idleTimeoutNanos;
-    long wait = Math.max(0, Math.min(timeoutNanos, silentAt - now));
-    ResponseStream.Item<A> item = current.next(Duration.ofNanos(wait));
+    long stalledAt = progressNanos + stallNanos();
+    long wait = Math.max(0, Math.min(timeoutNanos, stalledAt - now));
+    Item<A> item = current.next(Duration.ofNanos(wait));
     if (item == null) {
-      if (silentAt - session.nowNanos() <= 0) {
-        onBroken(current, new Failure.Unavailable("the stream timed out"));
+      if (stalledAt - session.nowNanos() <= 0) {
+        timeouts++;
+        reopenLater(current, new Failure.Unavailable("the stream makes no progress"));
       }
       return null;
     }
-    if (item instanceof ResponseStream.Item.Message<A> message) {
-      lastMessageNanos = session.nowNanos();
-      failures = 0;
-      return message.response();
+    if (item instanceof Item.Ended<A> ended) {
+      if (isClosed() || mayResume(ended.failure())) {
+        reopenLater(current, ended.failure());
+        return null;
+      }
+      return ended;
     }
-    onBroken(current, ((ResponseStream.Item.Ended<A>) item).failure());
-    return null;
+    answered = true;
+    if (isProgress.test(((Item.Message<A>) item).response())) {
+      progressNanos = session.nowNanos();
+      failures = 0;
+      timeouts = 0;
+    }
+    return item;
   }
 
-  private void onBroken(ResponseStream<?, A> current, Failure failure) {
+  private long stallNanos() {
+    long nanos = answered ? progressTimeoutNanos : firstMessageTimeoutNanos;
+    return nanos << Math.min(DOUBLINGS_MAX, timeouts / streams.routers());
+  }
+
+  private void reopenLater(ResponseStream<?, A> current, Failure failure) {
     stream = null;
     current.close();
-    if (isClosed()) {
-      return;
+    lastFailure = failure;
+    if (RetryRules.blamesRouter(failure)) {
+      streams.reconnect(router, openedNanos);
     }
-    if (!mayResume(failure)) {
-      close();
-      throw new HalcyonException(failure);
-    }
-    router = (router + 1) % session.watches().routers();
+    router = (router + 1) % streams.routers();
     long pause = session.jittered(session.retry().pauseNanos(failures++));
     if (failure instanceof Failure.Overloaded overloaded) {
       pause += overloaded.retryAfter().toNanos();

@@ -34,6 +34,10 @@ final class RetriedCalls {
     return session;
   }
 
+  Duration timeout() {
+    return timeout;
+  }
+
   RequestId nextId() {
     return Messages.requestId(session.nextRequestId());
   }

@@ -13,6 +13,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.trace.TraceHeader;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,6 +53,7 @@ final class Session implements AutoCloseable {
   private final ClientRetryBudget retryBudget;
   private final RouterChannels channels;
   private final WatchStreams watches;
+  private final SpareLoop spareLoop;
   private final TransactionStreams transactions;
   private final SqlStreams sql;
   private final UnaryCalls unary;
@@ -95,6 +97,7 @@ final class Session implements AutoCloseable {
         new Routers(config, loops, random.nextInt(config.addresses().size()), requestClock);
     this.channels = new RouterChannels(config.addresses(), loops);
     this.watches = new WatchStreams(channels);
+    this.spareLoop = new SpareLoop(config);
     this.transactions = new TransactionStreams(channels);
     this.sql = new SqlStreams(channels);
     this.unary = new UnaryCalls(channels);
@@ -238,6 +241,11 @@ final class Session implements AutoCloseable {
     return watches;
   }
 
+  /// Returns streams that receive messages while the client's event loops are blocked.
+  WatchStreams watchesOnSpareLoop() {
+    return Objects.requireNonNullElse(spareLoop.watches(), watches);
+  }
+
   TransactionStreams transactions() {
     return transactions;
   }
@@ -353,6 +361,7 @@ final class Session implements AutoCloseable {
       openStreams.forEach(ReconnectingStream::close);
       routers.close();
       channels.close();
+      spareLoop.close();
       pausing.forEach(this::abandon);
       loops.close();
       renewers.awaitEnd(wait);

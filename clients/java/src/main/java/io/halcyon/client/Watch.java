@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
 /// A watch on a key or a prefix. It delivers changes in timestamp order, without gaps or
 /// duplicates.
 ///
-/// If its stream breaks or times out, the watch resumes from the last resolved timestamp, on
-/// another router if necessary. It skips changes that it has already delivered. The watch retries
-/// indefinitely and fails only on a non-retryable error. The main one is `OutOfRange`: the history
-/// after the resolved timestamp has been garbage collected.
+/// If its stream breaks or makes no progress, the watch resumes from the last resolved timestamp,
+/// on another router if necessary. It skips changes that it has already delivered. The watch
+/// retries indefinitely and fails only on a non-retryable error. The main one is `OutOfRange`: the
+/// history after the resolved timestamp has been garbage collected.
 ///
 /// Only one thread may call {@link #next} and {@link #poll}. Interrupting that thread while it
 /// waits closes the watch. Any thread may call {@link #close}.
@@ -50,7 +50,10 @@ public final class Watch implements AutoCloseable {
     Duration silence = spec.progress().multipliedBy(SILENT_INTERVALS).plus(SILENCE_MARGIN);
     this.stream =
         new ReconnectingStream<>(
-            session, silence, router -> session.watches().open(router, request()));
+            session,
+            silence,
+            (streams, router) -> streams.open(router, request()),
+            response -> isProgress(response, resolved));
   }
 
   private WatchRequest request() {
@@ -62,9 +65,17 @@ public final class Watch implements AutoCloseable {
         .build();
   }
 
-  /// Opens the stream.
-  void open() {
-    stream.open();
+  static boolean isProgress(WatchResponse response, long resolved) {
+    return response.getEventsCount() > 0 || response.getResolvedTimestamp() > resolved;
+  }
+
+  /// Opens the stream, and waits up to `timeout` until its start is fixed.
+  void open(Duration timeout) {
+    if (resolved == 0) {
+      stream.openAndAwaitStart(timeout);
+    } else {
+      stream.open();
+    }
   }
 
   /// Returns the resolved timestamp: all changes at or below it have been delivered. A new watch

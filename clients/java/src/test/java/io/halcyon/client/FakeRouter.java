@@ -2,6 +2,15 @@ package io.halcyon.client;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.BindableService;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.halcyon.core.failure.Failure;
@@ -38,7 +47,13 @@ final class FakeRouter implements AutoCloseable {
   }
 
   /// A watch that a client has opened; the test says what it tells.
-  record OpenedWatch(WatchRequest request, ServerCallStreamObserver<WatchResponse> responses) {}
+  ///
+  /// @param peer the client's end of the connection
+  record OpenedWatch(
+      WatchRequest request, ServerCallStreamObserver<WatchResponse> responses, String peer) {}
+
+  /// The client's end of the connection of the current call.
+  static final Context.Key<String> PEER = Context.key("peer");
 
   final AtomicInteger frames = new AtomicInteger();
   final Queue<OpRequest> received = new ConcurrentLinkedQueue<>();
@@ -68,13 +83,26 @@ final class FakeRouter implements AutoCloseable {
                     Duration.ofMillis(100),
                     100),
                 loops)
-            .service(
-                frameServer.bind(new Service().bindService(), PipelineService.KV, Handler::new))
+            .service(frameServer.bind(withPeer(new Service()), PipelineService.KV, Handler::new))
             .frames(frameServer);
     for (BindableService service : more) {
-      builder.service(service.bindService());
+      builder.service(withPeer(service));
     }
     this.server = builder.start();
+  }
+
+  private static ServerServiceDefinition withPeer(BindableService service) {
+    return ServerInterceptors.intercept(
+        service,
+        new ServerInterceptor() {
+          @Override
+          public <Q, R> ServerCall.Listener<Q> interceptCall(
+              ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            String peer = String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+            return Contexts.interceptCall(
+                Context.current().withValue(PEER, peer), call, headers, next);
+          }
+        });
   }
 
   String address() {
@@ -145,7 +173,7 @@ final class FakeRouter implements AutoCloseable {
     public void watch(WatchRequest request, StreamObserver<WatchResponse> responses) {
       var observer = (ServerCallStreamObserver<WatchResponse>) responses;
       observer.setOnCancelHandler(() -> {});
-      watches.add(new OpenedWatch(request, observer));
+      watches.add(new OpenedWatch(request, observer, PEER.get()));
     }
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.rpc.Failures;
 import java.time.Duration;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class WatchIT {
+  private static final WatchSpec FROM_ONE = WatchSpec.key("k").after(new HlcTimestamp(1));
+
   @RegisterExtension final Connected connected = new Connected();
 
   private FakeRouter router;
@@ -63,7 +66,7 @@ class WatchIT {
 
   @Test
   void eventsCarryKeysValuesAndDeletions() {
-    try (Watch watch = client.watch(WatchSpec.key("k"))) {
+    try (Watch watch = client.watch(FROM_ONE)) {
       opened()
           .responses()
           .onNext(
@@ -92,7 +95,7 @@ class WatchIT {
     BlockingQueue<WatchBatch> batches = new LinkedBlockingQueue<>();
     CompletableFuture<Failure> failed = new CompletableFuture<>();
     client.watch(
-        WatchSpec.prefix(""),
+        FROM_ONE,
         new WatchListener() {
           @Override
           public void changed(WatchBatch batch) {
@@ -113,7 +116,7 @@ class WatchIT {
 
   @Test
   void progressIsReportedAndPollGivesUpInTime() {
-    try (Watch watch = client.watch(WatchSpec.key("k"))) {
+    try (Watch watch = client.watch(FROM_ONE)) {
       assertThat(watch.poll(Duration.ofMillis(20))).isEmpty();
       opened().responses().onNext(response(50));
       WatchBatch batch = watch.poll(Duration.ofSeconds(20)).orElseThrow();
@@ -124,7 +127,7 @@ class WatchIT {
 
   @Test
   void aWatchThatCannotGoOnThrows() {
-    try (Watch watch = client.watch(WatchSpec.key("k").after(new HlcTimestamp(1)))) {
+    try (Watch watch = client.watch(FROM_ONE)) {
       CompletableFuture<Void> told =
           CompletableFuture.runAsync(() ->
               opened()
@@ -138,11 +141,101 @@ class WatchIT {
 
   @Test
   void closingTheClientEndsAWaitingWatch() throws Exception {
-    Watch watch = client.watch(WatchSpec.key("k"));
+    Watch watch = client.watch(FROM_ONE);
     CompletableFuture<Boolean> ended = CompletableFuture.supplyAsync(() -> watch.next().isEmpty());
     opened();
     client.close();
     assertThat(ended.get(20, TimeUnit.SECONDS)).isTrue();
+  }
+
+  @Test
+  void aWatchFromNowReturnsOnlyOnceARouterHasFixedItsStart() throws Exception {
+    CompletableFuture<Watch> opening =
+        CompletableFuture.supplyAsync(() -> patient().watch(WatchSpec.key("k")));
+    opened().responses().onError(Failures.exception(new Failure.Unavailable("no leader")));
+    FakeRouter.OpenedWatch second = opened();
+    assertThat(opening).isNotDone();
+    second.responses().onNext(response(7));
+    second.responses().onCompleted();
+
+    try (Watch watch = opening.get()) {
+      assertThat(watch.poll(Duration.ZERO).orElseThrow().resolved().packed()).isEqualTo(7);
+      assertThat(reopened(watch, () -> {}).request().getAfterTimestamp()).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void aWatchFromNowCanBeOpenedInACallbackOnTheEventLoop() throws Exception {
+    CompletableFuture<Runnable> answer = new CompletableFuture<>();
+    router.script.add(
+        (_, responder) -> answer.complete(() -> responder.fail(new Failure.Invalid("no"))));
+    CompletableFuture<Watch> opening =
+        patient().async().get("k").handle((_, _) -> patient().watch(WatchSpec.key("k")));
+    answer.get().run();
+    opened().responses().onNext(response(7));
+
+    assertThat(opening.get().next().orElseThrow().resolved().packed()).isEqualTo(7);
+  }
+
+  @Test
+  void aWatchFromNowFailsIfNoRouterFixesItsStartInTime() {
+    HalcyonClient hasty = client.withTimeout(Duration.ofMillis(50));
+
+    assertThat(failureOf(() -> hasty.watch(WatchSpec.key("k"))))
+        .isInstanceOf(Failure.DeadlineExceeded.class);
+  }
+
+  @Test
+  void theRefusalOfAWatchFromNowIsThrownByItsFirstPoll() throws Exception {
+    CompletableFuture<Watch> opening =
+        CompletableFuture.supplyAsync(() -> patient().watch(WatchSpec.key("k")));
+    opened().responses().onError(Failures.exception(new Failure.Denied("no")));
+    Watch watch = opening.get();
+
+    assertThat(watch.isClosed()).isFalse();
+    assertThat(failureOf(watch::next)).isEqualTo(new Failure.Denied("no"));
+    assertThat(watch.isClosed()).isTrue();
+  }
+
+  @Test
+  void heartbeatsWithoutProgressMoveAWatchToANewConnection() {
+    try (Watch watch = client.watch(FROM_ONE.progress(Duration.ofMillis(10)))) {
+      FakeRouter.OpenedWatch stuck = opened();
+
+      FakeRouter.OpenedWatch moved = reopened(watch, () -> stuck.responses().onNext(response(4)));
+
+      assertThat(moved.request().getAfterTimestamp()).isEqualTo(4);
+      assertThat(moved.peer()).isNotEqualTo(stuck.peer());
+    }
+  }
+
+  @Test
+  void pollingWithoutWaitingReturnsWhatHasArrived() {
+    try (Watch watch = client.watch(FROM_ONE)) {
+      FakeRouter.OpenedWatch opened = opened();
+      opened.responses().onNext(response(1));
+      opened.responses().onNext(response(3, 3));
+
+      Eventually.holds("a batch is returned", () -> watch.poll(Duration.ZERO).isPresent());
+
+      assertThat(watch.resolved().packed()).isEqualTo(3);
+    }
+  }
+
+  private HalcyonClient patient() {
+    return client.withTimeout(Duration.ofMinutes(1));
+  }
+
+  /// Polls a watch until it opens another stream.
+  private FakeRouter.OpenedWatch reopened(Watch watch, Runnable meanwhile) {
+    Eventually.holds(
+        "the watch is reopened",
+        () -> {
+          meanwhile.run();
+          var _ = watch.poll(Duration.ofMillis(100));
+          return !router.watches.isEmpty();
+        });
+    return opened();
   }
 
   private FakeRouter.OpenedWatch opened() {
@@ -198,7 +291,7 @@ class WatchIT {
         new Listener(() -> {
           throw new AssertionError("once");
         });
-    Watch watch = client.watch(WatchSpec.key("k"), listener);
+    Watch watch = client.watch(FROM_ONE, listener);
     opened().responses().onNext(response(3, 3));
     assertThat(listener.failures().poll(20, TimeUnit.SECONDS))
         .isEqualTo(
@@ -210,8 +303,8 @@ class WatchIT {
   void closingTheClientTellsTheListenersOfOpenWatches() throws Exception {
     Listener ofOpen = new Listener(() -> {});
     Listener ofClosed = new Listener(() -> {});
-    Watch open = client.watch(WatchSpec.key("k"), ofOpen);
-    client.watch(WatchSpec.key("k"), ofClosed).close();
+    Watch open = client.watch(FROM_ONE, ofOpen);
+    client.watch(FROM_ONE, ofClosed).close();
     client.close();
     assertThat(ofOpen.failures().poll(20, TimeUnit.SECONDS))
         .isEqualTo(new Failure.Unavailable("the client is closed"));

@@ -27,6 +27,7 @@ final class ChangefeedQueue implements WatchSink {
 
   private final BlockingQueue<Item> items = new LinkedBlockingQueue<>();
   private final MessageReservation reservation;
+  private final Duration unreachableMax;
 
   /// The total size of the large messages that have not been processed yet.
   @GuardedBy("this")
@@ -37,8 +38,14 @@ final class ChangefeedQueue implements WatchSink {
 
   /// @param reservation the reservation for large messages; nothing else may use it until {@link
   ///   #close}
-  ChangefeedQueue(MessageReservation reservation) {
+  ChangefeedQueue(MessageReservation reservation, Duration unreachableMax) {
     this.reservation = reservation;
+    this.unreachableMax = unreachableMax;
+  }
+
+  @Override
+  public Duration unreachableMax() {
+    return unreachableMax;
   }
 
   @Override

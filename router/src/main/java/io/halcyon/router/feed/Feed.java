@@ -13,6 +13,7 @@ import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.Cursor;
 import io.halcyon.router.watch.Watch;
+import io.halcyon.router.watch.WatchSink;
 import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.sql.context.Client.ClientGone;
@@ -27,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -154,6 +156,9 @@ final class Feed {
   /// @throws ClientGone if the client has disconnected
   void run() {
     try (reservation) {
+      if (!request.hasPosition() && !request.hasAfterTimestamp()) {
+        FeedStart.awaitClosed(owner.watches(), prefixes(_ -> true), openedAt);
+      }
       // After this message the client can resume on another router.
       send(FollowResponse.newBuilder().setOpenedTimestamp(openedAt));
       while (!position.isOver()) {
@@ -214,16 +219,22 @@ final class Feed {
     };
   }
 
-  /// Streams changes until a source must be scanned or the watch must be restarted.
-  private void follow() {
-    ChangefeedQueue queue = new ChangefeedQueue(reservation);
+  /// Returns the catalog's key, and the prefixes of the wanted sources that still exist.
+  private List<ByteString> prefixes(Predicate<Source> wanted) {
     List<ByteString> prefixes = new ArrayList<>();
     prefixes.add(VERSION);
     for (Source source : position.sources()) {
-      if (!source.unread() && !(source instanceof Source.Table table && table.gone())) {
+      if (wanted.test(source) && !(source instanceof Source.Table table && table.gone())) {
         prefixes.add(ByteString.copyFrom(prefix(source)));
       }
     }
+    return prefixes;
+  }
+
+  /// Streams changes until a source must be scanned or the watch must be restarted.
+  private void follow() {
+    ChangefeedQueue queue = new ChangefeedQueue(reservation, WatchSink.UNREACHABLE_MAX);
+    List<ByteString> prefixes = prefixes(source -> !source.unread());
     WatchTarget target = WatchTarget.feed(prefixes, position.cursor(), request.getProgressMillis());
     Watch watch = owner.watches().open(target, queue);
     activeQueue = queue;

@@ -7,6 +7,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.Cursor;
 import io.halcyon.router.watch.Watch;
+import io.halcyon.router.watch.WatchSink;
 import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.memory.MessageReservation;
@@ -75,7 +76,7 @@ public final class KeyChanges implements AutoCloseable {
   }
 
   private Stream open() {
-    ChangefeedQueue queue = new ChangefeedQueue(reservation);
+    ChangefeedQueue queue = new ChangefeedQueue(reservation, WatchSink.SQL_UNREACHABLE_MAX);
     Stream opened =
         new Stream(watches.open(WatchTarget.feed(prefixes, cursor, progressMillis), queue), queue);
     stream = opened;

@@ -15,6 +15,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.Listener;
 import io.halcyon.sql.notify.NotificationFeed;
 import io.halcyon.sql.notify.NotificationStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /// Watches the cluster's notifications while any session of this router listens, and delivers them
 /// to all listeners. A watch that ends is restarted from its cursor. If that is no longer possible,
-/// the listeners fail with an error that notifications may have been lost.
+/// or the router has lost the shard, the listeners fail with an error that notifications may have
+/// been lost.
 ///
 /// Thread-safe. Only threads that may block take the lock; event loops only read the set of
 /// listeners.
@@ -91,7 +93,9 @@ public final class ClusterNotifications implements NotificationFeed {
       }
       subscription = null;
       boolean lost =
-          failure instanceof Failure.OutOfRange || ended.emptyWatches >= EMPTY_WATCHES_MAX;
+          failure instanceof Failure.OutOfRange
+              || failure instanceof Failure.Unavailable
+              || ended.emptyWatches >= EMPTY_WATCHES_MAX;
       if (!lost) {
         try {
           subscription = begin(ended.cursor, ended.emptyWatches + 1);
@@ -133,6 +137,11 @@ public final class ClusterNotifications implements NotificationFeed {
     @Override
     public boolean isInternal() {
       return true;
+    }
+
+    @Override
+    public Duration unreachableMax() {
+      return SQL_UNREACHABLE_MAX;
     }
 
     @Override

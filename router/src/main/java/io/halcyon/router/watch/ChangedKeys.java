@@ -7,6 +7,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.sql.storage.KeyWatch;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
@@ -178,6 +179,11 @@ public final class ChangedKeys implements KeyWatch {
     @Override
     public boolean isInternal() {
       return true;
+    }
+
+    @Override
+    public Duration unreachableMax() {
+      return SQL_UNREACHABLE_MAX;
     }
 
     @Override

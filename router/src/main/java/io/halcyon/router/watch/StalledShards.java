@@ -11,6 +11,7 @@ import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.dispatch.Dispatcher;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -30,38 +31,62 @@ final class StalledShards {
 
   private final Dispatcher dispatcher;
   private final BlockingShardClient calls;
-  private final Set<Integer> inProgress = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> asking = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> pushing = ConcurrentHashMap.newKeySet();
+  private final Map<Integer, Long> answeredNanos = new ConcurrentHashMap<>();
 
   StalledShards(Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
     this.calls = new BlockingShardClient(dispatcher, TIMEOUT);
   }
 
-  /// Pushes the transactions of a shard's old intents, unless that is already in progress. The
-  /// caller repeats this while the shard stalls.
+  /// Asks a shard for its old intents and pushes their transactions, unless that is already in
+  /// progress. The caller repeats this while the shard stalls.
   void pushOldIntents(int shard, long epoch) {
-    if (inProgress.add(shard)) {
-      Thread.ofVirtual().name("halcyon-stalled-shard").start(() -> decideAll(shard, epoch));
+    if (asking.add(shard)) {
+      Thread.ofVirtual().name("halcyon-stalled-shard").start(() -> askAndPush(shard, epoch));
     }
   }
 
-  private void decideAll(int shard, long epoch) {
+  /// Returns whether a stalled shard has responded since a time, so that another router would stall
+  /// too.
+  boolean hasAnsweredSince(int shard, long nanos) {
+    Long answered = answeredNanos.get(shard);
+    return answered != null && answered - nanos > 0;
+  }
+
+  private void askAndPush(int shard, long epoch) {
     long at = HlcTimestamp.packMillis(dispatcher.nowMillis() - AGE.toMillis());
     try {
-      List<ByteString> keys = blocking(shard, epoch, at);
-      List<ByteString> before = List.of();
-      while (!keys.isEmpty() && !keys.equals(before)) {
-        calls.pushIntents(keys, at, shard, epoch);
-        before = keys;
+      List<ByteString> keys;
+      try {
         keys = blocking(shard, epoch, at);
+        answeredNanos.put(shard, dispatcher.nowNanos());
+      } finally {
+        asking.remove(shard);
+      }
+      if (pushing.add(shard)) {
+        pushAll(keys, shard, epoch, at);
       }
     } catch (HalcyonException e) {
       log.atDebug()
           .addKeyValue("shard", shard)
           .addKeyValue("failure", e.failure().message())
           .log("old intents are left for the next time");
+    }
+  }
+
+  private void pushAll(List<ByteString> first, int shard, long epoch, long at) {
+    try {
+      List<ByteString> keys = first;
+      List<ByteString> before = List.of();
+      while (!keys.isEmpty() && !keys.equals(before)) {
+        calls.pushIntents(keys, at, shard, epoch);
+        before = keys;
+        keys = blocking(shard, epoch, at);
+      }
     } finally {
-      inProgress.remove(shard);
+      pushing.remove(shard);
     }
   }
 

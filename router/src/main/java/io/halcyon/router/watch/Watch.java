@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// end: if the client does not read, the buffer fills and no more messages are requested from the
 /// shards. A client that stalls for too long gets an error and must resume later. A watch that gets
 /// no memory for its buffer is *suspended*: it has no lanes until memory is granted ({@link
-/// WatchBufferMemory}).
+/// WatchBufferMemory}). A watch ends if a shard stays out of reach, so that its client tries
+/// another router.
 ///
 /// Owned by its event loop: every method but {@link #start}, {@link #wake} and {@link #cancel} runs
 /// there.
@@ -32,6 +33,12 @@ public final class Watch {
   private static final int SHARD_MESSAGE_BYTES = 1 << 20;
 
   private static final Duration STALLED = Duration.ofSeconds(10);
+  private static final long TICK_MILLIS_MAX = 1_000;
+
+  /// How long a watch from now waits for transactions with intents on its keys before it starts
+  /// without them.
+  private static final Duration START_WAIT = Duration.ofSeconds(1);
+
   private static final Duration RING_WAIT = Duration.ofMinutes(1);
   // Nanoseconds per millisecond, less a tenth, so that a slightly early tick still reports
   // progress.
@@ -59,7 +66,11 @@ public final class Watch {
 
     long resolved;
 
-    Lane(int index, ShardRoute route, long nowNanos) {
+    /// When the shard was last known to be within reach.
+    long reachedNanos;
+
+    Lane(int index, ShardRoute route, long nowNanos, long reachedNanos) {
+      this.reachedNanos = reachedNanos;
       this.lastAdvanceNanos = nowNanos;
       this.index = index;
       this.route = route;
@@ -89,6 +100,13 @@ public final class Watch {
   private boolean drainQueued;
   private long sentNanos;
   private long takenNanos;
+  private long startedNanos;
+
+  /// When all shards were last known to be within reach.
+  private long reachedNanos;
+
+  /// Whether the lanes report only resolved timestamps, to fix the start of a watch from now.
+  private boolean seekingStart;
 
   Watch(Watches owner, WatchTarget target, WatchSink sink) {
     this.owner = owner;
@@ -117,6 +135,8 @@ public final class Watch {
     loop.execute(() -> {
       takenNanos = dispatcher.nowNanos();
       sentNanos = takenNanos;
+      startedNanos = takenNanos;
+      reachedNanos = takenNanos;
       restart();
       tick();
     });
@@ -169,7 +189,7 @@ public final class Watch {
         restart();
         return;
       }
-      lanes.add(new Lane(lanes.size(), route, dispatcher.nowNanos()));
+      lanes.add(new Lane(lanes.size(), route, dispatcher.nowNanos(), reachedNanos));
     }
     List.copyOf(lanes).forEach(this::openLane);
   }
@@ -198,8 +218,9 @@ public final class Watch {
     int shardProgress =
         lanes.size() == 1 ? progressMillis : Math.min(progressMillis, SHARD_PROGRESS_MILLIS_MAX);
     WatchShardRequest open =
-        target
-            .request()
+        (seekingStart || sink.wantsOnlyProgress()
+                ? WatchTarget.progressRequest()
+                : target.request())
             .setShard(lane.route.shard())
             .setEpoch(owned)
             .setAfterTimestamp(merge.reopen(lane.index))
@@ -239,6 +260,7 @@ public final class Watch {
       return;
     }
     lane.lastMessageNanos = dispatcher.nowNanos();
+    lane.reachedNanos = lane.lastMessageNanos;
     if (message.getResolvedTimestamp() > lane.resolved) {
       lane.resolved = message.getResolvedTimestamp();
       lane.lastAdvanceNanos = lane.lastMessageNanos;
@@ -374,6 +396,11 @@ public final class Watch {
       takenNanos = now;
       memory.setStalled(false, evict);
       sink.send(message);
+      if (seekingStart) {
+        seekingStart = false;
+        merge = merge(0, merge.emitted());
+        restart();
+      }
     }
     if (!ended) {
       boolean busy = lanes.isEmpty() || lanes.stream().anyMatch(lane -> lane.busy);
@@ -397,8 +424,8 @@ public final class Watch {
     }
   }
 
-  /// Runs once per progress interval. It reports progress, and detects a slow client, a silent
-  /// shard and a ring change.
+  /// Runs at least once per progress interval. It reports progress, and detects a slow client, a
+  /// silent shard and a ring change.
   private void tick() {
     if (ended) {
       return;
@@ -412,6 +439,12 @@ public final class Watch {
     if (!lanes.isEmpty() && dispatcher.view().current().epoch() > epoch) {
       restart();
     }
+    boolean unstarted = !opened && target.after().resolved() == 0;
+    if (unstarted && !seekingStart && !suspended && now - startedNanos > START_WAIT.toNanos()) {
+      seekingStart = true;
+      merge = merge(0, target.after());
+      restart();
+    }
     for (Lane lane : List.copyOf(lanes)) {
       if (now - lane.lastAdvanceNanos > StalledShards.AGE.toNanos() && lane.withheld == 0) {
         lane.lastAdvanceNanos = now;
@@ -423,7 +456,36 @@ public final class Watch {
         laneEnded(lane, lane.attempt, new Failure.Unavailable("shard is silent"));
       }
     }
-    LoopTimer.after(loop, progressMillis * 1_000_000L, this::tick);
+    endIfUnreachable(now);
+    LoopTimer.after(loop, Math.min(progressMillis, TICK_MILLIS_MAX) * 1_000_000L, this::tick);
+  }
+
+  private void endIfUnreachable(long now) {
+    long earliest = lanes.isEmpty() && !suspended ? reachedNanos : now;
+    String what = "the cluster";
+    for (Lane lane : lanes) {
+      if (lane.withheld > 0 || waitsAtShard(lane, now)) {
+        lane.reachedNanos = now;
+      } else if (lane.reachedNanos - earliest < 0) {
+        earliest = lane.reachedNanos;
+        what = "shard " + lane.route.shard();
+      }
+    }
+    reachedNanos = earliest;
+    if (now - reachedNanos > sink.unreachableMax().toNanos()) {
+      finish(
+          new Failure.Unavailable(
+              "the router has had no progress from %s for %d s; %s"
+                  .formatted(what, sink.unreachableMax().toSeconds(), resumePoint())));
+    }
+  }
+
+  /// Returns whether a shard has accepted the lane's stream and answers other requests. It is then
+  /// reading history or waiting for a commit.
+  private boolean waitsAtShard(Lane lane, long now) {
+    return lane.stream != null
+        && now - lane.lastMessageNanos > StalledShards.AGE.toNanos()
+        && owner.stalled().hasAnsweredSince(lane.route.shard(), lane.reachedNanos);
   }
 
   /// Not retryable: a retry would fail at the same timestamp.

@@ -183,6 +183,12 @@ public record WatchTarget(
     return List.of(map.locate((known == null ? key : known).toByteArray()));
   }
 
+  /// Returns a request builder for a key that cannot exist, so that no transaction's intents hold
+  /// back the resolved timestamp.
+  static WatchShardRequest.Builder progressRequest() {
+    return WatchShardRequest.newBuilder().setKey(ByteString.copyFrom(new byte[] {StoredKey.KV}));
+  }
+
   /// Returns a request builder with the fields that are the same for all shards.
   WatchShardRequest.Builder request() {
     // Shards send replaced values only for change feed prefixes.

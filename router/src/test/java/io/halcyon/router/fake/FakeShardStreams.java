@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Predicate;
 
 /// Streams of a {@link FakeCluster}'s changes. What a shard has told beyond its last resolved
 /// timestamp, it tells again after a break, as a real one does.
@@ -24,6 +25,9 @@ public final class FakeShardStreams implements ShardStreams {
   private final ScheduledExecutorService loop;
   private final Set<Stream> open = ConcurrentHashMap.newKeySet();
   private volatile boolean resolving = true;
+
+  /// Streams whose request matches send nothing, as behind a commit in progress.
+  public volatile Predicate<WatchShardRequest> silent = _ -> false;
 
   public FakeShardStreams(FakeCluster cluster, ScheduledExecutorService loop) {
     this.cluster = cluster;
@@ -101,7 +105,7 @@ public final class FakeShardStreams implements ShardStreams {
         end(new Failure.NotOwner(new ShardId(request.getShard()), new Epoch(cluster.epoch())));
         return;
       }
-      if (credits > 0) {
+      if (credits > 0 && !silent.test(request)) {
         tell();
       }
       LoopTimer.after(loop, PUMP_NANOS, this::pump);

@@ -49,6 +49,12 @@ class WatchTest {
     final BlockingQueue<WatchResponse> messages = new LinkedBlockingQueue<>();
     volatile boolean ready = true;
     volatile @Nullable Failure end;
+    volatile Duration unreachableMax = Duration.ofMinutes(1);
+
+    @Override
+    public Duration unreachableMax() {
+      return unreachableMax;
+    }
 
     @Override
     public boolean ready() {
@@ -211,6 +217,39 @@ class WatchTest {
 
     assertThat(follower.events.getFirst().getKey())
         .isEqualTo(ByteString.copyFrom(Harness.key("new")));
+  }
+
+  @Test
+  void aCommitInProgressOnItsKeysDoesNotKeepAWatchFromStarting() throws Exception {
+    streams.silent = request -> request.getShard() == 2 && request.getPrefix();
+    Sink sink = new Sink();
+    open(watches(WatchConfig.DEFAULT), everything(0), sink);
+    Follower follower = new Follower();
+    follower.take(sink.take());
+    long start = follower.resolved;
+
+    for (int i = 0; i < 20; i++) {
+      harness.put("key" + i, "v").body();
+    }
+    streams.silent = _ -> false;
+    while (follower.events.size() < 20) {
+      follower.take(sink.take());
+    }
+
+    assertThat(follower.events).isEqualTo(harness.cluster.changes(start));
+  }
+
+  @Test
+  void aWatchEndsWhenOneShardStaysOutOfReach() throws Exception {
+    Sink sink = new Sink();
+    open(watches(WatchConfig.DEFAULT), everything(0), sink);
+    var _ = sink.take();
+
+    harness.cluster.lead(2, 0);
+    sink.unreachableMax = Duration.ofMillis(300);
+
+    assertThat(sink.awaitEnd()).isInstanceOf(Failure.Unavailable.class);
+    assertThat(sink.awaitEnd().message()).contains("no progress from", "resume after timestamp");
   }
 
   @Test

@@ -53,6 +53,11 @@ public final class WatchStreams {
     return stream;
   }
 
+  /// Makes later streams use a new connection, after one that began at `openedNanos` has failed.
+  public void reconnect(int router, long openedNanos) {
+    channels.reconnect(router, openedNanos);
+  }
+
   private ManagedChannel channel(int router) {
     ManagedChannel channel = channels.channel(router);
     channel.resetConnectBackoff(); // the caller applies its own backoff

@@ -4,6 +4,7 @@ import io.halcyon.client.Feed;
 import io.halcyon.client.FeedBatch;
 import io.halcyon.client.FeedSpec;
 import io.halcyon.client.HalcyonClient;
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import java.io.IOException;
@@ -84,12 +85,20 @@ final class RetryingDelivery {
 
   /// Resolves "now" to a position before any retry, so that a new feed misses no changes.
   private FeedSpec pinned(FeedSpec spec) {
-    try (Feed feed = client.feed(spec)) {
-      return feed.next().map(first -> spec.from(first.position())).orElse(spec);
-    } catch (HalcyonException e) {
-      // Harmless if the sink has a position. Otherwise the delivery raises the error again.
-      log.atDebug().addKeyValue("problem", e.getMessage()).log("a new feed could not start here");
-      return spec;
+    while (true) {
+      try (Feed feed = client.feed(spec)) {
+        return feed.next().map(first -> spec.from(first.position())).orElse(spec);
+      } catch (HalcyonException e) {
+        log.atDebug().addKeyValue("problem", e.getMessage()).log("a new feed could not start here");
+        // A refusal is harmless if the sink has a position. Otherwise the delivery raises it again.
+        // After a timeout the command waits for the cluster, as a running feed does.
+        if (e.failure() instanceof Failure.Invalid
+            || e.failure() instanceof Failure.Denied
+            || e.failure() instanceof Failure.Unsupported
+            || e.failure() instanceof Failure.OutOfRange) {
+          return spec;
+        }
+      }
     }
   }
 
