@@ -44,7 +44,7 @@ public final class Leases {
   /// @return empty if the lease has ended
   public Optional<Lease> adopt(long id) {
     long sentNanos = calls.session().nowNanos();
-    LeaseStatus status = calls.read(UnaryMethod.KEEP_ALIVE, renewal(id));
+    LeaseStatus status = calls.hedged(UnaryMethod.KEEP_ALIVE, renewal(id), calls.timeout());
     return status.getAlive()
         ? Optional.of(
             Lease.start(
@@ -54,15 +54,11 @@ public final class Leases {
 
   /// Renews a lease once, which resets its time to live. Returns false if the lease has ended.
   public boolean keepAlive(long id) {
-    return calls.read(UnaryMethod.KEEP_ALIVE, renewal(id)).getAlive();
+    return keepAlive(id, calls.timeout());
   }
 
-  /// Limits each attempt to half of `within`, which leaves time to try another router.
   boolean keepAlive(long id, Duration within) {
-    Duration usual = calls.session().retry().attemptTimeout();
-    Duration half = within.dividedBy(2);
-    Duration attempt = half.compareTo(usual) < 0 ? half : usual;
-    return calls.call(UnaryMethod.KEEP_ALIVE, renewal(id), false, within, attempt).getAlive();
+    return calls.hedged(UnaryMethod.KEEP_ALIVE, renewal(id), within).getAlive();
   }
 
   private static KeepAliveRequest renewal(long id) {

@@ -46,6 +46,12 @@ final class RetriedCalls {
     return call(method, request, false, timeout, session.retry().attemptTimeout());
   }
 
+  /// Makes an idempotent call as a [HedgedCall].
+  <Q, R> R hedged(UnaryMethod<Q, R> method, Q request, Duration total) {
+    requireOffLoop();
+    return new HedgedCall<>(session, method, request, preferred, total).run();
+  }
+
   <Q, R> R write(UnaryMethod<Q, R> method, Q request) {
     return write(method, request, Duration.ZERO);
   }
@@ -69,13 +75,11 @@ final class RetriedCalls {
     return call(method, request, writes, timeout, timeout);
   }
 
-  /// @param attempt the timeout of one attempt, if there is more than one router. It grows by as
-  ///   much as the {@link AttemptTimeout} does
-  <Q, R> R call(
+  /// @param attempt the timeout of one attempt. It grows by as much as the {@link AttemptTimeout}
+  ///   does. With one address it limits only the first attempt of a wait for a lock
+  private <Q, R> R call(
       UnaryMethod<Q, R> method, Q request, boolean writes, Duration total, Duration attempt) {
-    if (session.inLoop()) {
-      throw new IllegalStateException("a blocking call on the client's event loop");
-    }
+    requireOffLoop();
     int routers = session.watches().routers();
     long deadline = session.nowNanos() + total.toNanos();
     int router = preferred.get();
@@ -89,6 +93,12 @@ final class RetriedCalls {
       }
       long sent = session.nowNanos();
       long left = deadline - sent;
+      boolean limited =
+          routers > 1
+              || (attempts == 1
+                  && method.equals(UnaryMethod.ACQUIRE)
+                  && designedNanos > 0
+                  && session.retry().attemptsMax() > 1);
       Failure failure;
       try {
         R response =
@@ -98,7 +108,7 @@ final class RetriedCalls {
                     router,
                     method,
                     request,
-                    routers > 1 ? Math.min(left, designedNanos + adaptive.nanos(sent)) : left,
+                    limited ? Math.min(left, designedNanos + adaptive.nanos(sent)) : left,
                     session.traceparent());
         preferred.set(router);
         session.succeeded();
@@ -109,6 +119,9 @@ final class RetriedCalls {
         adaptive.onFailure(
             failure, attempts, routers, sent + Math.max(0, designedNanos), session.nowNanos());
         open |= writes && RetryRules.unaryLeavesOpen(failure, e);
+      }
+      if (suspectsConnection(failure, session.nowNanos() - sent)) {
+        session.unary().reconnect(router, sent);
       }
       if (!RetryRules.mayRetryProgram(failure) || attempts >= session.retry().attemptsMax()) {
         throw ended(failure, open, false);
@@ -124,6 +137,19 @@ final class RetriedCalls {
       if (late || !session.pause(session.budgeted(pause, failure, attempts, deadline))) {
         throw ended(failure, open, late);
       }
+    }
+  }
+
+  /// A call that only missed a short deadline says nothing about its connection.
+  private boolean suspectsConnection(Failure failure, long waitedNanos) {
+    return failure instanceof Failure.Unavailable
+        || (RetryRules.blamesRouter(failure)
+            && waitedNanos > session.attemptTimeout().floorNanos() / 2);
+  }
+
+  private void requireOffLoop() {
+    if (session.inLoop()) {
+      throw new IllegalStateException("a blocking call on the client's event loop");
     }
   }
 

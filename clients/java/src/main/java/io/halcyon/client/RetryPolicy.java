@@ -11,7 +11,8 @@ import java.time.Duration;
 ///   pipelined call fails over to another connected router without a backoff
 /// @param backoffMax the maximum backoff
 /// @param attemptTimeout the least time to wait for one router before trying another. It grows
-///   while all routers respond slowly, and is not enforced if the client has only one router
+///   while all routers respond slowly, and with only one address it applies only to lease renewals
+///   and waits for locks
 public record RetryPolicy(
     int attemptsMax, Duration backoffMin, Duration backoffMax, Duration attemptTimeout) {
   public static final RetryPolicy DEFAULT =

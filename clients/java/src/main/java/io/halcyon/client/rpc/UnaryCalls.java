@@ -48,6 +48,12 @@ public final class UnaryCalls {
     return answer.future;
   }
 
+  /// Makes later calls use a new connection, after one that began at `sentNanos` got no useful
+  /// answer.
+  public void reconnect(int router, long sentNanos) {
+    channels.reconnect(router, sentNanos);
+  }
+
   private Channel channel(int router, String traceparent) {
     ManagedChannel channel = channels.channel(router);
     channel.resetConnectBackoff(); // the caller applies its own backoff
