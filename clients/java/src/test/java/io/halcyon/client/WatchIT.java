@@ -222,6 +222,20 @@ class WatchIT {
     }
   }
 
+  @Test
+  void aMessageOverTheClientsLimitEndsTheWatch() {
+    try (Watch watch = client.watch(FROM_ONE)) {
+      ByteString value = ByteString.copyFrom(new byte[17 << 20]);
+      opened()
+          .responses()
+          .onNext(
+              WatchResponse.newBuilder().addEvents(event(3).toBuilder().setValue(value)).build());
+
+      assertThat(failureOf(() -> watch.poll(Duration.ofMinutes(1))))
+          .isInstanceOf(Failure.Unsupported.class);
+    }
+  }
+
   private HalcyonClient patient() {
     return client.withTimeout(Duration.ofMinutes(1));
   }

@@ -95,8 +95,14 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
     if (request.getAfterTimestamp() < 0) {
       throw new HalcyonException(new Failure.Invalid("a watch cannot begin before time"));
     }
-    return host.watch(
-        host.replica(request.getShard()), watched(request), request.getAfterTimestamp(), sink);
+    WatchedKeys watched = watched(request).withPurpose(request.getPurpose());
+    if (!request.getRangeEnd().isEmpty()) {
+      watched =
+          watched.withRange(
+              new WatchedKeys.Range(
+                  request.getRangeStart().toByteArray(), request.getRangeEnd().toByteArray()));
+    }
+    return host.watch(host.replica(request.getShard()), watched, request.getAfterTimestamp(), sink);
   }
 
   private static WatchedKeys watched(WatchShardRequest request) {

@@ -6,6 +6,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.state.Lease;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.raftstorage.engine.change.Change;
@@ -101,6 +102,10 @@ public final class ShardWatch {
     ended = true;
     live.close();
     reservation.close();
+  }
+
+  Purpose purpose() {
+    return watched.purpose();
   }
 
   boolean wants(byte[] key) {

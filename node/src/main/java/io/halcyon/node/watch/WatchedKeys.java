@@ -2,6 +2,7 @@ package io.halcyon.node.watch;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.change.Change;
 import io.halcyon.raftstorage.engine.change.ChangePage;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///   ends at the next change
 /// @param replaced whether each change includes the value that it replaced; deletions of absent
 ///   keys are then omitted
-public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
+/// @param purpose the bound that the watch counts against
+public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced, Purpose purpose) {
   /// The order in which changes are sent.
   static final Comparator<Change> ORDER =
       Comparator.comparingLong(Change::timestamp)
@@ -49,7 +51,10 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
   /// Returns a watch of one stored key.
   public static WatchedKeys key(byte[] key, long epoch) {
     return new WatchedKeys(
-        List.of(new Range(key, Arrays.copyOf(key, key.length + 1))), epoch, false);
+        List.of(new Range(key, Arrays.copyOf(key, key.length + 1))),
+        epoch,
+        false,
+        Purpose.CLIENT_WATCH);
   }
 
   /// Returns a watch of all stored keys that begin with one of the prefixes.
@@ -57,7 +62,16 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
     return new WatchedKeys(
         prefixes.stream().map(prefix -> new Range(prefix, StoredKey.prefixEnd(prefix))).toList(),
         epoch,
-        replaced);
+        replaced,
+        Purpose.CLIENT_WATCH);
+  }
+
+  public WatchedKeys withRange(Range only) {
+    return new WatchedKeys(List.of(only), epoch, replaced, purpose);
+  }
+
+  public WatchedKeys withPurpose(Purpose other) {
+    return new WatchedKeys(ranges, epoch, replaced, other);
   }
 
   List<Span> spans() {

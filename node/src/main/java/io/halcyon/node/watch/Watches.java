@@ -25,7 +25,9 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Thread-safe.
 public final class Watches {
+  /// For each purpose.
   private static final int WATCHES_PER_SHARD_MAX = 1_000;
+
   private static final long TICK_MILLIS = 100;
   private static final long FAST_POLL_MILLIS = 20;
 
@@ -57,7 +59,8 @@ public final class Watches {
       WatchSink sink) {
     List<ShardWatch> watches =
         byShard.computeIfAbsent(replica.shard(), _ -> new CopyOnWriteArrayList<>());
-    if (watches.size() >= WATCHES_PER_SHARD_MAX) {
+    if (watches.stream().filter(other -> other.purpose() == watched.purpose()).count()
+        >= WATCHES_PER_SHARD_MAX) {
       sink.fail(
           new io.halcyon.core.failure.Failure.Overloaded(
               "shard " + replica.shard() + " has too many watches",

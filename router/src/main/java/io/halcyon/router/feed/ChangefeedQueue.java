@@ -3,6 +3,7 @@ package io.halcyon.router.feed;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.WatchSink;
 import io.halcyon.rpc.memory.MessageMemoryPool;
@@ -27,7 +28,7 @@ final class ChangefeedQueue implements WatchSink {
 
   private final BlockingQueue<Item> items = new LinkedBlockingQueue<>();
   private final MessageReservation reservation;
-  private final Duration unreachableMax;
+  private final Purpose purpose;
 
   /// The total size of the large messages that have not been processed yet.
   @GuardedBy("this")
@@ -38,14 +39,14 @@ final class ChangefeedQueue implements WatchSink {
 
   /// @param reservation the reservation for large messages; nothing else may use it until {@link
   ///   #close}
-  ChangefeedQueue(MessageReservation reservation, Duration unreachableMax) {
+  ChangefeedQueue(MessageReservation reservation, Purpose purpose) {
     this.reservation = reservation;
-    this.unreachableMax = unreachableMax;
+    this.purpose = purpose;
   }
 
   @Override
-  public Duration unreachableMax() {
-    return unreachableMax;
+  public Purpose purpose() {
+    return purpose;
   }
 
   @Override

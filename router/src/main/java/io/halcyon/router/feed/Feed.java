@@ -5,6 +5,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.EventPart;
 import io.halcyon.proto.v1.FeedEvent;
 import io.halcyon.proto.v1.FollowRequest;
@@ -13,7 +14,6 @@ import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.Cursor;
 import io.halcyon.router.watch.Watch;
-import io.halcyon.router.watch.WatchSink;
 import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.sql.context.Client.ClientGone;
@@ -233,7 +233,7 @@ final class Feed {
 
   /// Streams changes until a source must be scanned or the watch must be restarted.
   private void follow() {
-    ChangefeedQueue queue = new ChangefeedQueue(reservation, WatchSink.UNREACHABLE_MAX);
+    ChangefeedQueue queue = new ChangefeedQueue(reservation, Purpose.FEED);
     List<ByteString> prefixes = prefixes(source -> !source.unread());
     WatchTarget target = WatchTarget.feed(prefixes, position.cursor(), request.getProgressMillis());
     Watch watch = owner.watches().open(target, queue);

@@ -3,6 +3,7 @@ package io.halcyon.router.feed;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.watch.Cursor;
@@ -50,6 +51,11 @@ final class FeedStart implements WatchSink {
   @Override
   public boolean wantsOnlyProgress() {
     return true;
+  }
+
+  @Override
+  public Purpose purpose() {
+    return Purpose.FEED;
   }
 
   @Override

@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.Cursor;
 import io.halcyon.router.watch.Watch;
-import io.halcyon.router.watch.WatchSink;
 import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.memory.MessageReservation;
@@ -76,7 +76,7 @@ public final class KeyChanges implements AutoCloseable {
   }
 
   private Stream open() {
-    ChangefeedQueue queue = new ChangefeedQueue(reservation, WatchSink.SQL_UNREACHABLE_MAX);
+    ChangefeedQueue queue = new ChangefeedQueue(reservation, Purpose.SQL);
     Stream opened =
         new Stream(watches.open(WatchTarget.feed(prefixes, cursor, progressMillis), queue), queue);
     stream = opened;

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.internal.v1.StoredLock;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.Cursor;
 import io.halcyon.router.watch.Watch;
@@ -21,10 +22,12 @@ final class LockChanges implements WatchSink, AutoCloseable {
   private static final int BUFFERED_MAX = 2;
 
   private final BlockingQueue<WatchResponse> messages = new LinkedBlockingQueue<>();
+  private final Purpose purpose;
   private final Watch watch;
   private volatile @Nullable Failure failure;
 
-  LockChanges(Watches watches, ByteString name, long after) {
+  LockChanges(Watches watches, ByteString name, long after, Purpose purpose) {
+    this.purpose = purpose;
     ByteString key = ByteString.copyFrom(LeaseKeys.lock(name).bytes());
     watch = watches.open(WatchTarget.storedKey(key, Cursor.after(after)), this);
     watch.start();
@@ -51,6 +54,11 @@ final class LockChanges implements WatchSink, AutoCloseable {
     return message.getEventsList().stream()
         .map(event -> Records.parse(StoredLock.parser(), event.getValue()))
         .toList();
+  }
+
+  @Override
+  public Purpose purpose() {
+    return purpose;
   }
 
   @Override

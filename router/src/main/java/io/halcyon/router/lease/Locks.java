@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.internal.v1.StoredLease;
 import io.halcyon.proto.internal.v1.StoredLock;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.AcquireRequest;
 import io.halcyon.proto.v1.AcquireResponse;
 import io.halcyon.proto.v1.GetHolderRequest;
@@ -101,7 +102,8 @@ public final class Locks {
             : TimeUnit.MILLISECONDS.toNanos(request.getWaitMillis());
     Seen seen = read(request.getName(), 0);
     StoredLock lock = seen.lock();
-    try (LockChanges changes = new LockChanges(watches, request.getName(), seen.timestamp())) {
+    try (LockChanges changes =
+        new LockChanges(watches, request.getName(), seen.timestamp(), Purpose.LOCK_WAIT)) {
       long left = timeoutNanos;
       while (LockTable.place(lock, request.getLease()) > 0 && left > 0 && wanted.getAsBoolean()) {
         List<StoredLock> versions = changes.poll(Math.min(left, POLL_NANOS));
@@ -178,8 +180,9 @@ public final class Locks {
   public void observe(ObserveRequest request, Observer observer) {
     Seen seen = read(request.getName(), 0);
     LockHolder last = holder(seen.lock());
-    boolean sent = observer.offer(last);
-    try (LockChanges changes = new LockChanges(watches, request.getName(), seen.timestamp())) {
+    try (LockChanges changes =
+        new LockChanges(watches, request.getName(), seen.timestamp(), Purpose.OBSERVATION)) {
+      boolean sent = observer.offer(last);
       while (observer.isConnected()) {
         boolean changed = false;
         for (StoredLock version : changes.poll(POLL_NANOS)) {

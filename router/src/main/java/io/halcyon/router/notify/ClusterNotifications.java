@@ -3,6 +3,7 @@ package io.halcyon.router.notify;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.Cursor;
@@ -15,7 +16,6 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.Listener;
 import io.halcyon.sql.notify.NotificationFeed;
 import io.halcyon.sql.notify.NotificationStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -140,8 +140,8 @@ public final class ClusterNotifications implements NotificationFeed {
     }
 
     @Override
-    public Duration unreachableMax() {
-      return SQL_UNREACHABLE_MAX;
+    public Purpose purpose() {
+      return Purpose.SQL;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.halcyon.router.rpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.kv.UserKeys;
@@ -24,13 +25,18 @@ record ObserverSink(
   }
 
   @Override
+  public Purpose purpose() {
+    return Purpose.CLIENT_WATCH;
+  }
+
+  @Override
   public boolean ready() {
     return call.isReady();
   }
 
   @Override
   public void send(WatchResponse message) {
-    call.onNext(UserKeys.user(target.narrowed(message)));
+    call.onNext(UserKeys.user(message));
   }
 
   @Override

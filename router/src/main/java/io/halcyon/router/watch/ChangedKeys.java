@@ -4,10 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.sql.storage.KeyWatch;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
@@ -182,8 +182,8 @@ public final class ChangedKeys implements KeyWatch {
     }
 
     @Override
-    public Duration unreachableMax() {
-      return SQL_UNREACHABLE_MAX;
+    public Purpose purpose() {
+      return Purpose.SQL;
     }
 
     @Override

@@ -69,6 +69,9 @@ public final class Watch {
     /// When the shard was last known to be within reach.
     long reachedNanos;
 
+    /// Why its stream last ended, unless a message has arrived since.
+    @Nullable Failure failure;
+
     Lane(int index, ShardRoute route, long nowNanos, long reachedNanos) {
       this.reachedNanos = reachedNanos;
       this.lastAdvanceNanos = nowNanos;
@@ -223,6 +226,7 @@ public final class Watch {
                 : target.request())
             .setShard(lane.route.shard())
             .setEpoch(owned)
+            .setPurpose(sink.purpose())
             .setAfterTimestamp(merge.reopen(lane.index))
             .setProgressMillis(shardProgress)
             .build();
@@ -233,7 +237,7 @@ public final class Watch {
             new ShardStreams.Listener() {
               @Override
               public void message(WatchResponse message) {
-                loop.execute(() -> received(lane, attempt, message));
+                loop.execute(() -> received(lane, attempt, target.narrowed(message)));
               }
 
               @Override
@@ -266,6 +270,7 @@ public final class Watch {
       lane.lastAdvanceNanos = lane.lastMessageNanos;
     }
     lane.backoffs = 0;
+    lane.failure = null;
     lane.withheld++;
     lane.busy = message.getEventsCount() > 0;
     rounds = 1;
@@ -328,6 +333,7 @@ public final class Watch {
       return;
     }
     lane.attempt++;
+    lane.failure = failure;
     cancelStream(lane);
     switch (failure) {
       case Failure.NotOwner _ -> restart();
@@ -468,7 +474,10 @@ public final class Watch {
         lane.reachedNanos = now;
       } else if (lane.reachedNanos - earliest < 0) {
         earliest = lane.reachedNanos;
-        what = "shard " + lane.route.shard();
+        what =
+            "shard "
+                + lane.route.shard()
+                + (lane.failure == null ? "" : " (" + lane.failure.message() + ")");
       }
     }
     reachedNanos = earliest;
@@ -513,7 +522,7 @@ public final class Watch {
     if (failure != null) {
       sink.end(failure);
     }
-    owner.ended(this);
+    owner.ended(this, sink.purpose());
   }
 
   private void closeLanes() {

@@ -14,7 +14,9 @@ import java.time.Duration;
 /// @param slowClientTimeout how long a client may take nothing while events wait
 @Describe("Watches and change feeds.")
 public record WatchConfig(
-    @Describe("Maximum concurrent watches.") int watchesMax,
+    @Describe(
+            "Maximum concurrent watches. Waits for locks and observations each have the same bound.")
+        int watchesMax,
     @Describe("Maximum concurrent change feeds.") int feedsMax,
     @Describe(
             "Bytes of events that one watch may buffer for a slow shard or client, plus one "

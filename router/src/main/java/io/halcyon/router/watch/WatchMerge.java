@@ -127,6 +127,9 @@ final class WatchMerge {
     while (lane != null && bytes < messageBytesMax && mayLeave(lane.events.getFirst(), complete)) {
       if (inParts) {
         bytes += take(lane, events);
+      } else if (bytes > 0 && bytesAt(lane.events.getFirst().getTimestamp()) > messageBytesMax) {
+        // A large transaction goes alone, so that others do not take it over a client's limit.
+        break;
       } else {
         bytes += takeAll(lane.events.getFirst().getTimestamp(), events);
       }
@@ -206,18 +209,26 @@ final class WatchMerge {
       return 0;
     }
     long timestamp = first.events.getFirst().getTimestamp();
-    long bytes = 0;
     for (Lane lane : lanes) {
       if (lane.events.isEmpty() && lane.resolved < timestamp - 1) {
         return 0; // an earlier event may still arrive
       }
-      bytes +=
-          lane.events.stream()
-              .takeWhile(event -> event.getTimestamp() == timestamp)
-              .mapToLong(WatchMerge::size)
-              .sum();
     }
-    return bytes > bytesMax ? timestamp : 0;
+    return bytesAt(timestamp) > bytesMax ? timestamp : 0;
+  }
+
+  /// Returns the size of the events of the lowest buffered timestamp.
+  private long bytesAt(long timestamp) {
+    long bytes = 0;
+    for (Lane lane : lanes) {
+      for (WatchEvent event : lane.events) {
+        if (event.getTimestamp() != timestamp) {
+          break;
+        }
+        bytes += size(event);
+      }
+    }
+    return bytes;
   }
 
   /// Returns the least resolved timestamp of all lanes.

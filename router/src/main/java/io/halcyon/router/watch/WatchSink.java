@@ -1,17 +1,15 @@
 package io.halcyon.router.watch;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchResponse;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// The consumer of a watch's messages. Called only by the watch's event loop.
 public interface WatchSink {
-  /// The {@link #unreachableMax} of clients that resume on another router by themselves.
-  Duration UNREACHABLE_MAX = Duration.ofSeconds(10);
-
-  /// The {@link #unreachableMax} of SQL sessions, which cannot move and should outlast a failover.
-  Duration SQL_UNREACHABLE_MAX = Duration.ofSeconds(30);
+  /// Returns what the watch is for. Each purpose has its own bound on the number of watches.
+  Purpose purpose();
 
   /// Returns whether the client can accept another message without buffering.
   boolean ready();
@@ -32,9 +30,10 @@ public interface WatchSink {
     return false;
   }
 
-  /// Returns how long a shard may be out of reach before the watch ends with `Unavailable`.
+  /// Returns how long a shard may be out of reach before the watch ends with `Unavailable`. SQL
+  /// sessions cannot move to another router, so they outlast a slow failover.
   default Duration unreachableMax() {
-    return UNREACHABLE_MAX;
+    return Duration.ofSeconds(purpose() == Purpose.SQL ? 30 : 10);
   }
 
   /// Returns whether the consumer wants no events, only the timestamps at or below which the

@@ -83,8 +83,7 @@ public record WatchTarget(
         null);
   }
 
-  /// Returns a client's watch of a range. Shards send all keys that have the common prefix of the
-  /// bounds.
+  /// Returns a client's watch of a range. Its prefix is the common prefix of the bounds.
   ///
   /// @throws HalcyonException if the request is invalid
   public static WatchTarget of(WatchRangeRequest request) {
@@ -121,8 +120,9 @@ public record WatchTarget(
     return new WatchTarget(key, false, List.of(), null, after, 0, null);
   }
 
-  /// Returns a message without the events that lie outside the range.
-  public WatchResponse narrowed(WatchResponse message) {
+  /// Returns a message without the events that lie outside the range, which nodes of 0.3.0 and
+  /// earlier send.
+  WatchResponse narrowed(WatchResponse message) {
     if (range == null) {
       return message;
     }
@@ -193,9 +193,16 @@ public record WatchTarget(
   WatchShardRequest.Builder request() {
     // Shards send replaced values only for change feed prefixes.
     List<ByteString> withReplaced = range != null && range.previous() ? List.of(key) : feedPrefixes;
-    return WatchShardRequest.newBuilder()
-        .setKey(key)
-        .setPrefix(prefix)
-        .addAllFedPrefixes(withReplaced);
+    WatchShardRequest.Builder request =
+        WatchShardRequest.newBuilder()
+            .setKey(key)
+            .setPrefix(prefix)
+            .addAllFedPrefixes(withReplaced);
+    if (range != null) {
+      request
+          .setRangeStart(ByteString.copyFrom(range.keys().start().bytes()))
+          .setRangeEnd(ByteString.copyFrom(end(range.keys())));
+    }
+    return request;
   }
 }

@@ -2,14 +2,18 @@ package io.halcyon.router.watch;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.RetryConfig;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /// Opens watches and bounds how many there are. Thread-safe.
@@ -21,6 +25,7 @@ public final class Watches implements AutoCloseable {
   private final StalledShards stalled;
   private final WatchConfig config;
   private final Set<Watch> open = ConcurrentHashMap.newKeySet();
+  private final Map<Purpose, AtomicInteger> counts = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   /// @param loops gives each watch the event loop that owns it
@@ -40,15 +45,27 @@ public final class Watches implements AutoCloseable {
 
   /// Creates a watch; {@link Watch#start} starts it.
   ///
-  /// @throws HalcyonException if there are too many watches
+  /// @throws HalcyonException if there are too many watches of the sink's purpose
   public Watch open(WatchTarget target, WatchSink sink) {
     if (closed) {
       throw new HalcyonException(new Failure.Unavailable("the router is shutting down"));
     }
-    if (open.size() >= config.watchesMax()) {
+    String bounded =
+        switch (sink.purpose()) {
+          case CLIENT_WATCH -> "watches";
+          case LOCK_WAIT -> "waits for locks";
+          case OBSERVATION -> "observations";
+          // The bounds on feeds and sessions limit these.
+          case FEED, SQL, UNRECOGNIZED -> null;
+        };
+    AtomicInteger count = counts.computeIfAbsent(sink.purpose(), _ -> new AtomicInteger());
+    if (count.incrementAndGet() > config.watchesMax() && bounded != null) {
+      count.decrementAndGet();
       throw new HalcyonException(
           new Failure.Overloaded(
-              "the router has " + config.watchesMax() + " watches open", Duration.ofSeconds(1)));
+              "the router has %d %s open (router.watch.watches-max)"
+                  .formatted(config.watchesMax(), bounded),
+              Duration.ofSeconds(1)));
     }
     Watch watch = new Watch(this, target, sink);
     open.add(watch);
@@ -67,7 +84,8 @@ public final class Watches implements AutoCloseable {
     open.forEach(watch -> watch.end(new Failure.Unavailable("the router is shutting down")));
   }
 
-  void ended(Watch watch) {
+  void ended(Watch watch, Purpose purpose) {
+    Objects.requireNonNull(counts.get(purpose)).decrementAndGet();
     open.remove(watch);
   }
 

@@ -8,13 +8,16 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchEvent;
+import io.halcyon.proto.v1.WatchRangeRequest;
 import io.halcyon.proto.v1.WatchRequest;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.fake.FakeShardStreams;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.rpc.memory.MessageReservation;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
@@ -49,7 +52,13 @@ class WatchTest {
     final BlockingQueue<WatchResponse> messages = new LinkedBlockingQueue<>();
     volatile boolean ready = true;
     volatile @Nullable Failure end;
+    Purpose purpose = Purpose.CLIENT_WATCH;
     volatile Duration unreachableMax = Duration.ofMinutes(1);
+
+    @Override
+    public Purpose purpose() {
+      return purpose;
+    }
 
     @Override
     public Duration unreachableMax() {
@@ -366,6 +375,57 @@ class WatchTest {
     assertThatThrownBy(() -> watches.open(WatchTarget.of(everything(0)), new Sink()))
         .isInstanceOf(HalcyonException.class)
         .hasMessageContaining("watches open");
+  }
+
+  @Test
+  void watchesOfOnePurposeDoNotCrowdOutOthers() {
+    Watches watches = watches(new WatchConfig(1, 1, 64 << 10, 1 << 10, Duration.ofSeconds(1)));
+
+    for (Purpose purpose : EnumSet.complementOf(EnumSet.of(Purpose.UNRECOGNIZED))) {
+      Sink sink = new Sink();
+      sink.purpose = purpose;
+      watches.open(WatchTarget.of(everything(0)), sink);
+    }
+
+    assertThat(watches.count()).isEqualTo(5);
+  }
+
+  @Test
+  void aLargeWriteOutsideARangeDoesNotEndItsWatch() throws Exception {
+    WatchRangeRequest request =
+        WatchRangeRequest.newBuilder()
+            .setStart(ByteString.copyFromUtf8("a"))
+            .setEnd(ByteString.copyFromUtf8("c"))
+            .setAfterTimestamp(harness.cluster.now())
+            .build();
+    harness.put("large", "x".repeat(100_000)).body();
+    harness.put("b", "x").body();
+    Sink sink = new Sink();
+    watches(SMALL).open(WatchTarget.of(request), sink).start();
+
+    Follower follower = new Follower();
+    while (follower.events.isEmpty()) {
+      follower.take(sink.take());
+    }
+
+    assertThat(follower.events)
+        .extracting(WatchEvent::getKey)
+        .containsExactly(ByteString.copyFrom(Harness.key("b")));
+  }
+
+  @Test
+  void aTransactionThatFillsAMessageIsSentAlone() throws Exception {
+    long start = harness.cluster.now();
+    harness.put("small", "x").body();
+    harness.put("large", "x".repeat(2_000)).body();
+    Sink sink = new Sink();
+    open(watches(SMALL), everything(start), sink);
+
+    for (int events = 0; events < 2; ) {
+      WatchResponse message = sink.take();
+      assertThat(message.getEventsCount()).isLessThan(2);
+      events += message.getEventsCount();
+    }
   }
 
   @Test

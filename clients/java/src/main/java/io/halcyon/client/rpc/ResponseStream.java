@@ -53,6 +53,19 @@ public final class ResponseStream<Q, A> implements AutoCloseable {
     items.add(new Item.Ended<>(new Failure.Unavailable("stream closed")));
   }
 
+  /// gRPC reports a message over the client's limit with the code of an overload, but a retry would
+  /// get the same message.
+  private static Failure failure(Throwable thrown) {
+    Failure failure = Failures.fromException(thrown);
+    return failure instanceof Failure.Overloaded
+            && failure.message().contains("exceeds maximum size")
+        ? new Failure.Unsupported(
+            "one transaction has changed more than the client accepts in a message: follow these keys with a change feed ("
+                + failure.message()
+                + ")")
+        : failure;
+  }
+
   ClientResponseObserver<Q, A> observer() {
     return new ClientResponseObserver<>() {
       @Override
@@ -70,7 +83,7 @@ public final class ResponseStream<Q, A> implements AutoCloseable {
 
       @Override
       public void onError(Throwable thrown) {
-        items.add(new Item.Ended<>(Failures.fromException(thrown)));
+        items.add(new Item.Ended<>(failure(thrown)));
       }
 
       @Override
