@@ -354,7 +354,7 @@ public final class Router implements AutoCloseable {
             sql,
             new Exporter(dispatcher, transactions.protectedTimestamps()),
             new Loader(dispatcher, admission, bulk, clock),
-            new TableRestores(storage, engine),
+            new TableRestores(storage, engine, operators, view),
             new Erasure.Services(operators, engine, peers.withLocal(localHandler), clock),
             hlc,
             tracing,

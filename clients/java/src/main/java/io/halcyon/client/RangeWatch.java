@@ -24,6 +24,7 @@ public final class RangeWatch implements AutoCloseable {
 
   private final ReconnectingStream<WatchResponse> stream;
   private volatile long resolved;
+  private String clusterId = "";
 
   private RangeWatch(Session session, KeyRange range, HlcTimestamp after) {
     this.resolved = after.packed();
@@ -38,7 +39,12 @@ public final class RangeWatch implements AutoCloseable {
             session,
             SILENCE,
             (streams, router) ->
-                streams.open(router, request.toBuilder().setAfterTimestamp(resolved).build()),
+                streams.open(
+                    router,
+                    request.toBuilder()
+                        .setAfterTimestamp(resolved)
+                        .setClusterId(clusterId)
+                        .build()),
             response -> Watch.isProgress(response, resolved));
   }
 
@@ -72,6 +78,7 @@ public final class RangeWatch implements AutoCloseable {
       if (response == null) {
         break;
       }
+      clusterId = clusterId.isEmpty() ? response.getClusterId() : clusterId;
       long newest = Math.max(resolved, response.getResolvedTimestamp());
       for (io.halcyon.proto.v1.WatchEvent event : response.getEventsList()) {
         if (event.getTimestamp() > resolved) {

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /// If its stream breaks or makes no progress, the watch resumes from the last resolved timestamp,
 /// on another router if necessary. It skips changes that it has already delivered. The watch
 /// retries indefinitely and fails only on a non-retryable error. The main one is `OutOfRange`: the
-/// history after the resolved timestamp has been garbage collected.
+/// history after the resolved timestamp has been garbage collected, or belongs to a cluster that a
+/// restore has replaced.
 ///
 /// Only one thread may call {@link #next} and {@link #poll}. Interrupting that thread while it
 /// waits closes the watch. Any thread may call {@link #close}.
@@ -37,6 +38,7 @@ public final class Watch implements AutoCloseable {
   private volatile long resolved;
   private volatile boolean closedByOwner;
   private long delivered;
+  private String clusterId = "";
 
   Watch(Session session, WatchSpec spec) {
     this.session = session;
@@ -61,6 +63,7 @@ public final class Watch implements AutoCloseable {
         .setKey(ByteString.copyFrom(spec.key()))
         .setPrefix(spec.isPrefix())
         .setAfterTimestamp(resolved)
+        .setClusterId(clusterId)
         .setProgressMillis((int) spec.progress().toMillis())
         .build();
   }
@@ -115,6 +118,7 @@ public final class Watch implements AutoCloseable {
   /// Returns the undelivered part of a message; null if it has no new event and does not advance
   /// the resolved timestamp.
   private @Nullable WatchBatch received(WatchResponse response) {
+    clusterId = clusterId.isEmpty() ? response.getClusterId() : clusterId;
     List<WatchEvent> fresh = new ArrayList<>(response.getEventsCount());
     long newest = delivered;
     for (io.halcyon.proto.v1.WatchEvent event : response.getEventsList()) {

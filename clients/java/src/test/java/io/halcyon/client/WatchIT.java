@@ -65,6 +65,17 @@ class WatchIT {
   }
 
   @Test
+  void aResumedWatchNamesTheClusterOfItsTimestamp() {
+    try (Watch watch = client.watch(FROM_ONE)) {
+      FakeRouter.OpenedWatch first = opened();
+      first.responses().onNext(response(7).toBuilder().setClusterId("c1").build());
+      first.responses().onCompleted();
+
+      assertThat(reopened(watch, () -> {}).request().getClusterId()).isEqualTo("c1");
+    }
+  }
+
+  @Test
   void eventsCarryKeysValuesAndDeletions() {
     try (Watch watch = client.watch(FROM_ONE)) {
       opened()

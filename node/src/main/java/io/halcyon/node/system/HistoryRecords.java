@@ -55,6 +55,11 @@ public final class HistoryRecords {
                   .setErasureCompleted(
                       Math.max(history.getErasureCompleted(), change.getErasureCompleted()))
                   .build();
+          case START_TIMESTAMP ->
+              history.toBuilder()
+                  .setStartTimestamp(
+                      Math.max(history.getStartTimestamp(), change.getStartTimestamp()))
+                  .build();
           case KIND_NOT_SET -> history;
         };
     return with(before, after);

@@ -4,6 +4,7 @@ import io.halcyon.core.backup.MalformedRecordsException;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.BeginTablesRequest;
 import io.halcyon.proto.v1.BeginTablesResponse;
 import io.halcyon.proto.v1.FinishTablesRequest;
@@ -11,6 +12,8 @@ import io.halcyon.proto.v1.FinishTablesResponse;
 import io.halcyon.proto.v1.KeepTablesRequest;
 import io.halcyon.proto.v1.KeepTablesResponse;
 import io.halcyon.proto.v1.SavedTables;
+import io.halcyon.router.admin.ClusterAdmin;
+import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.engine.DistributedSqlEngine;
@@ -21,6 +24,7 @@ import io.halcyon.sql.restore.RestoreScope;
 import io.halcyon.sql.restore.TableRestore;
 import io.halcyon.sql.storage.Storage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -30,10 +34,17 @@ import java.util.zip.GZIPInputStream;
 ///
 /// Thread-safe. Blocks; call it from virtual threads.
 public final class TableRestores {
+  private static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(20);
+
   private final Storage storage;
   private final DistributedSqlEngine engine;
+  private final ClusterAdmin admin;
+  private final ClusterView view;
 
-  public TableRestores(Storage storage, DistributedSqlEngine engine) {
+  public TableRestores(
+      Storage storage, DistributedSqlEngine engine, ClusterAdmin admin, ClusterView view) {
+    this.admin = admin;
+    this.view = view;
     this.storage = storage;
     this.engine = engine;
   }
@@ -41,12 +52,26 @@ public final class TableRestores {
   public BeginTablesResponse begin(BeginTablesRequest request) {
     return answer(() -> {
       TableRestore restore = restore(request.getTables());
-      return BeginTablesResponse.newBuilder()
-          .putAllNumbers(restore.begin(storage))
-          .addAllNotes(restore.notes(storage))
-          .setSelectionUnderstood(true)
-          .build();
+      BeginTablesResponse begun =
+          BeginTablesResponse.newBuilder()
+              .putAllNumbers(restore.begin(storage))
+              .addAllNotes(restore.notes(storage))
+              .setSelectionUnderstood(true)
+              .build();
+      restartHistory(request.getSourceClusterId());
+      return begun;
     });
+  }
+
+  /// Refuses earlier timestamps to watches and feeds, because they may be the source cluster's.
+  private void restartHistory(String sourceClusterId) {
+    if (!sourceClusterId.isEmpty()
+        && !sourceClusterId.equals(view.current().state().getClusterId())
+        && storage.clusterVersion() >= ClusterVersions.PLACEMENT) {
+      var _ =
+          admin.changeHistory(
+              HistoryChange.newBuilder().setStartTimestamp(engine.now()).build(), HISTORY_TIMEOUT);
+    }
   }
 
   public KeepTablesResponse keep(KeepTablesRequest request) {

@@ -13,6 +13,7 @@ import io.halcyon.proto.v1.FollowResponse;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.Cursor;
+import io.halcyon.router.watch.StreamStart;
 import io.halcyon.router.watch.Watch;
 import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.rpc.memory.MessageReservation;
@@ -62,6 +63,7 @@ final class Feed {
   private final ChangefeedPrivileges privileges;
   private final ChangefeedEventBuilder eventBuilder;
   private final long openedAt;
+  private final StreamStart requestedStart;
   // Reserves memory for the page or the messages that have not been sent yet.
   private final MessageReservation reservation;
   private final List<FeedEvent> pendingEvents = new ArrayList<>();
@@ -83,20 +85,37 @@ final class Feed {
     this.privileges = privileges;
     this.eventBuilder = new ChangefeedEventBuilder(request.getBefore(), owner.storage());
     this.openedAt = owner.engine().now();
-    Position given = startPosition();
+    Position resumed = request.hasPosition() ? Position.parse(request.getPosition()) : null;
+    this.requestedStart =
+        resumed == null
+            ? new StreamStart(Math.max(0, request.getAfterTimestamp()), "")
+            : resumed.start();
+    owner.requireHistory(requestedStart);
+    Position given = resumed == null ? startPosition() : resumed;
+    if (resumed != null) {
+      resumed.requireSame(request);
+    }
     ChangefeedSchema schema = schemaAt(given.schemaAt(VERSION), null);
     // Partitions need no privileges of their own, so a client's list of them is not trusted.
     this.position = given.withPartitions(schema.catalog(), request.getInitialScan());
     this.tables = new ChangefeedTables(schema, position);
+    requireTables();
     privileges.require(position, tables.schema());
   }
 
-  private Position startPosition() {
-    if (request.hasPosition()) {
-      Position known = Position.parse(request.getPosition());
-      known.requireSame(request);
-      return known;
+  /// A position without a cluster id may name tables of another cluster.
+  private void requireTables() {
+    for (Source.Table table : position.tables()) {
+      if (!table.gone() && tables.table(table.id()) == null) {
+        throw new HalcyonException(
+            new Failure.OutOfRange(
+                "the position names a table that this cluster did not have then: "
+                    + Feeds.RESTART_ADVICE));
+      }
     }
+  }
+
+  private Position startPosition() {
     long start = request.hasAfterTimestamp() ? request.getAfterTimestamp() : openedAt;
     if (start <= 0 || start > openedAt) {
       throw new HalcyonException(new Failure.Invalid("a feed begins now or in the past"));
@@ -112,7 +131,7 @@ final class Feed {
     }
     sources.addAll(Position.pairs(request));
     Position.requireBounds(sources);
-    return new Position(Cursor.after(start), sources, ByteString.EMPTY);
+    return new Position(Cursor.after(start), sources, ByteString.EMPTY, "");
   }
 
   private ChangefeedSchema schemaAt(long timestamp, @Nullable ChangefeedSchema previous) {
@@ -133,10 +152,9 @@ final class Feed {
     return new HalcyonException(
         new Failure.OutOfRange(
             ("the feed is at %s, and the changes since then have been garbage collected or erased: "
-                    + "restart it with an initial scan and no position or timestamp (a directory or "
-                    + "topic keeps its position: use a new one). A feed can pause for "
+                    + "%s. A feed can pause for "
                     + "node.replica.protection-max if its position is protected, else for node.replica.gc-window")
-                .formatted(new HlcTimestamp(timestamp))),
+                .formatted(new HlcTimestamp(timestamp), Feeds.RESTART_ADVICE)),
         e);
   }
 
@@ -179,6 +197,7 @@ final class Feed {
       send(FollowResponse.newBuilder().setEnded(true));
       sink.complete();
     } catch (HalcyonException e) {
+      owner.requireHistory(requestedStart); // the more exact cause
       throw explained(e, position.cursor().resolved());
     }
   }
@@ -377,7 +396,10 @@ final class Feed {
   }
 
   private void send(FollowResponse.Builder response) {
-    response.addAllEvents(pendingEvents).setPosition(position.text());
+    // A restore may have begun since the feed did.
+    owner.requireHistory(requestedStart);
+    String clusterId = owner.watches().cluster().getClusterId();
+    response.addAllEvents(pendingEvents).setPosition(position.inCluster(clusterId).text());
     if (!position.isMidTimestamp() && position.unread() == null) {
       response.setResolvedTimestamp(position.cursor().resolved());
     }

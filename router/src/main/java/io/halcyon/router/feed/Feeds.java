@@ -11,6 +11,7 @@ import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.txn.sql.TransactionStorage;
+import io.halcyon.router.watch.StreamStart;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.Client.ClientGone;
@@ -29,6 +30,10 @@ import org.slf4j.LoggerFactory;
 
 /// Opens change feeds, limits their number, and ends them. Thread-safe.
 public final class Feeds implements AutoCloseable {
+  static final String RESTART_ADVICE =
+      "restart it with an initial scan and no position or timestamp (a directory or topic keeps its position: use a new one)";
+
+  private static final String FOREIGN_START_ADVICE = "the feed cannot continue; " + RESTART_ADVICE;
   private static final Logger log = LoggerFactory.getLogger(Feeds.class);
   private static final Failure CLOSED = new Failure.Unavailable("the router is shutting down");
 
@@ -134,6 +139,7 @@ public final class Feeds implements AutoCloseable {
       return HistoryChange.newBuilder().setRelease(name).build();
     }
     Position position = Position.parse(request.getPosition());
+    requireHistory(position.start());
     long timestamp = position.cursor().resolved();
     try {
       ChangefeedSchema schema = engine.schemaAt(timestamp);
@@ -152,6 +158,14 @@ public final class Feeds implements AutoCloseable {
                 .setTimestamp(timestamp)
                 .setFeedRole(caller.name()))
         .build();
+  }
+
+  /// @throws HalcyonException with `OutOfRange` if the start is not in this cluster's history
+  void requireHistory(StreamStart start) {
+    Failure refusal = start.refusal(watches.cluster(), FOREIGN_START_ADVICE);
+    if (refusal != null) {
+      throw new HalcyonException(refusal);
+    }
   }
 
   private static boolean needsPrivilege(Source source, ChangefeedSchema schema) {

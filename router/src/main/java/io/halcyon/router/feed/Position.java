@@ -8,6 +8,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.proto.internal.v1.FeedPosition;
 import io.halcyon.proto.v1.FollowRequest;
 import io.halcyon.router.watch.Cursor;
+import io.halcyon.router.watch.StreamStart;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableDescriptor;
 import java.util.ArrayList;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param cursor the changes that have been emitted
 /// @param scanned the stored key up to which the first unscanned source has been emitted, inclusive
-record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
+/// @param clusterId the cluster that the timestamp and table ids belong to; empty if unknown
+record Position(Cursor cursor, List<Source> sources, ByteString scanned, String clusterId) {
   private static final int SOURCES_MAX = 100;
 
   /// A shard watches 1,000 prefixes for a feed, and one is the catalog's.
@@ -49,7 +51,10 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
       if (read.getTimestamp() > 0) {
         requireBounds(sources);
         return new Position(
-            new Cursor(read.getTimestamp(), read.getKey()), sources, read.getScanned());
+            new Cursor(read.getTimestamp(), read.getKey()),
+            sources,
+            read.getScanned(),
+            read.getClusterId());
       }
     } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
       throw new HalcyonException(new Failure.Invalid("not a position of a feed: " + text), e);
@@ -117,7 +122,8 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
         FeedPosition.newBuilder()
             .setTimestamp(cursor.resolved())
             .setKey(cursor.key())
-            .setScanned(scanned);
+            .setScanned(scanned)
+            .setClusterId(clusterId);
     for (Source source : sources) {
       switch (source) {
         case Source.Table table -> position.addTables(table.position());
@@ -158,7 +164,15 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
   }
 
   Position at(Cursor next) {
-    return new Position(next, sources, scanned);
+    return new Position(next, sources, scanned, clusterId);
+  }
+
+  Position inCluster(String id) {
+    return new Position(cursor, sources, scanned, id);
+  }
+
+  StreamStart start() {
+    return new StreamStart(cursor.resolved(), clusterId);
   }
 
   /// Returns the position after scanning part of the first unscanned source.
@@ -169,14 +183,15 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
   }
 
   private Position scannedTo(ByteString key) {
-    return new Position(cursor, sources, key);
+    return new Position(cursor, sources, key, clusterId);
   }
 
   Position with(Source before, Source after) {
     return new Position(
         cursor,
         sources.stream().map(source -> source.equals(before) ? after : source).toList(),
-        scanned);
+        scanned,
+        clusterId);
   }
 
   /// Returns this position with exactly the leaf partitions that the requested tables have in
@@ -198,6 +213,6 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned) {
     tables().forEach(table -> leaves.remove(table.id()));
     leaves.forEach(id -> all.add(Source.Table.ofPartition(id, unread)));
     requireBounds(all);
-    return new Position(cursor, all, scanned);
+    return new Position(cursor, all, scanned, clusterId);
   }
 }

@@ -41,6 +41,7 @@ import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.kv.KvRequestHandler;
 import io.halcyon.router.kv.UserKeys;
 import io.halcyon.router.lease.KeyOperations;
+import io.halcyon.router.watch.StreamStart;
 import io.halcyon.router.watch.Watch;
 import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.router.watch.Watches;
@@ -205,15 +206,16 @@ final class KvService extends KvGrpc.KvImplBase {
 
   @Override
   public void watch(WatchRequest request, StreamObserver<WatchResponse> observer) {
-    watch(() -> WatchTarget.of(request), observer);
+    watch(() -> WatchTarget.of(request), request.getClusterId(), observer);
   }
 
   @Override
   public void watchRange(WatchRangeRequest request, StreamObserver<WatchResponse> observer) {
-    watch(() -> WatchTarget.of(request), observer);
+    watch(() -> WatchTarget.of(request), request.getClusterId(), observer);
   }
 
-  private void watch(Supplier<WatchTarget> request, StreamObserver<WatchResponse> observer) {
+  private void watch(
+      Supplier<WatchTarget> request, String clusterId, StreamObserver<WatchResponse> observer) {
     if (!(observer instanceof ServerCallStreamObserver<WatchResponse> call)) {
       observer.onError(Failures.exception(new Failure.Internal("not a server call")));
       return;
@@ -221,7 +223,9 @@ final class KvService extends KvGrpc.KvImplBase {
     try {
       KeyGuard guard = access.guard(AuthInterceptor.caller());
       WatchTarget target = request.get();
-      Watch watch = watches.open(target, new ObserverSink(call, guard, target));
+      StreamStart start = new StreamStart(target.after().resolved(), clusterId);
+      Watch watch =
+          watches.open(target, new ObserverSink(call, guard, target, start, watches::cluster));
       call.setOnReadyHandler(watch::wake);
       call.setOnCancelHandler(watch::cancel);
       guard.authorize(target::keyAccesses, watch::start, watch::end);

@@ -3,6 +3,7 @@ package io.halcyon.router.watch;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.RetryConfig;
@@ -92,6 +93,11 @@ public final class Watches implements AutoCloseable {
   /// Returns the memory pool for large messages.
   public MessageMemoryPool pool() {
     return dispatcher.pool();
+  }
+
+  /// Returns the router's current state of the cluster; empty until it has reached a node.
+  public ClusterState cluster() {
+    return dispatcher.view().current().state();
   }
 
   Dispatcher dispatcher() {

@@ -84,7 +84,8 @@ public final class RestoreRun {
       load(point, new RestoreFilter(pairs, Map.of()));
       return new Result(point.timestamp(), written, List.of());
     }
-    try (Tables tables = new Tables(connection, point.catalog(), request.selection())) {
+    String source = chosen ? "" : chain.newest().clusterId();
+    try (Tables tables = new Tables(connection, point.catalog(), request.selection(), source)) {
       load(point, new RestoreFilter(pairs, tables.numbers()));
       tables.finish();
       return new Result(point.timestamp(), written, tables.notes());

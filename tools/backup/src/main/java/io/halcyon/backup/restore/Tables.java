@@ -39,8 +39,10 @@ final class Tables implements AutoCloseable {
   private volatile @Nullable HalcyonException lost;
 
   /// @param catalog the backup's, as records
+  /// @param sourceClusterId the cluster that was backed up; empty unless all of it is restored
   /// @throws HalcyonException if the cluster cannot take them
-  Tables(BackupConnection connection, byte[] catalog, Selection selection) throws IOException {
+  Tables(BackupConnection connection, byte[] catalog, Selection selection, String sourceClusterId)
+      throws IOException {
     boolean large = catalog.length > PLAIN_BYTES_MAX;
     this.connection = connection;
     this.saved =
@@ -53,7 +55,11 @@ final class Tables implements AutoCloseable {
             .setIgnorePlacement(selection.ignorePlacement())
             .build();
     BeginTablesResponse begun =
-        connection.beginTables(BeginTablesRequest.newBuilder().setTables(saved).build());
+        connection.beginTables(
+            BeginTablesRequest.newBuilder()
+                .setTables(saved)
+                .setSourceClusterId(sourceClusterId)
+                .build());
     if (!begun.getSelectionUnderstood()
         && !(selection.database() + selection.newName()).isEmpty()) {
       throw new BackupException("a router is too old for --database and --as; upgrade all routers");
