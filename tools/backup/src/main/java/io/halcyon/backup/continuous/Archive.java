@@ -3,6 +3,7 @@ package io.halcyon.backup.continuous;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.halcyon.backup.BackupException;
+import io.halcyon.backup.format.BackupClaim;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.Segment;
 import io.halcyon.backup.series.Series;
@@ -65,11 +66,19 @@ public record Archive(BackupDirectory place) {
         || !place.store().at(FULL).isEmpty()
         || !log().store().isEmpty()
         || !writers().isEmpty()) {
-      throw new BackupException(
-          name()
-              + " holds another backup, or a folder full, log or writers; choose a new location");
+      throw occupied();
     }
     place.store().write(MARKER, "See halcyon backup show.\n".getBytes(UTF_8));
+    // A single backup looks for the marker after it has taken its claim, so one sees the other.
+    if (BackupClaim.isTaken(place)) {
+      place.store().remove(MARKER);
+      throw occupied();
+    }
+  }
+
+  private BackupException occupied() {
+    return new BackupException(
+        name() + " holds another backup, or a folder full, log or writers; choose a new location");
   }
 
   /// Returns the timestamps of the full backups, finished or not, in ascending order.

@@ -4,10 +4,12 @@ import com.google.protobuf.ByteString;
 import io.halcyon.backup.BackupException;
 import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.Watcher;
+import io.halcyon.backup.format.BackupClaim;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.rpc.Exports;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
@@ -65,13 +67,39 @@ public final class BackupRun {
   /// Takes the backup.
   ///
   /// @throws BackupException if the target is not empty, or the base is incompatible
-  /// @throws io.halcyon.core.failure.HalcyonException if the cluster cannot deliver the data
+  /// @throws HalcyonException if the cluster cannot deliver the data
   /// @throws IOException if a file cannot be written
   public Manifest run() throws IOException, InterruptedException {
     Manifest base = base();
     target.begin();
-    WrittenFiles files = new WrittenFiles(target);
     BeginExportResponse plan = plan(request.at(), base);
+    BackupClaim claim = BackupClaim.take(target);
+    WrittenFiles files = new WrittenFiles(target);
+    Manifest manifest;
+    try {
+      manifest = export(plan, base, files);
+    } catch (IOException | HalcyonException | BackupException e) {
+      if (files.all().isEmpty()) {
+        release(claim, e);
+      }
+      throw e;
+    }
+    claim.requireHeld();
+    target.finish(manifest);
+    return manifest;
+  }
+
+  private static void release(BackupClaim claim, Exception failure) {
+    try {
+      claim.release();
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+    }
+  }
+
+  private Manifest export(BeginExportResponse first, @Nullable Manifest base, WrittenFiles files)
+      throws IOException, InterruptedException {
+    BeginExportResponse plan = first;
     ByteString from = ByteString.copyFrom(request.range().start());
     for (int fruitless = 0; fruitless < FRUITLESS_MAX; ) {
       long before = files.records();
@@ -82,9 +110,7 @@ public final class BackupRun {
                   plan.getShardsList(),
                   records -> watcher.at(before + records, -1));
       if (reached.isEmpty()) {
-        Manifest manifest = manifest(plan, base, files.all());
-        target.finish(manifest);
-        return manifest;
+        return manifest(plan, base, files.all());
       }
       fruitless = reached.get().equals(from) ? fruitless + 1 : 0;
       from = reached.get();

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// MANIFEST.json          written last; sealed if the backup is encrypted
 /// MANIFEST.json.sha256   its checksum, as `sha256sum -c` reads it
 /// data/*.records         see RecordFileWriter
+/// CLAIM, CLAIM-*         written first; see BackupClaim
 /// KEEP                   optional; no rotation deletes the backup
 /// ```
 ///
@@ -37,7 +38,10 @@ public final class BackupDirectory {
 
   /// The files that a backup writes, with the suffixes that stores give to unfinished ones.
   private static final Pattern BACKUP_FILE =
-      Pattern.compile("(MANIFEST\\.json(\\.sha256)?|data/[a-z0-9-]+\\.records)(\\.tmp|\\.upload)?");
+      Pattern.compile(
+          "(MANIFEST\\.json(\\.sha256)?|data/[a-z0-9-]+\\.records|"
+              + BackupClaim.FILES
+              + ")(\\.tmp|\\.upload)?");
 
   private static final String CHECKSUM = "MANIFEST.json.sha256";
   private static final String DATA = "data";
@@ -128,7 +132,7 @@ public final class BackupDirectory {
 
   /// Creates a record file.
   public RecordFileWriter write(String name, int shard) throws IOException {
-    return new RecordFileWriter(store.write(DATA + "/" + name), name, shard, key);
+    return new RecordFileWriter(store.create(DATA + "/" + name), name, shard, key);
   }
 
   /// Opens a file of records.
@@ -184,9 +188,9 @@ public final class BackupDirectory {
               Manifest.FORMAT, BackupKey.SCHEME, key.fingerprint(), key.encrypt(bytes, MANIFEST));
       bytes = JSON.writeValueAsBytes(sealed);
     }
-    store.write(
+    store.create(
         CHECKSUM, (sha256(bytes) + "  " + MANIFEST + "\n").getBytes(StandardCharsets.UTF_8));
-    store.write(MANIFEST, bytes);
+    store.create(MANIFEST, bytes);
   }
 
   /// Reads the manifest and checks it against its checksum.

@@ -26,7 +26,7 @@ public final class SegmentWriter implements AutoCloseable {
   private final DataOutputStream out;
 
   public SegmentWriter(BackupDirectory log, Segment segment, String clusterId) throws IOException {
-    pendingFile = log.store().write(segment.file());
+    pendingFile = log.store().create(segment.file());
     try {
       BackupKey key = log.key();
       OutputStream stored =

@@ -23,30 +23,37 @@ final class BucketClient {
 
   private BucketClient() {}
 
-  static S3Client open() {
+  /// @param attemptTimeout limits each HTTP request, including the time to send its body
+  static S3Client open(Duration attemptTimeout) {
+    S3ClientBuilder builder = builder(attemptTimeout);
     return isAmazon()
-        ? builder().build()
+        ? builder.build()
         // Other stores do not have a host name per bucket.
-        : builder().region(region()).forcePathStyle(true).build();
+        : builder.region(region()).forcePathStyle(true).build();
   }
 
   /// Returns whether no custom endpoint is configured in any source.
   private static boolean isAmazon() {
-    try (S3Client client = builder().region(Region.US_EAST_1).build()) {
+    try (S3Client client = builder(SILENCE_MAX).region(Region.US_EAST_1).build()) {
       return client.serviceClientConfiguration().endpointOverride().isEmpty();
     }
   }
 
-  private static S3ClientBuilder builder() {
+  private static S3ClientBuilder builder(Duration attemptTimeout) {
     return S3Client.builder()
         .httpClientBuilder(
             UrlConnectionHttpClient.builder()
                 .connectionTimeout(CONNECT_TIMEOUT)
                 .socketTimeout(SILENCE_MAX))
         // BucketRequests retries.
-        .overrideConfiguration(c -> c.retryStrategy(AwsRetryStrategy.doNotRetry()))
-        // Upload bodies are in memory and are signed as a whole.
-        .serviceConfiguration(S3Configuration.builder().chunkedEncodingEnabled(false).build())
+        .overrideConfiguration(c ->
+            c.retryStrategy(AwsRetryStrategy.doNotRetry()).apiCallAttemptTimeout(attemptTimeout))
+        // Upload bodies are in memory and are signed as a whole. ObjectUpload decides on `Expect`.
+        .serviceConfiguration(
+            S3Configuration.builder()
+                .chunkedEncodingEnabled(false)
+                .expectContinueEnabled(false)
+                .build())
         // Other stores do not support all of Amazon's checksums, so uploads carry Content-MD5.
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);

@@ -6,14 +6,19 @@ import java.io.InterruptedIOException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.xml.stream.XMLStreamException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
@@ -40,6 +45,7 @@ final class BucketRequests implements AutoCloseable {
   private static final Set<String> TEMPORARY_CODES =
       Set.of(
           "BadDigest",
+          "ConditionalRequestConflict",
           "IncompleteBody",
           "InternalError",
           "OperationAborted",
@@ -53,6 +59,8 @@ final class BucketRequests implements AutoCloseable {
   /// Whether the store has responded yet. Until then, an unknown host is treated as a misconfigured
   /// endpoint.
   private volatile boolean answered;
+
+  private volatile boolean lacksConditionalWrites;
 
   /// @param client a client with retries disabled
   /// @param timeout how long a request is retried, from its first failure
@@ -80,12 +88,12 @@ final class BucketRequests implements AutoCloseable {
     long deadlineNanos = 0;
     for (int attempt = 1; ; attempt++) {
       try {
-        T result = requests.apply(client);
+        T result = attempt(requests);
         answered = true;
         return result;
       } catch (SdkException e) {
         if (!isTemporary(e)) {
-          throw new IOException(about + ": " + e.rawMessage(), e);
+          throw new IOException(about + ": " + describe(e), e);
         }
         long now = SystemClock.INSTANCE.monotonicNanos();
         if (attempt == 1) {
@@ -94,18 +102,50 @@ final class BucketRequests implements AutoCloseable {
         if (deadlineNanos - now <= 0) {
           throw new IOException(
               "%s: %s; gave up after %d attempts, --patience sets how long to retry"
-                  .formatted(about, e.rawMessage(), attempt),
+                  .formatted(about, describe(e), attempt),
               e);
         }
         if (attempt == ATTEMPT_WARNED) {
           log.atWarn()
               .addKeyValue("object", about)
-              .addKeyValue("problem", e.rawMessage())
+              .addKeyValue("problem", describe(e))
               .log("the object store keeps failing; retrying");
         }
         pause(Math.min(deadlineNanos - now, BACKOFF.computeDelay(attempt + 1).toNanos()));
       }
     }
+  }
+
+  /// Uses a virtual thread, because the SDK ends an attempt by interrupting it. That closes the
+  /// socket only of a virtual thread, and closing a TLS socket otherwise waits for a stalled write.
+  private <T> T attempt(Function<S3Client, T> requests) throws InterruptedIOException {
+    FutureTask<T> task = new FutureTask<>(() -> requests.apply(client));
+    Thread.ofVirtual().name("halcyon-bucket-request").start(task);
+    try {
+      return task.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RuntimeException thrown) {
+        throw thrown;
+      }
+      throw new IllegalStateException("a request to the object store failed", e.getCause());
+    } catch (InterruptedException _) {
+      task.cancel(true);
+      throw interrupted();
+    }
+  }
+
+  /// A response may have no body, and so neither a code nor a message.
+  private static String describe(SdkException failure) {
+    if (!(failure instanceof AwsServiceException refusal)) {
+      return Objects.requireNonNullElse(failure.rawMessage(), failure.toString());
+    }
+    AwsErrorDetails details = refusal.awsErrorDetails();
+    String code = details == null ? null : details.errorCode();
+    String message = details == null ? null : details.errorMessage();
+    return "HTTP "
+        + refusal.statusCode()
+        + (code == null ? "" : " " + code)
+        + (message == null ? "" : ": " + message);
   }
 
   private boolean isTemporary(SdkException failure) {
@@ -118,7 +158,8 @@ final class BucketRequests implements AutoCloseable {
           // The SDK has corrected its clock for the next request.
           || refusal.isClockSkewException();
     }
-    boolean broken = failure instanceof RetryableException;
+    boolean broken =
+        failure instanceof RetryableException || failure instanceof ApiCallAttemptTimeoutException;
     for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
       if (cause instanceof CertificateException
           || (cause instanceof UnknownHostException && !answered)) {
@@ -136,9 +177,22 @@ final class BucketRequests implements AutoCloseable {
         throw new IOException("the connection to the object store was closed");
       }
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting for the object store");
+      throw interrupted();
     }
+  }
+
+  private static InterruptedIOException interrupted() {
+    Thread.currentThread().interrupt();
+    return new InterruptedIOException("interrupted while waiting for the object store");
+  }
+
+  /// Returns false once the store has refused a conditional write as not implemented.
+  boolean mayHaveConditionalWrites() {
+    return !lacksConditionalWrites;
+  }
+
+  void onConditionalWriteUnsupported() {
+    lacksConditionalWrites = true;
   }
 
   /// Returns whether a failure of {@link #send} is a response with one of these HTTP statuses.

@@ -117,8 +117,13 @@ final class BucketStore implements Store {
   }
 
   @Override
+  public PendingFile create(String name) {
+    return new ObjectUpload(requests, bucket, key(name), true);
+  }
+
+  @Override
   public PendingFile write(String name) {
-    return new ObjectUpload(requests, bucket, key(name));
+    return new ObjectUpload(requests, bucket, key(name), false);
   }
 
   @Override

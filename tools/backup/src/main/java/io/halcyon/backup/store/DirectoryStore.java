@@ -7,6 +7,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -88,11 +89,31 @@ final class DirectoryStore implements Store {
   }
 
   @Override
+  public PendingFile create(String name) throws IOException {
+    return open(name, true);
+  }
+
+  @Override
   public PendingFile write(String name) throws IOException {
+    return open(name, false);
+  }
+
+  private PendingFile open(String name, boolean exclusive) throws IOException {
     Path file = directory.resolve(name);
     Path folder = parent(file);
     DurableFiles.createDirectories(folder);
-    return new TemporaryFile(file, folder.resolve(file.getFileName() + DRAFT));
+    Path draft = folder.resolve(file.getFileName() + DRAFT);
+    if (exclusive) {
+      // The draft excludes other writers until it has become the file. A hard link could do that in
+      // one step, but not every file system has them.
+      Files.createFile(draft);
+      if (StrictFiles.exists(file)) {
+        Files.delete(draft);
+        throw new FileAlreadyExistsException(
+            file.toString(), null, "another writer has created it");
+      }
+    }
+    return new TemporaryFile(file, draft);
   }
 
   private static Path parent(Path file) {
@@ -136,9 +157,9 @@ final class DirectoryStore implements Store {
       stream.getChannel().force(true);
       stream.close();
       DurableFiles.move(draft, file);
+      finished = true;
       // The folder may be new.
       DurableFiles.force(parent(parent(file)));
-      finished = true;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.halcyon.backup.store;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -12,10 +13,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
 /// Uploads an object in parts while it is written, or in one request if it is small. The object
@@ -32,10 +36,14 @@ final class ObjectUpload implements PendingFile {
   /// The statuses of `NoSuchUpload`, and of `InvalidPart`, which some servers return instead.
   private static final Set<Integer> UPLOAD_GONE = Set.of(400, 404);
 
+  private static final Set<Integer> PRECONDITION_FAILED = Set.of(412);
+  private static final Set<Integer> NOT_IMPLEMENTED = Set.of(501);
+
   private final BucketRequests requests;
   private final IncompleteUploads uploads;
   private final String bucket;
   private final String key;
+  private final boolean exclusive;
   private final List<CompletedPart> parts = new ArrayList<>();
   private final List<String> partChecksums = new ArrayList<>();
   private long uploadedBytes;
@@ -43,7 +51,12 @@ final class ObjectUpload implements PendingFile {
   private int size;
   private @Nullable String upload;
 
-  ObjectUpload(BucketRequests requests, String bucket, String key) {
+  /// Whether the last request with a body got no response.
+  private boolean unanswered;
+
+  /// @param exclusive whether the object must not exist
+  ObjectUpload(BucketRequests requests, String bucket, String key, boolean exclusive) {
+    this.exclusive = exclusive;
     this.requests = requests;
     this.uploads = new IncompleteUploads(requests, bucket);
     this.bucket = bucket;
@@ -77,7 +90,28 @@ final class ObjectUpload implements PendingFile {
   }
 
   private <T> T request(Function<S3Client, T> call) throws IOException {
-    return requests.send("s3://" + bucket + "/" + key, call);
+    return requests.send(show(), call);
+  }
+
+  private String show() {
+    return "s3://" + bucket + "/" + key;
+  }
+
+  /// Makes one attempt of a request with a body. A store that refuses a large body may close the
+  /// connection before its response can be read, so the next attempt asks before it sends. The
+  /// first does not, because the HTTP client then drops the reason for a refusal.
+  private <T> T sendBody(Function<AwsRequestOverrideConfiguration, T> call) {
+    var options = AwsRequestOverrideConfiguration.builder();
+    if (unanswered && size > FIRST_BYTES) {
+      options.putHeader("Expect", "100-continue");
+    }
+    unanswered = false;
+    try {
+      return call.apply(options.build());
+    } catch (SdkClientException e) {
+      unanswered = true;
+      throw e;
+    }
   }
 
   private RequestBody body() {
@@ -119,7 +153,12 @@ final class ObjectUpload implements PendingFile {
             .partNumber(number)
             .contentMD5(checksum)
             .build();
-    String tag = request(client -> client.uploadPart(header, body())).eTag();
+    String tag =
+        request(client ->
+                sendBody(options ->
+                    client.uploadPart(
+                        header.toBuilder().overrideConfiguration(options).build(), body())))
+            .eTag();
     parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
     partChecksums.add(checksum);
     uploadedBytes += size;
@@ -131,29 +170,69 @@ final class ObjectUpload implements PendingFile {
     String id = upload;
     if (id == null) {
       String checksum = md5(part, size);
-      var _ =
-          request(client ->
-              client.putObject(r -> r.bucket(bucket).key(key).contentMD5(checksum), body()));
+      partChecksums.add(checksum);
+      uploadedBytes = size;
+      publish(ifNoneMatch -> put(checksum, ifNoneMatch));
       return;
     }
     if (size > 0) {
       send();
     }
-    complete(id);
+    publish(ifNoneMatch -> complete(id, ifNoneMatch));
     upload = null;
     uploads.completed(key);
   }
 
+  /// The request that makes the object visible.
+  private interface FinalRequest {
+    void send(@Nullable String ifNoneMatch) throws IOException;
+  }
+
+  private void publish(FinalRequest last) throws IOException {
+    boolean conditional = exclusive && requests.mayHaveConditionalWrites();
+    try {
+      last.send(conditional ? "*" : null);
+    } catch (IOException e) {
+      if (conditional && BucketRequests.hasStatus(e, NOT_IMPLEMENTED)) {
+        requests.onConditionalWriteUnsupported();
+        last.send(null);
+      } else if (!BucketRequests.hasStatus(e, PRECONDITION_FAILED)) {
+        throw e;
+      } else if (!request(this::isStored)) {
+        // The object is not that of an earlier attempt whose response was lost.
+        throw new FileAlreadyExistsException(
+            show(), null, "another writer has created it (HTTP 412)");
+      }
+    }
+  }
+
+  private void put(String checksum, @Nullable String ifNoneMatch) throws IOException {
+    PutObjectRequest.Builder header =
+        PutObjectRequest.builder()
+            .bucket(bucket)
+            .key(key)
+            .contentMD5(checksum)
+            .ifNoneMatch(ifNoneMatch);
+    var _ =
+        request(client ->
+            sendBody(options ->
+                client.putObject(header.overrideConfiguration(options).build(), body())));
+  }
+
   /// Completing is not idempotent: after a lost response the retry is refused, since the upload is
   /// gone. Then the object's contents decide.
-  private void complete(String id) throws IOException {
+  private void complete(String id, @Nullable String ifNoneMatch) throws IOException {
     try {
       var _ =
           request(client -> {
             String tag =
                 client
                     .completeMultipartUpload(r ->
-                        r.bucket(bucket).key(key).uploadId(id).multipartUpload(m -> m.parts(parts)))
+                        r.bucket(bucket)
+                            .key(key)
+                            .uploadId(id)
+                            .ifNoneMatch(ifNoneMatch)
+                            .multipartUpload(m -> m.parts(parts)))
                     .eTag();
             // The status is sent before the parts are assembled, so it alone proves nothing.
             if (tag == null && !isStored(client)) {
@@ -173,7 +252,7 @@ final class ObjectUpload implements PendingFile {
     if (BucketStore.size(client, bucket, key) != uploadedBytes) {
       return false;
     }
-    for (int index = 0; index < partChecksums.size(); index++) {
+    for (int index = 0; (long) index * PART_BYTES < uploadedBytes; index++) {
       long from = (long) index * PART_BYTES;
       int length = (int) Math.min(PART_BYTES, uploadedBytes - from);
       byte[] stored = ObjectInput.range(client, bucket, key, from, length);

@@ -9,7 +9,7 @@ public interface PendingFile extends AutoCloseable {
   /// Returns the stream for the file's contents. Closing the stream has no effect.
   OutputStream out();
 
-  /// Makes the file durable and visible, replacing any existing file.
+  /// Makes the file durable and visible.
   void finish() throws IOException;
 
   @Override

@@ -2,6 +2,7 @@ package io.halcyon.backup.store;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
@@ -37,12 +38,26 @@ public interface Store {
   /// @param size the file's size, as returned by {@link #size}
   InputStream read(String name, long size) throws IOException;
 
-  /// Starts writing a file.
+  /// Starts writing a file that must not exist. If another writer has created it, or is creating
+  /// it, this method or {@link PendingFile#finish} throws {@link FileAlreadyExistsException}. An
+  /// object store may accept the same contents again, or lack conditional writes.
+  PendingFile create(String name) throws IOException;
+
+  /// Creates a small file, as {@link #create(String)} does.
+  default void create(String name, byte[] bytes) throws IOException {
+    fill(create(name), bytes);
+  }
+
+  /// Starts writing a file that replaces any existing one.
   PendingFile write(String name) throws IOException;
 
   /// Writes a small file.
   default void write(String name, byte[] bytes) throws IOException {
-    try (PendingFile pendingFile = write(name)) {
+    fill(write(name), bytes);
+  }
+
+  private static void fill(PendingFile pendingFile, byte[] bytes) throws IOException {
+    try (pendingFile) {
       pendingFile.out().write(bytes);
       pendingFile.finish();
     }

@@ -4,6 +4,8 @@ import io.halcyon.backup.BackupException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkException;
 
@@ -14,15 +16,24 @@ public final class Stores implements AutoCloseable {
 
   private static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(1);
 
+  private static final Duration ATTEMPT_TIMEOUT_MIN = Duration.ofMinutes(1);
+
   private final Duration timeout;
+  private final Duration attemptTimeout;
   private @Nullable BucketRequests client;
 
   public Stores() {
     this(TIMEOUT_DEFAULT);
   }
 
-  /// @param timeout how long a request to an object store is retried, from its first failure
+  /// @param timeout how long a request to an object store is retried, from its first failure. One
+  ///   attempt may take twice as long, and at least a minute
   public Stores(Duration timeout) {
+    this(timeout, Collections.max(List.of(ATTEMPT_TIMEOUT_MIN, timeout.multipliedBy(2))));
+  }
+
+  Stores(Duration timeout, Duration attemptTimeout) {
+    this.attemptTimeout = attemptTimeout;
     this.timeout = timeout;
   }
 
@@ -53,7 +64,7 @@ public final class Stores implements AutoCloseable {
     BucketRequests made = client;
     if (made == null) {
       try {
-        made = new BucketRequests(BucketClient.open(), timeout);
+        made = new BucketRequests(BucketClient.open(attemptTimeout), timeout);
       } catch (SdkException e) {
         throw new BackupException("object stores cannot be reached: " + e.getMessage(), e);
       }

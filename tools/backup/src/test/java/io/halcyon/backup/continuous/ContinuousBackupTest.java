@@ -203,6 +203,7 @@ class ContinuousBackupTest implements ContinuousBackup.Listener {
     assertThat(Comparison.requireEqual(point, reference, _ -> true))
         .isEqualTo(cluster.at(cluster.now).size());
 
+    archive().log().store().remove(segments.getFirst().file());
     try (var empty = new SegmentWriter(archive().log(), segments.getFirst(), cluster.id)) {
       empty.finish();
     }

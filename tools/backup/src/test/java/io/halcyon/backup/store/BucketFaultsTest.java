@@ -3,10 +3,16 @@ package io.halcyon.backup.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.backup.format.BackupClaim;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.store.FaultyBucket.Response;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -14,6 +20,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -100,6 +107,97 @@ class BucketFaultsTest {
     assertThat(store.below()).hasSize(1);
     store.delete("one/large");
     assertThat(store.isEmpty()).isTrue();
+  }
+
+  private static void create(Store store, byte[] bytes) throws IOException {
+    store.create("file", bytes);
+  }
+
+  /// Answers like a store with conditional writes.
+  private static Response conditionally(FaultyBucket.Request request) throws IOException {
+    var head =
+        new FaultyBucket.Request(
+            "HEAD", URI.create(request.uri().getPath()), Map.of(), new byte[0]);
+    return "*".equals(request.headers().get("if-none-match"))
+            && bucket.forward(head).status() == 200
+        ? Response.error(412, "PreconditionFailed")
+        : bucket.forward(request);
+  }
+
+  @Test
+  void anObjectIsCreatedOnlyOnce() throws IOException {
+    bucket.behave(BucketFaultsTest::conditionally);
+    Store store = stores.at("s3://backups/once");
+    create(store, SMALL);
+    for (byte[] other : List.of(new byte[] {3, 2, 1}, LARGE)) {
+      assertThatThrownBy(() -> create(store, other))
+          .isInstanceOf(FileAlreadyExistsException.class)
+          .hasMessageContainingAll("s3://backups/once/file", "412");
+    }
+    assertHolds(store, "file", SMALL);
+    assertThat(store.files()).containsExactly("file");
+  }
+
+  @Test
+  void aCreationWhoseResponseIsLostSucceeds() throws IOException {
+    AtomicInteger count = new AtomicInteger();
+    bucket.behave(request -> {
+      Response response = conditionally(request);
+      return count.getAndIncrement() == 0 ? Response.of(504, "") : response;
+    });
+    create(stores.at("s3://backups/own"), SMALL);
+    assertHolds(stores.at("s3://backups/own"), "file", SMALL);
+  }
+
+  @Test
+  void aStoreMayLackConditionalWrites() throws IOException {
+    bucket.behave(request ->
+        request.headers().containsKey("if-none-match")
+            ? Response.error(501, "NotImplemented")
+            : bucket.forward(request));
+    Store store = stores.at("s3://backups/plain");
+    create(store, SMALL);
+    assertHolds(store, "file", SMALL);
+  }
+
+  @Test
+  void aStoreThatIgnoresConditionsStillHasOneWriter() throws IOException {
+    var place = new BackupDirectory(stores.at("s3://backups/claimed"), null);
+    BackupClaim first = BackupClaim.take(place);
+    assertThatThrownBy(() -> BackupClaim.take(place)).hasMessageContaining("another backup");
+    assertThatThrownBy(() -> BackupClaim.take(place)).hasMessageContaining("another backup");
+    first.requireHeld();
+  }
+
+  @Test
+  void aRefusalGivesItsStatusAndAnyReason() {
+    Store store = stores.at("s3://backups/refused");
+    bucket.behave(_ -> Response.of(403, ""));
+    assertThatThrownBy(() -> store.size("file"))
+        .hasMessageContaining("HTTP 403")
+        .hasMessageNotContaining("null");
+    bucket.behave(request ->
+        request.headers().containsKey("expect")
+            ? Response.of(403, "")
+            : Response.error(403, "AccessDenied"));
+    assertThatThrownBy(() -> create(store, new byte[2 << 20]))
+        .hasMessageContaining("HTTP 403 AccessDenied");
+  }
+
+  @Test
+  void anUploadThatNobodyReadsTimesOutAndIsRetried() throws IOException {
+    String endpoint = System.getProperty("aws.endpointUrl");
+    // The kernel accepts the connections, and buffers less than the body.
+    try (ServerSocket deaf = new ServerSocket();
+        Stores impatient = new Stores(Duration.ofMillis(1), Duration.ofMillis(300))) {
+      deaf.setReceiveBufferSize(4096);
+      deaf.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      System.setProperty("aws.endpointUrl", "http://127.0.0.1:" + deaf.getLocalPort());
+      assertThatThrownBy(() -> create(impatient.at("s3://backups/deaf"), new byte[8 << 20]))
+          .hasMessageContainingAll("s3://backups/deaf/file", "timeout", "gave up after 2 attempts");
+    } finally {
+      System.setProperty("aws.endpointUrl", endpoint);
+    }
   }
 
   @Test
