@@ -5,6 +5,7 @@ import io.halcyon.client.rpc.ResponseStream.Item;
 import io.halcyon.client.rpc.WatchStreams;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.rpc.Bugs;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -200,6 +201,7 @@ final class ReconnectingStream<A> implements AutoCloseable {
   private static boolean mayResume(Failure failure) {
     return !(failure instanceof Failure.Invalid
         || failure instanceof Failure.Denied
+        || Bugs.isBug(failure)
         || failure instanceof Failure.Unsupported
         || failure instanceof Failure.OutOfRange
         || failure instanceof Failure.WrongValue);

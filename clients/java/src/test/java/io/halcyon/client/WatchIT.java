@@ -8,6 +8,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.WatchResponse;
+import io.halcyon.rpc.Bugs;
 import io.halcyon.rpc.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -147,6 +148,17 @@ class WatchIT {
       assertThat(failureOf(watch::next)).isInstanceOf(Failure.OutOfRange.class);
       told.join();
       assertThat(watch.next()).isEmpty();
+    }
+  }
+
+  @Test
+  void aWatchThatMeetsABugOfTheRouterThrows() {
+    Failure bug = Bugs.report("a test", new IllegalStateException());
+    try (Watch watch = client.watch(WatchSpec.key("k").after(new HlcTimestamp(1)))) {
+      CompletableFuture<Void> told =
+          CompletableFuture.runAsync(() -> opened().responses().onError(Failures.exception(bug)));
+      assertThat(failureOf(watch::next)).isEqualTo(bug);
+      told.join();
     }
   }
 

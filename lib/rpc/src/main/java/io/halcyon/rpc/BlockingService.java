@@ -32,11 +32,13 @@ final class BlockingService {
 
   /// Forwards the callbacks of one call in order, each on the executor.
   private static final class MovedListener<Q> extends ServerCall.Listener<Q> {
-    private final SerialExecutor serial;
+    private final Executor serial;
     private final ServerCall.Listener<Q> target;
 
     MovedListener(Executor executor, ServerCall.Listener<Q> target) {
-      this.serial = new SerialExecutor(executor);
+      SerialExecutor inOrder = new SerialExecutor(executor);
+      CallGuard guard = CallGuard.current();
+      this.serial = task -> inOrder.execute(guard.bind(task));
       this.target = target;
     }
 

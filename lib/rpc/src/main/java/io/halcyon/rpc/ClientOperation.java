@@ -12,6 +12,10 @@ final class ClientOperation {
   final int bytes;
 
   final FrameConnection.ReplyHandler handler;
+
+  /// The guard of the served call that has sent the operation; the handler runs under it.
+  final CallGuard guard = CallGuard.current();
+
   private final int shard;
   private final long epoch;
   private final int offset;

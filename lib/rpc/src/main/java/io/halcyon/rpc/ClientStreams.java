@@ -394,6 +394,10 @@ final class ClientStreams {
     @Override
     public void onClose(Status status, Metadata trailers) {
       Failure failure = Failures.fromStatus(status, trailers);
+      if (Bugs.isBug(failure)) {
+        // Only the operations that may have met the bug are not retried.
+        onLoop(() -> outstanding.failSentOn(attempt, failure));
+      }
       switch (status.getCode()) {
         // A retry would not help.
         case UNAUTHENTICATED, PERMISSION_DENIED -> onLoop(() -> ended(attempt, failure));

@@ -15,8 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Tracks the unanswered operations of a connection by id, and enforces their deadlines.
 ///
@@ -26,7 +24,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owned by the event loop.
 final class OutstandingOperations {
-  private static final Logger log = LoggerFactory.getLogger(OutstandingOperations.class);
   private static final long SWEEP_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final EventLoop loop;
@@ -75,11 +72,7 @@ final class OutstandingOperations {
     }
     operation.done = true;
     released.accept(operation);
-    try {
-      operation.handler.reply(reply.body());
-    } catch (RuntimeException e) {
-      log.atError().setCause(e).log("reply handler failed");
-    }
+    operation.guard.run(() -> operation.handler.reply(reply.body()));
   }
 
   /// Fails an operation whose response carried an HLC that is too far ahead. A write may still have
@@ -113,12 +106,9 @@ final class OutstandingOperations {
   }
 
   private static long extension(ClientOperation operation) {
-    try {
-      return operation.handler.onOverdue();
-    } catch (RuntimeException e) {
-      log.atError().setCause(e).log("reply handler failed");
-      return 0;
-    }
+    long[] nanos = {0};
+    operation.guard.run(() -> nanos[0] = operation.handler.onOverdue());
+    return nanos[0];
   }
 
   private void expire(ClientOperation operation) {
@@ -152,11 +142,7 @@ final class OutstandingOperations {
   private void fail(ClientOperation operation, Failure failure, boolean sent) {
     operation.done = true;
     released.accept(operation);
-    try {
-      operation.handler.failed(failure, sent);
-    } catch (RuntimeException e) {
-      log.atError().setCause(e).log("reply handler failed");
-    }
+    operation.guard.run(() -> operation.handler.failed(failure, sent));
   }
 
   private static Failure failureIn(byte[] body) {

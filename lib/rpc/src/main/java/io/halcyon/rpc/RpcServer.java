@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// uses TLS if the loops have TLS settings.
 ///
 /// Calls run directly on the loops unless their service was added with {@link Builder#blocking};
-/// pipelines always run on the loops. Thread-safe.
+/// pipelines always run on the loops. Every call has a {@link CallGuard}. Thread-safe.
 public final class RpcServer implements AutoCloseable {
   private static final int FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024;
   private static final int METADATA_BYTES_MAX = 64 * 1024;
@@ -185,6 +185,8 @@ public final class RpcServer implements AutoCloseable {
       }
       services.forEach(builder::addService);
       interceptors.forEach(builder::intercept);
+      // The interceptor that is added last runs first.
+      builder.intercept(GuardedCall::start);
       if (bounded != null) {
         builder.addStreamTracerFactory(bounded).intercept(bounded);
       }

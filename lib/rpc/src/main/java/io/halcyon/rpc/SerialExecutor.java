@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs tasks sequentially, in order, on the threads of another executor. The caller bounds the
-/// queue: gRPC delivers a call's message only on request. Thread-safe.
+/// queue: gRPC delivers a call's message only on request. Tasks must not throw. Thread-safe.
 final class SerialExecutor implements Executor {
   private static final Logger log = LoggerFactory.getLogger(SerialExecutor.class);
 
@@ -45,11 +45,7 @@ final class SerialExecutor implements Executor {
           return;
         }
       }
-      try {
-        task.run();
-      } catch (RuntimeException e) {
-        log.atError().setCause(e).log("call handler failed");
-      }
+      task.run();
     }
   }
 }

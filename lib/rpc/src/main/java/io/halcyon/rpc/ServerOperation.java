@@ -1,6 +1,7 @@
 package io.halcyon.rpc;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.wire.OpKind;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One operation that a stream has received, and its response. Any thread may respond, and the
 /// first response wins. The accounting fields are owned by the stream's event loop.
-final class ServerOperation implements Responder {
+final class ServerOperation implements Responder, CallGuard {
   private static final VarHandle ANSWERED;
   private static final byte[] NONE = {};
 
@@ -22,7 +23,7 @@ final class ServerOperation implements Responder {
   }
 
   final long id;
-  final boolean writes;
+  final OpKind kind;
   final int requestBytes;
 
   /// Whether the operation counts as in flight.
@@ -44,10 +45,10 @@ final class ServerOperation implements Responder {
   private byte[] body = NONE;
   private boolean failed;
 
-  ServerOperation(ServerPipeline stream, long id, boolean writes, int requestBytes) {
+  ServerOperation(ServerPipeline stream, long id, OpKind kind, int requestBytes) {
     this.stream = stream;
     this.id = id;
-    this.writes = writes;
+    this.kind = kind;
     this.requestBytes = requestBytes;
   }
 
@@ -83,6 +84,11 @@ final class ServerOperation implements Responder {
       replace(failure);
       stream.answered(this);
     }
+  }
+
+  @Override
+  public void onBug(Throwable bug) {
+    fail(Bugs.report("a " + kind + " operation", bug));
   }
 
   /// Replaces a response that cannot be sent with a failure.

@@ -49,6 +49,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   private final ServerCall<byte[], byte[]> call;
   private final FrameHandler handler;
   private final Consumer<ServerPipeline> ended;
+  private final CallGuard guard = CallGuard.current();
   private final FrameWriter writer = new FrameWriter();
 
   private final Queue<ServerOperation> answered = new ConcurrentLinkedQueue<>();
@@ -145,7 +146,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   private void accept(OpRequest request, boolean skewed, ResponseBatch gets) {
     openOps++;
     ServerOperation operation =
-        new ServerOperation(this, request.id(), request.kind().writes(), request.bodyLength());
+        new ServerOperation(this, request.id(), request.kind(), request.bodyLength());
     if (skewed) {
       operation.fail(new Failure.ClockSkew("the sender's clock is too far ahead"));
     } else if (draining) {
@@ -166,13 +167,16 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   }
 
   private void handle(OpRequest request, ServerOperation operation) {
+    // As CallGuard.run, without a lambda for each operation.
+    CallGuard outer = CurrentGuard.swap(operation);
     try {
       handler.handle(request, operation);
     } catch (MalformedFrameException e) {
       operation.fail(new Failure.Invalid("malformed operation: " + e.getMessage()));
-    } catch (RuntimeException e) {
-      log.atError().setCause(e).addKeyValue("kind", request.kind()).log("handler failed");
-      operation.fail(new Failure.Internal(e.toString()));
+    } catch (RuntimeException | Error bug) {
+      operation.onBug(bug);
+    } finally {
+      CurrentGuard.set(outer);
     }
   }
 
@@ -213,7 +217,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
     if (body.length > FrameMethods.FRAME_BYTES_MAX - config.frameBytes() - FRAME_MARGIN_BYTES) {
       operation.replace(
           new Failure.Internal("answer of " + body.length + " bytes does not fit in a frame"));
-    } else if (!operation.writes
+    } else if (!operation.kind.writes()
         && !operation.failed()
         && body.length <= MessageMemoryPool.SMALL_BYTES
         && !smallResponses.fits(body.length)) {
@@ -243,7 +247,9 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       ResponseBatch late = batch;
       batchTimeout =
           loop.schedule(
-              () -> onBatchTimeout(late), config.convoyMax().toNanos(), TimeUnit.NANOSECONDS);
+              guard.bind(() -> onBatchTimeout(late)),
+              config.convoyMax().toNanos(),
+              TimeUnit.NANOSECONDS);
     }
   }
 
@@ -367,7 +373,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
 
   private void execute(Runnable task) {
     try {
-      loop.execute(task);
+      loop.execute(guard.bind(task));
     } catch (RejectedExecutionException e) {
       log.atDebug().setCause(e).log("answer dropped: the event loop has stopped");
     }

@@ -170,6 +170,43 @@ class FrameConnectionIT {
   }
 
   @Test
+  void aBugOnAnotherThreadOrInACallbackFailsOnlyItsOperation() throws Exception {
+    Runnable bug =
+        () -> {
+          throw new AssertionError("boom");
+        };
+    var buggy =
+        new FrameConnection.ReplyHandler() {
+          @Override
+          public void reply(byte[] result) {
+            bug.run();
+          }
+
+          @Override
+          public void failed(Failure failure, boolean sent) {
+            bug.run();
+          }
+        };
+    FrameConnection onward = connection(server((request, responder) -> responder.ok(new byte[0])));
+    FrameConnection connection =
+        connection(
+            server((request, responder) -> {
+              switch (request.body()[0]) {
+                case 0 -> bug.run();
+                case 1 -> CallGuard.startThread("buggy", bug);
+                case 2 -> onward.send(OpKind.READ_CALL, 1, 1, 60_000, new byte[1], 0, 1, buggy);
+                default -> responder.ok(new byte[0]);
+              }
+            }));
+
+    for (byte place = 0; place < 3; place++) {
+      assertThat(send(connection, 60_000, new byte[] {place}).get(60, SECONDS).failure())
+          .matches(failure -> failure != null && Bugs.isBug(failure));
+    }
+    assertThat(send(connection, 60_000, new byte[] {3}).get(60, SECONDS).failure()).isNull();
+  }
+
+  @Test
   void anUnansweredOperationFailsAtItsDeadlineAsSent() throws Exception {
     FrameConnection connection = connection(server(FrameConnectionIT::silence));
     Eventually.holds("the connection", connection::connected);

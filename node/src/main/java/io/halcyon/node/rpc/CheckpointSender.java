@@ -9,6 +9,7 @@ import io.halcyon.proto.internal.v1.HeldTable;
 import io.halcyon.raftstorage.engine.maintenance.Checkpoint;
 import io.halcyon.raftstorage.engine.rocks.ReadErrors;
 import io.halcyon.raftstorage.log.StoreDirectory;
+import io.halcyon.rpc.CallGuard;
 import io.halcyon.rpc.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,7 +63,7 @@ final class CheckpointSender {
       ServerCallStreamObserver<CheckpointChunk> stream, List<HeldTable> held, Source source) {
     CheckpointSender sender = new CheckpointSender(stream);
     held.forEach(table -> sender.held.put(table.getFile(), table));
-    var _ = Thread.ofVirtual().name("halcyon-checkpoint").start(() -> sender.run(source));
+    CallGuard.startThread("halcyon-checkpoint", () -> sender.run(source));
   }
 
   private void run(Source source) {

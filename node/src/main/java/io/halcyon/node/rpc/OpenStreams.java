@@ -2,6 +2,7 @@ package io.halcyon.node.rpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.rpc.CallGuard;
 import io.halcyon.rpc.Failures;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,8 @@ final class OpenStreams {
   /// One such stream. It serializes its writers, and drops messages once it has ended.
   static final class Outgoing<T> {
     private final ServerCallStreamObserver<T> stream;
+    // The writers are threads that serve many streams.
+    private final CallGuard guard = CallGuard.current();
     // Guarded by this object's lock.
     private boolean ended;
 
@@ -33,7 +36,7 @@ final class OpenStreams {
 
     synchronized void send(T message) {
       if (!ended && !stream.isCancelled()) {
-        stream.onNext(message);
+        guard.run(() -> stream.onNext(message));
       }
     }
 
@@ -41,7 +44,7 @@ final class OpenStreams {
       if (!ended) {
         ended = true;
         if (!stream.isCancelled()) {
-          stream.onError(Failures.exception(failure));
+          guard.run(() -> stream.onError(Failures.exception(failure)));
         }
       }
     }

@@ -8,6 +8,7 @@ import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.replica.command.Reply;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.host.ReplicaSet;
+import io.halcyon.rpc.Bugs;
 import io.halcyon.rpc.FrameHandler;
 import io.halcyon.rpc.Responder;
 import io.halcyon.rpc.trace.Tracing;
@@ -19,8 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Serves one router's stream: passes each operation to its shard's replica. It starts evaluating
 /// writes once the whole frame is read, so that one frame becomes one log entry.
@@ -28,7 +27,6 @@ import org.slf4j.LoggerFactory;
 /// Point reads start on the event loop, which never waits for the disk. Range reads go to a bounded
 /// pool, and so do the remaining gets of a slow frame, such as one for thousands of large values.
 final class ShardFrames implements FrameHandler {
-  private static final Logger log = LoggerFactory.getLogger(ShardFrames.class);
 
   /// How long the gets of one frame may occupy the event loop, which also carries lease renewals.
   private static final Duration ON_LOOP = Duration.ofMillis(20);
@@ -126,9 +124,8 @@ final class ShardFrames implements FrameHandler {
     }
     try {
       replica.read(request, reply);
-    } catch (RuntimeException e) {
-      log.atError().setCause(e).addKeyValue("shard", replica.shard()).log("a read failed");
-      reply.fail(new Failure.Internal("the node failed at a read; its log says more: " + e));
+    } catch (RuntimeException | Error bug) {
+      reply.fail(Bugs.report("a read of shard " + replica.shard(), bug));
     }
   }
 

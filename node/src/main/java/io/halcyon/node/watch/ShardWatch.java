@@ -12,6 +12,7 @@ import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.raftstorage.engine.change.Change;
 import io.halcyon.raftstorage.engine.change.ChangePage;
 import io.halcyon.raftstorage.engine.read.Version;
+import io.halcyon.rpc.CallGuard;
 import io.halcyon.txn.record.Span;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -41,6 +42,7 @@ public final class ShardWatch {
   private final List<Span> spans;
   private final WatchSink sink;
   private final Executor background;
+  private final CallGuard guard = CallGuard.current();
   private final AtomicInteger wakeups = new AtomicInteger();
   private final LiveChanges live = new LiveChanges();
   private final WatchPageReservation reservation;
@@ -144,7 +146,7 @@ public final class ShardWatch {
   /// Schedules the send loop on a background thread.
   void scheduleSend() {
     if (begun && !ended && wakeups.getAndIncrement() == 0) {
-      background.execute(this::run);
+      background.execute(guard.bind(this::run));
     }
   }
 

@@ -3,6 +3,7 @@ package io.halcyon.router.access;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.idempotency.RequestFingerprint;
+import io.halcyon.rpc.CallGuard;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.auth.privilege.KeyPrivileges;
 import java.util.ArrayList;
@@ -71,9 +72,7 @@ public final class KeyGuard {
   ///
   /// @param callback called later with the failure, or with null if all are allowed; must not block
   public void recheck(List<KeyAccess> refused, Consumer<@Nullable Failure> callback) {
-    Thread.ofVirtual()
-        .name("halcyon-access")
-        .start(() -> callback.accept(checkCurrentPrivileges(refused)));
+    CallGuard.startThread("halcyon-access", () -> callback.accept(checkCurrentPrivileges(refused)));
   }
 
   private @Nullable Failure checkCurrentPrivileges(List<KeyAccess> refused) {

@@ -13,6 +13,7 @@ import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.txn.sql.TransactionStorage;
 import io.halcyon.router.watch.StreamStart;
 import io.halcyon.router.watch.Watches;
+import io.halcyon.rpc.CallGuard;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.Client.ClientGone;
 import io.halcyon.sql.engine.DistributedSqlEngine;
@@ -25,8 +26,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Opens change feeds, limits their number, and ends them. Thread-safe.
 public final class Feeds implements AutoCloseable {
@@ -34,7 +33,6 @@ public final class Feeds implements AutoCloseable {
       "restart it with an initial scan and no position or timestamp (a directory or topic keeps its position: use a new one)";
 
   private static final String FOREIGN_START_ADVICE = "the feed cannot continue; " + RESTART_ADVICE;
-  private static final Logger log = LoggerFactory.getLogger(Feeds.class);
   private static final Failure CLOSED = new Failure.Unavailable("the router is shutting down");
 
   private final Watches watches;
@@ -102,9 +100,9 @@ public final class Feeds implements AutoCloseable {
     }
     Running running = new Running();
     open.add(running);
-    Thread.ofVirtual()
-        .name("halcyon-feed")
-        .start(() -> {
+    CallGuard.startThread(
+        "halcyon-feed",
+        () -> {
           try {
             running.run(
                 new Feed(this, request, sink, new ChangefeedPrivileges(access, engine, caller)));
@@ -114,9 +112,6 @@ public final class Feeds implements AutoCloseable {
             sink.fail(refusal(e));
           } catch (HalcyonException e) {
             sink.fail(e.failure());
-          } catch (RuntimeException e) {
-            log.atError().setCause(e).log("feed broke");
-            sink.fail(new Failure.Internal("the feed failed: " + e));
           } finally {
             open.remove(running);
           }

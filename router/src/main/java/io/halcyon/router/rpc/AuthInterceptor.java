@@ -12,6 +12,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.access.RequestCategory;
+import io.halcyon.rpc.CallGuard;
 import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
@@ -67,9 +68,9 @@ final class AuthInterceptor implements ServerInterceptor {
     BufferingListener<Q> waiting = new BufferingListener<>();
     Executor loop = loops.here();
     Context outer = Context.current();
-    Thread.ofVirtual()
-        .name("halcyon-login")
-        .start(() -> {
+    CallGuard.startThread(
+        "halcyon-login",
+        () -> {
           Runnable then;
           try {
             Caller caller = authenticate(call, headers);
@@ -86,7 +87,7 @@ final class AuthInterceptor implements ServerInterceptor {
           } catch (HalcyonException e) {
             then = () -> call.close(Failures.status(e.failure()), Failures.trailers(e.failure()));
           }
-          loop.execute(then);
+          loop.execute(CallGuard.current().bind(then));
         });
     return waiting;
   }

@@ -9,6 +9,7 @@ import io.halcyon.router.access.Access;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.txn.kv.KvTransactions;
 import io.halcyon.router.txn.kv.KvTransactions.Requester;
+import io.halcyon.rpc.CallGuard;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
@@ -17,12 +18,9 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Authorizes blocking calls and serves each on a virtual thread. Thread-safe.
 final class BlockingCalls {
-  private static final Logger log = LoggerFactory.getLogger(BlockingCalls.class);
   private static final int REQUEST_BYTES = 64;
 
   private final KvTransactions transactions;
@@ -72,7 +70,7 @@ final class BlockingCalls {
             CurrentSpan.set(span);
             serve(() -> work.accept(requester), observer);
           };
-      guard.authorize(() -> needed, () -> Thread.ofVirtual().name("halcyon-kv").start(serve), fail);
+      guard.authorize(() -> needed, () -> CallGuard.startThread("halcyon-kv", serve), fail);
     } catch (HalcyonException e) {
       fail.accept(e.failure());
     }
@@ -89,9 +87,6 @@ final class BlockingCalls {
       observer.onCompleted();
     } catch (HalcyonException e) {
       observer.onError(Failures.exception(e.failure()));
-    } catch (RuntimeException e) {
-      log.atError().setCause(e).log("a key-value call failed unexpectedly");
-      observer.onError(Failures.exception(new Failure.Internal(e.toString())));
     }
   }
 }

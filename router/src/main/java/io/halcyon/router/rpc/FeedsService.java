@@ -14,6 +14,7 @@ import io.halcyon.router.access.Caller;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.feed.ChangefeedSink;
 import io.halcyon.router.feed.Feeds;
+import io.halcyon.rpc.CallGuard;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.memory.MessageReservation;
 import java.time.Duration;
@@ -45,9 +46,9 @@ final class FeedsService extends FeedsGrpc.FeedsImplBase {
       call.setOnCancelHandler(() -> {});
     }
     Caller caller = AuthInterceptor.caller();
-    Thread.ofVirtual()
-        .name("halcyon-feed-protection")
-        .start(() -> AdminService.answer(observer, () -> protect(request, caller)));
+    CallGuard.startThread(
+        "halcyon-feed-protection",
+        () -> AdminService.answer(observer, () -> protect(request, caller)));
   }
 
   private ProtectFeedResponse protect(ProtectFeedRequest request, Caller caller) {

@@ -2,7 +2,6 @@ package io.halcyon.router.rpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.EraseRequest;
@@ -20,16 +19,14 @@ import io.halcyon.proto.v1.RecordBackupResponse;
 import io.halcyon.proto.v1.ReleaseHistoryRequest;
 import io.halcyon.proto.v1.ReleaseHistoryResponse;
 import io.halcyon.router.erasure.Erasure;
+import io.halcyon.rpc.CallGuard;
 import io.halcyon.rpc.Failures;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The public History service. Calls arrive on event loops, and each gets a virtual thread.
 final class HistoryService extends HistoryGrpc.HistoryImplBase {
-  private static final Logger log = LoggerFactory.getLogger(HistoryService.class);
 
   private final Erasure.Services services;
   private final Duration timeout;
@@ -122,15 +119,6 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
   }
 
   private static <R> void serve(StreamObserver<R> observer, Supplier<R> work) {
-    Thread.ofVirtual()
-        .name("halcyon-history-call")
-        .start(() -> {
-          try {
-            AdminService.answer(observer, work);
-          } catch (RuntimeException e) {
-            log.atError().setCause(e).log("a call of the History service failed unexpectedly");
-            observer.onError(Failures.exception(new Failure.Internal(e.toString())));
-          }
-        });
+    CallGuard.startThread("halcyon-history-call", () -> AdminService.answer(observer, work));
   }
 }

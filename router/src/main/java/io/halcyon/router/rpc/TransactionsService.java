@@ -26,6 +26,7 @@ import io.halcyon.router.txn.kv.ProgramExecutor;
 import io.halcyon.router.txn.kv.SessionSink;
 import io.halcyon.router.txn.kv.TransactionSession;
 import io.halcyon.router.txn.kv.TransactionSessions;
+import io.halcyon.rpc.CallGuard;
 import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.trace.TraceSpan;
@@ -127,9 +128,9 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
   private static <R> void runOnVirtualThread(StreamObserver<R> observer, LongFunction<R> answer) {
     long millis = UnaryCalls.deadlineMillis();
     TransactionAdmin.Reply<R> reply = reply(observer);
-    Thread.ofVirtual()
-        .name("halcyon-transactions-admin")
-        .start(() -> {
+    CallGuard.startThread(
+        "halcyon-transactions-admin",
+        () -> {
           try {
             reply.onResponse(answer.apply(millis));
           } catch (HalcyonException e) {

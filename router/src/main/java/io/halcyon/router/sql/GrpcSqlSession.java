@@ -192,9 +192,6 @@ public final class GrpcSqlSession implements OpenSession.Control {
       sink.fail(new Failure.Unavailable(Objects.requireNonNullElse(terminationReason, why)));
     } catch (MessageClient.OutOfOrder e) {
       sink.fail(new Failure.Invalid(String.valueOf(e.getMessage())));
-    } catch (RuntimeException | LinkageError | InvariantViolation e) {
-      log.atError().setCause(e).log("a session of SQL broke");
-      sink.fail(new Failure.Internal("the session broke: " + e));
     } finally {
       large.close();
     }

@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
+import io.halcyon.rpc.CallGuard;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.time.Duration;
@@ -55,9 +56,9 @@ public final class SqlSessions {
       // `close` began after the check above, and may have missed this session.
       grpcSession.closeWhenIdle();
     }
-    Thread.ofVirtual()
-        .name("halcyon-sql-" + number)
-        .start(() -> {
+    CallGuard.startThread(
+        "halcyon-sql-" + number,
+        () -> {
           try (var _ = access.acquireSessionSlot(caller)) {
             grpcSession.run();
           } catch (SqlError tooMany) {

@@ -1,12 +1,10 @@
 package io.halcyon.router.txn;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.rpc.CallGuard;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A serial executor. If it is idle, a task runs on the calling thread, so an uncontended
 /// transaction never waits for another thread. Otherwise the task is queued for the thread that is
@@ -15,7 +13,9 @@ import org.slf4j.LoggerFactory;
 /// Its users bound the queue: one task for each in-flight response and each admitted request.
 /// Thread-safe; never blocks.
 public final class Strand {
-  private static final Logger log = LoggerFactory.getLogger(Strand.class);
+
+  /// That of the call that began the transaction, whichever thread runs its steps.
+  private final CallGuard guard = CallGuard.current();
 
   private final Object lock = new Object();
 
@@ -55,7 +55,7 @@ public final class Strand {
         to.execute(() -> drain(handedOver));
         return;
       }
-      run(next);
+      guard.run(next);
       next = next();
     }
   }
@@ -65,14 +65,6 @@ public final class Strand {
       Runnable next = tasks.poll();
       running = next != null;
       return next;
-    }
-  }
-
-  private static void run(Runnable task) {
-    try {
-      task.run();
-    } catch (RuntimeException | InvariantViolation e) {
-      log.atError().setCause(e).log("step of a transaction failed");
     }
   }
 }

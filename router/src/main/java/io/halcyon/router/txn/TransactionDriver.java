@@ -6,6 +6,7 @@ import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.txn.shard.MeteredCalls;
 import io.halcyon.router.txn.shard.RingRouting;
 import io.halcyon.router.txn.shard.TxnShardClient;
+import io.halcyon.rpc.Bugs;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.monitor.FanOut;
@@ -524,7 +525,9 @@ public final class TransactionDriver {
       }
     }
     boolean givenUp =
-        isPermanent(failure) || (isMemoryTimeout(failure) && coordinator.isPending(send.call()));
+        isPermanent(failure)
+            || Bugs.isBug(failure)
+            || (isMemoryTimeout(failure) && coordinator.isPending(send.call()));
     if (givenUp && belongsToCommand(send.request()) && tryAbort(failure)) {
       return;
     }

@@ -8,6 +8,7 @@ import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.router.shardmap.ShardRoute;
+import io.halcyon.rpc.Bugs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -350,6 +351,7 @@ public final class Watch {
       case Failure.Invalid f -> finish(f);
       case Failure.Denied f -> finish(f);
       case Failure.Unsupported f -> finish(f);
+      case Failure.Internal f when Bugs.isBug(f) -> finish(f);
       case Failure.Unavailable _,
           Failure.Blocked _,
           Failure.Overloaded _,

@@ -7,6 +7,7 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.RetryConfig;
+import io.halcyon.rpc.CallGuard;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import java.time.Duration;
 import java.util.Map;
@@ -108,8 +109,9 @@ public final class Watches implements AutoCloseable {
     return streams;
   }
 
+  /// Returns the loop for a watch that the current call opens.
   ScheduledExecutorService loop() {
-    return loops.get();
+    return new GuardedLoop(loops.get(), CallGuard.current());
   }
 
   StalledShards stalled() {

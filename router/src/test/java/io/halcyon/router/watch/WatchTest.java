@@ -15,6 +15,7 @@ import io.halcyon.proto.v1.WatchRequest;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.fake.FakeShardStreams;
 import io.halcyon.router.fake.Harness;
+import io.halcyon.rpc.Bugs;
 import io.halcyon.rpc.memory.MessageReservation;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -185,6 +186,24 @@ class WatchTest {
       }
       assertThat(follower.events.equals(harness.cluster.changes(start))).isTrue();
     }
+  }
+
+  @Test
+  void aBugOnANodeEndsTheWatch() {
+    Failure bug = Bugs.report("a test", new IllegalStateException());
+    ShardStreams buggy =
+        (address, request, listener) -> {
+          listener.ended(bug);
+          return streams.open(address, request, listener);
+        };
+    Sink sink = new Sink();
+    open(
+        new Watches(
+            harness.dispatcher, buggy, () -> harness.loop, Harness.RETRY, WatchConfig.DEFAULT),
+        everything(harness.cluster.now()),
+        sink);
+
+    assertThat(sink.awaitEnd()).isEqualTo(bug);
   }
 
   @Test

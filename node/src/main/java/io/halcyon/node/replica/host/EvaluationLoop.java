@@ -61,7 +61,7 @@ final class EvaluationLoop {
       onStoreFailure(e.failure());
     } catch (InvariantViolation e) {
       role.onStoreFailure(new Failure.Internal("invariant violated: " + e.getMessage()));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       // The run's outermost handler: a bug stops the replica instead of leaving its queue stuck.
       log.atError().setCause(e).addKeyValue("shard", role.shard()).log("evaluation failed");
       role.onStoreFailure(new Failure.Internal("evaluation failed: " + e));

@@ -20,6 +20,7 @@ import io.halcyon.node.replica.txn.RequestLoad;
 import io.halcyon.node.replica.write.InternalWrites;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.transaction.StoredShardState;
+import io.halcyon.rpc.Bugs;
 import io.halcyon.txn.participant.ClosedReader;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
@@ -28,14 +29,11 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Serves SQL's bounded-staleness reads (docs/internals/read-write-path.md#follower-reads). A
 /// follower reads at a closed timestamp, or redirects to the leader. The leader reads as for any
 /// transaction, and keeps closing timestamps while routers request that. Thread-safe; never blocks.
 public final class FollowerReads {
-  private static final Logger log = LoggerFactory.getLogger(FollowerReads.class);
 
   private final ReplicaRole role;
   private final ReplicaData data;
@@ -127,9 +125,8 @@ public final class FollowerReads {
       }
       // The leader will report the failure, unless only this replica has it.
       reply.fail(role.notLeader());
-    } catch (RuntimeException e) {
-      log.atError().setCause(e).addKeyValue("shard", role.shard()).log("a read failed");
-      reply.fail(new Failure.Internal("the node failed at a read; its log says more: " + e));
+    } catch (RuntimeException | Error bug) {
+      reply.fail(Bugs.report("a read of shard " + role.shard(), bug));
     } finally {
       queue.release();
     }

@@ -20,6 +20,7 @@ import io.halcyon.node.replica.txn.ParticipantCallQueue;
 import io.halcyon.node.replica.write.InternalWrites;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.rocks.ReadScope;
+import io.halcyon.rpc.Bugs;
 import io.halcyon.txn.participant.WouldBlockException;
 import java.time.Duration;
 import java.util.Objects;
@@ -27,8 +28,6 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Serves reads under C1, C2 and C4, normally without a log write.
 ///
@@ -50,7 +49,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// The store is read from memory on the calling thread if possible, otherwise on the read pool.
 public final class Reads {
-  private static final Logger log = LoggerFactory.getLogger(Reads.class);
 
   private final ReplicaRole role;
   private final ReplicaData data;
@@ -198,9 +196,8 @@ public final class Reads {
         }
       } catch (HalcyonException e) {
         failed(e);
-      } catch (RuntimeException e) {
-        log.atError().setCause(e).addKeyValue("shard", role.shard()).log("a read failed");
-        reply.fail(new Failure.Internal("the node failed at a read; its log says more: " + e));
+      } catch (RuntimeException | Error bug) {
+        reply.fail(Bugs.report("a read of shard " + role.shard(), bug));
       } finally {
         diskQueue.release();
       }

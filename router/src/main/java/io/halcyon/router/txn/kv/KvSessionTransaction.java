@@ -17,6 +17,7 @@ import io.halcyon.router.txn.BlockingTxnClient;
 import io.halcyon.router.txn.TransactionDriver;
 import io.halcyon.router.txn.TransactionNames;
 import io.halcyon.router.txn.TxnFailures;
+import io.halcyon.rpc.CallGuard;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -176,9 +177,9 @@ final class KvSessionTransaction {
       throw invalid("fences and leases need a serializable transaction that may write");
     }
     KvTransaction txn = new KvTransaction(driver, new BlockingTxnClient(driver, () -> null), false);
-    Thread.ofVirtual()
-        .name("halcyon-kv")
-        .start(() -> {
+    CallGuard.startThread(
+        "halcyon-kv",
+        () -> {
           Supplier<TxnResponse.Builder> response = perform(work, txn);
           driver.strand().execute(() -> reply.accept(response.get()));
         });
