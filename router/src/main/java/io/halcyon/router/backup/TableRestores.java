@@ -84,9 +84,10 @@ public final class TableRestores {
   public FinishTablesResponse finish(FinishTablesRequest request) {
     return answer(() -> {
       TableRestore restore = restore(request.getTables());
+      TableRestore.Loaded loaded = restore.inspect(storage, request.getNumbersMap());
       engine.analyzeSoon(
-          engine.changeCatalog(transaction ->
-              restore.finish(transaction, storage.clusterVersion(), request.getNumbersMap())));
+          engine.changeCatalog(
+              transaction -> restore.finish(transaction, storage.clusterVersion(), loaded)));
       return FinishTablesResponse.getDefaultInstance();
     });
   }

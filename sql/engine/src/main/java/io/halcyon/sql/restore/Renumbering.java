@@ -279,7 +279,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         id(old.schema()),
         old.name(),
         old.columns().stream().map(this::column).toList(),
-        old.indexes().stream().map(this::index).toList(),
+        old.indexes().stream().map(each -> index(each).respelled(this::sequences)).toList(),
         old.checks().stream().map(this::check).toList(),
         old.foreignKeys().stream().map(this::foreignKey).toList(),
         old.nextColumn(),

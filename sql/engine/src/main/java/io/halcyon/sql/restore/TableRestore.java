@@ -27,6 +27,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Restores tables from a backup. It restores either the whole catalog into an empty cluster, or
 /// some tables or one database next to the existing objects.
@@ -37,6 +38,9 @@ import java.util.stream.Collectors;
 ///
 /// Immutable; thread-safe.
 public final class TableRestore {
+  /// The most rows whose OIDs one restore changes, because one transaction writes them all.
+  static final int OID_ROWS_MAX = 50_000;
+
   private final SavedCatalog saved;
   private final RestoreScope scope;
 
@@ -52,13 +56,16 @@ public final class TableRestore {
 
   /// Returns notes for the user about what the restore omits or changes.
   public List<String> notes(Storage storage) {
-    if (scope.tables().isEmpty()) {
-      return List.of();
-    }
     CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
-    List<Descriptor> objects = selectObjects(target).objects();
+    SelectedObjects selected = selectObjects(target);
+    List<Descriptor> objects = selected.objects();
+    if (scope.tables().isEmpty()) {
+      return ReplicationNotes.ofDatabases(objects);
+    }
     List<String> notes = new ArrayList<>(ForeignKeyNotes.of(saved.snapshot(), objects));
     notes.addAll(new RestoredOwners(saved.snapshot(), target, objects).notes());
+    notes.addAll(
+        ReplicationNotes.ofTables(saved.snapshot(), target, objects, selected.existingIds()));
     return notes;
   }
 
@@ -94,39 +101,93 @@ public final class TableRestore {
         "the restore timed out and its loaded data was discarded: run it again");
   }
 
-  /// Writes the catalog entries that reference the loaded keys. Idempotent.
-  ///
-  /// @param transaction the transaction that changes the catalog; see
-  ///   `DistributedSqlEngine.changeCatalog`
-  /// @param level the cluster version
-  /// @param storageIds the result of {@link #begin}
-  /// @return the ids of the restored tables; empty if an earlier call succeeded but its response
-  ///   was lost
-  /// @throws SqlError if the tables can no longer be restored into the cluster
-  public List<Integer> finish(
-      StorageTransaction transaction, int level, Map<Integer, Integer> storageIds) {
-    CatalogSnapshot current = CatalogStore.load(transaction);
-    if (storageIds.values().stream().anyMatch(number -> references(current, number))) {
-      return List.of();
+  /// The loaded keys, as {@link #inspect} has found them.
+  public static final class Loaded {
+    private final Map<Integer, Integer> storageIds;
+    private final @Nullable OidReferences references;
+    private final List<OidRows> oidRows = new ArrayList<>();
+
+    /// @param references null if no OID changes
+    private Loaded(Map<Integer, Integer> storageIds, @Nullable OidReferences references) {
+      this.storageIds = storageIds;
+      this.references = references;
     }
-    SelectedObjects selected = selectObjects(current);
+  }
+
+  /// Finds the loaded rows that hold OIDs which the restore changes. It reads every table that has
+  /// a column of an OID alias type.
+  ///
+  /// @param storageIds the result of {@link #begin}
+  /// @throws SqlError if an OID cannot keep its meaning
+  public Loaded inspect(Storage storage, Map<Integer, Integer> storageIds) {
+    CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
+    if (scope.isAll() || isFinished(target, storageIds)) {
+      return new Loaded(storageIds, null);
+    }
+    SelectedObjects selected = selectLoaded(target, storageIds);
+    CatalogSnapshot backup = saved.snapshot();
+    var references = new OidReferences(backup, target, selected.objects(), selected.existingIds());
+    Loaded loaded = new Loaded(storageIds, references);
+    int rowsLeft = OID_ROWS_MAX;
+    for (Descriptor object : selected.objects()) {
+      if (object instanceof TableDescriptor restored) {
+        CatalogSnapshot database = backup.in(references.databaseOf(restored));
+        TableDescriptor table = database.table(restored.id()).withPartition(restored.partition());
+        if (!table.partitioned() && OidRows.mayExistIn(table, database)) {
+          OidRows rows = new OidRows(storage, database, table, storageIds);
+          rowsLeft -= rows.find(references, rowsLeft);
+          loaded.oidRows.add(rows);
+        }
+      }
+    }
+    return loaded;
+  }
+
+  private static boolean isFinished(CatalogSnapshot catalog, Map<Integer, Integer> storageIds) {
+    return storageIds.values().stream().anyMatch(number -> references(catalog, number));
+  }
+
+  private SelectedObjects selectLoaded(CatalogSnapshot target, Map<Integer, Integer> storageIds) {
+    SelectedObjects selected = selectObjects(target);
     if (!storageIds.keySet().equals(storageIds(selected.objects()))) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
           "the cluster's types or sequences have changed since the restore began: run it "
               + "again");
     }
+    return selected;
+  }
+
+  /// Writes the catalog entries that reference the loaded keys. Idempotent.
+  ///
+  /// @param transaction the transaction that changes the catalog; see
+  ///   `DistributedSqlEngine.changeCatalog`
+  /// @param level the cluster version
+  /// @return the ids of the restored tables; empty if an earlier call succeeded but its response
+  ///   was lost
+  /// @throws SqlError if the tables can no longer be restored into the cluster
+  public List<Integer> finish(StorageTransaction transaction, int level, Loaded loaded) {
+    Map<Integer, Integer> storageIds = loaded.storageIds;
+    CatalogSnapshot current = CatalogStore.load(transaction);
+    if (isFinished(current, storageIds)) {
+      return List.of();
+    }
+    SelectedObjects selected = selectLoaded(current, storageIds);
     if (!StorageIdAllocator.publishAll(transaction, storageIds.values())) {
       throw timedOut();
     }
     var placement = new RestoredPlacement(saved.snapshot(), current, selected.objects());
     placement.requireCurrent(storageIds);
-    Map<Integer, Integer> ids = ids(transaction, selected);
-    ids.putAll(placement.tablespaceIds());
-    Renumbering renumbering = new Renumbering(ids, storageIds);
-    if (scope.isAll()) {
+    OidReferences references = loaded.references;
+    if (scope.isAll() || (references != null && references.hasDangling())) {
       saved.takeIds(transaction);
     }
+    Map<Integer, Integer> ids = ids(transaction, selected);
+    if (references != null) {
+      ids.putAll(references.existingIn(current, selected.existingIds()));
+    }
+    ids.putAll(placement.tablespaceIds());
+    Renumbering renumbering = new Renumbering(ids, storageIds);
     List<Descriptor> objects = selected.objects().stream().map(renumbering::of).toList();
     int implied = SchemaDescriptor.PUBLIC.id();
     boolean dropped = scope.isAll() && saved.snapshot().find(implied) == null;
@@ -138,6 +199,7 @@ public final class TableRestore {
     } else if (!scope.isAll()) {
       new RestoredOwners(saved.snapshot(), current, selected.objects()).record(edit, renumbering);
     }
+    loaded.oidRows.forEach(rows -> rows.rewrite(transaction, edit.snapshot(), renumbering));
     edit.write(transaction, level, _ -> false);
     return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
   }

@@ -4,6 +4,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.Sessions;
@@ -80,12 +81,28 @@ public final class SessionRunner implements Client {
         user,
         settings,
         proved,
-        memory);
+        memory,
+        DatabaseDescriptor.FIRST_ID);
   }
 
   /// Opens one of several sessions of an engine.
   public SessionRunner(InMemoryStorage storage, DistributedSqlEngine engine, String user) {
-    this(storage, engine, user, Map.of(), false, PreparedMemory.ofHeap());
+    this(
+        storage,
+        engine,
+        user,
+        Map.of(),
+        false,
+        PreparedMemory.ofHeap(),
+        DatabaseDescriptor.FIRST_ID);
+  }
+
+  /// Opens a session in another database. `current_database()` still gives the first one's name.
+  public static SessionRunner inDatabase(InMemoryStorage storage, String name) {
+    var engine = new DistributedSqlEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE);
+    int database = storage.readSnapshot(CatalogStore::load).requireDatabase(name).id();
+    return new SessionRunner(
+        storage, engine, "test", Map.of(), false, PreparedMemory.ofHeap(), database);
   }
 
   private SessionRunner(
@@ -94,14 +111,14 @@ public final class SessionRunner implements Client {
       String user,
       Map<String, String> settings,
       boolean proved,
-      PreparedMemory memory) {
+      PreparedMemory memory,
+      int database) {
     this.storage = storage;
     session =
         new SqlSession(
-            engine.open(DatabaseDescriptor.FIRST_ID),
+            engine.open(database),
             new Settings(user, settings),
-            new Identity(
-                user, "halcyon", DatabaseDescriptor.FIRST_ID, 1, proved, AuditAndQuotaHook.NONE),
+            new Identity(user, "halcyon", database, 1, proved, AuditAndQuotaHook.NONE),
             () -> 0,
             Timeouts.NEVER,
             new Sessions() {

@@ -83,18 +83,19 @@ public record TableReplication(ReplicaIdentity identity, int index, List<Members
   /// @param indexes the table's indexes, with their old ids
   public TableReplication renumbered(IntUnaryOperator ids, List<IndexDescriptor> indexes) {
     return new TableReplication(
-        identity,
-        // The id of a dropped index could become that of another.
-        Lists.any(indexes, each -> each.id() == index) ? ids.applyAsInt(index) : 0,
-        Lists.map(
-            memberships,
-            each ->
-                new Membership(
-                    ids.applyAsInt(each.id()),
-                    ids.applyAsInt(each.publication()),
-                    each.columns(),
-                    each.filter(),
-                    each.filterColumns())));
+            identity,
+            // The id of a dropped index could become that of another.
+            Lists.any(indexes, each -> each.id() == index) ? ids.applyAsInt(index) : 0,
+            Lists.map(
+                memberships,
+                each ->
+                    new Membership(
+                        ids.applyAsInt(each.id()),
+                        ids.applyAsInt(each.publication()),
+                        each.columns(),
+                        each.filter(),
+                        each.filterColumns())))
+        .respelled(text -> Dependencies.withRelations(text, ids));
   }
 
   /// Keeps {@link #DEFAULT} out of the stored descriptors, which earlier releases read.

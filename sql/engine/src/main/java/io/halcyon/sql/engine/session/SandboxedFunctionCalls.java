@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// sandboxed sessions that can access only a catalog. The sessions run as the table's owner with
 /// default settings, and resolve names in the function's schema, then in `public`
 /// (docs/internals/catalog-and-ddl.md#stored-expressions). Owned by one thread.
-final class SandboxedFunctionCalls implements SessionServices {
+public final class SandboxedFunctionCalls implements SessionServices {
   private final CatalogSnapshot catalog;
   private final TableDescriptor table;
   private final SandboxedExecutor engine;
@@ -42,7 +42,7 @@ final class SandboxedFunctionCalls implements SessionServices {
   }
 
   /// @param memory opens memory budgets, which also report cancellation
-  static SessionContext of(
+  public static SessionContext of(
       CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory) {
     return SessionContext.FOR_TEXTS.with(new SandboxedFunctionCalls(catalog, table, memory));
   }

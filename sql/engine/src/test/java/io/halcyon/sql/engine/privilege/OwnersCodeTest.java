@@ -60,7 +60,8 @@ class OwnersCodeTest {
     InMemoryStorage storage = admin.storage;
     Map<Integer, Integer> numbers = restore.begin(storage);
     storage.update(transaction ->
-        assertThat(restore.finish(transaction, storage.level, numbers)).isNotEmpty());
+        assertThat(restore.finish(transaction, storage.level, restore.inspect(storage, numbers)))
+            .isNotEmpty());
     admin = new SessionRunner(storage);
   }
 

@@ -135,8 +135,9 @@ class ContainerTypesTest {
     sql.run("drop type pair, span");
 
     Map<Integer, Integer> numbers = restore.begin(storage);
-    storage.update(
-        transaction -> assertThat(restore.finish(transaction, storage.level, numbers)).hasSize(2));
+    storage.update(transaction ->
+        assertThat(restore.finish(transaction, storage.level, restore.inspect(storage, numbers)))
+            .hasSize(2));
 
     assertThat(
             new SessionRunner(storage)

@@ -167,6 +167,9 @@ class PublicationsTest {
   private void restore(TableRestore restore) {
     Map<Integer, Integer> storageIds = restore.begin(sql.storage);
     sql.storage.update(transaction ->
-        assertThat(restore.finish(transaction, sql.storage.level, storageIds)).hasSize(1));
+        assertThat(
+                restore.finish(
+                    transaction, sql.storage.level, restore.inspect(sql.storage, storageIds)))
+            .hasSize(1));
   }
 }
