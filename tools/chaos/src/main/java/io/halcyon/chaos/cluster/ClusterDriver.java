@@ -104,6 +104,9 @@ public interface ClusterDriver extends AutoCloseable {
   /// Returns the addresses at which the routers serve the PostgreSQL protocol, in order.
   List<String> routerPostgresAddresses();
 
+  /// Returns the addresses of the routers' HTTP ports, in order.
+  List<String> routerHttpAddresses();
+
   /// Returns descriptions of the processes that have exited unexpectedly since the cluster started.
   List<String> unexpectedExits();
 

@@ -335,6 +335,13 @@ public final class LocalCluster implements ClusterDriver {
   }
 
   @Override
+  public List<String> routerHttpAddresses() {
+    return numbered(spec.routers(), ServerId::router).stream()
+        .map(router -> hosts.address(router, Hosts.Listener.HTTP))
+        .toList();
+  }
+
+  @Override
   public List<String> routerAddresses() {
     return List.copyOf(routerAddresses);
   }

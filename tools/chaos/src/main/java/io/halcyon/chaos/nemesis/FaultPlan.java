@@ -7,6 +7,7 @@ import io.halcyon.core.runtime.Randomness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,6 +89,9 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   /// Long enough to show whether the other nodes make progress without this one.
   private static final Duration STALL_LENGTH = Duration.ofSeconds(15);
 
+  /// Longer than the staleness bounds of the workload `streams`, so that streams must move.
+  private static final Duration ROUTER_LOST = Duration.ofSeconds(60);
+
   private static final Duration LIMP_EACH = Duration.ofMillis(50);
 
   /// About as long as a split takes, so that kills hit each of its steps.
@@ -100,6 +104,10 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   public record Planned(NemesisKind kind, Fault fault) {}
 
   private final RandomGenerator random;
+
+  /// Separate, so that a seed gives the same other faults with and without outages.
+  private final RandomGenerator outageRandom;
+
   private final List<ServerId> all;
   private final List<ServerId> nodes;
   private final List<ServerId> routers;
@@ -119,10 +127,15 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       long seed, List<ServerId> servers, Collection<NemesisKind> kinds, Duration slowdown) {
     this.slowdown = slowdown;
     this.random = Randomness.seeded(seed);
+    this.outageRandom = Randomness.seeded(~seed);
     this.all = List.copyOf(servers);
     this.nodes = servers.stream().filter(ServerId::isNode).toList();
     this.routers = servers.stream().filter(server -> !server.isNode()).toList();
-    this.kinds = kinds.stream().filter(NemesisKind::recurs).toList();
+    this.kinds =
+        kinds.stream()
+            .filter(NemesisKind::recurs)
+            .sorted(Comparator.comparing(NemesisKind::endsRound))
+            .toList();
     if (nodes.isEmpty() || routers.isEmpty() || kinds.isEmpty()) {
       throw new IllegalArgumentException(
           "a plan needs a node, a router and a kind of fault: " + servers + ", " + kinds);
@@ -152,8 +165,13 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
     if (round.isEmpty()) {
       round.addAll(kinds);
     }
-    NemesisKind kind = round.remove(random.nextInt(round.size()));
+    int shuffled = (int) round.stream().filter(kind -> !kind.endsRound()).count();
+    NemesisKind kind = round.remove(shuffled == 0 ? 0 : random.nextInt(shuffled));
     return new Planned(kind, fault(kind));
+  }
+
+  private ServerId lostRouter() {
+    return routers.get(outageRandom.nextInt(routers.size()));
   }
 
   private Fault fault(NemesisKind kind) {
@@ -168,6 +186,7 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case WIPE -> new Fault.Wipe(any(nodes), down());
       case PAUSE_NODE -> new Fault.Pause(any(nodes), pause());
       case PAUSE_ROUTER -> new Fault.Pause(any(routers), pause());
+      case FREEZE_ROUTER -> new Fault.Pause(lostRouter(), ROUTER_LOST);
       case PAUSE_FOLLOWER -> silence(Role.FOLLOWER, Means.PAUSE, pause());
       case PAUSE_SYSTEM_LEADER -> silence(Role.SYSTEM_LEADER, Means.PAUSE, pause());
       case LATE_ENTRY -> new Fault.LateEntry(random.nextInt(Integer.MAX_VALUE), FORGOTTEN);
@@ -235,6 +254,7 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case ISOLATE_SYSTEM_LEADER -> silence(Role.SYSTEM_LEADER, Means.ISOLATE, cut());
       case CUT_AHEAD -> new Fault.CutAhead(Duration.ofMillis(SKEW_MILLIS_MAX), AHEAD_LENGTH);
       case CUT_ROUTER -> new Fault.Cut(cutRouter(), cut());
+      case ISOLATE_ROUTER -> new Fault.Cut(isolated(lostRouter()), ROUTER_LOST);
       case FLAP ->
           new Fault.Flap(
               isolated(any(nodes)),
@@ -274,8 +294,8 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
     return Duration.ofMillis(random.nextInt(-millisMax, millisMax + 1));
   }
 
-  private Partition isolated(ServerId node) {
-    return Partition.between("isolate " + node, List.of(node), all);
+  private Partition isolated(ServerId server) {
+    return Partition.between("isolate " + server, List.of(server), all);
   }
 
   private Partition majority() {

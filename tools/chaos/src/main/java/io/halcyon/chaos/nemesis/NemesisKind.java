@@ -97,7 +97,9 @@ public enum NemesisKind {
       3,
       "kill -9 of servers at each step of the cluster's bootstrap"),
   KILL_JOINING(
-      "kill-joining", "bootstrap", 3, "a node is replaced, and killed twice while it joins");
+      "kill-joining", "bootstrap", 3, "a node is replaced, and killed twice while it joins"),
+  ISOLATE_ROUTER("isolate-router", "outage", 1, "a router reaches no other server for a minute"),
+  FREEZE_ROUTER("freeze-router", "outage", 1, "SIGSTOP of a router for a minute, then SIGCONT");
 
   private final String title;
   private final String family;
@@ -126,7 +128,13 @@ public enum NemesisKind {
 
   /// Returns whether it needs network faults, which not every backend supports.
   public boolean needsNetwork() {
-    return family.equals("partition") || family.equals("loss");
+    return family.equals("partition") || family.equals("loss") || this == ISOLATE_ROUTER;
+  }
+
+  /// Returns whether it comes after the other kinds in each round. An outage is so long that it
+  /// would take up most of a short run.
+  public boolean endsRound() {
+    return family.equals("outage");
   }
 
   /// Returns whether it occurs in every round, rather than once at the start.

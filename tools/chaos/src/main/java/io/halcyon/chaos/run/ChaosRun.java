@@ -1,19 +1,24 @@
 package io.halcyon.chaos.run;
 
 import io.halcyon.chaos.cluster.ClusterDriver;
+import io.halcyon.chaos.cluster.LoadBalancer;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.cluster.rpc.AdminClient;
+import io.halcyon.chaos.launcher.HttpProbe;
 import io.halcyon.chaos.nemesis.BootstrapKills;
 import io.halcyon.chaos.nemesis.NemesisKind;
 import io.halcyon.chaos.progress.ProgressMonitor;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.rpc.Endpoints;
 import io.halcyon.verify.database.ClientDatabase;
 import io.halcyon.verify.run.Runner;
 import io.halcyon.verify.run.Verification;
 import io.halcyon.verify.run.Watcher;
 import io.halcyon.verify.workload.HistoryChecker;
+import io.halcyon.verify.workload.WorkloadKind;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// For one run; driven by one thread.
 public final class ChaosRun {
   private static final String PREFIX = "chaos/";
+  private static final Duration READINESS_TIMEOUT = Duration.ofSeconds(3);
 
   private final ChaosSpec spec;
   private final ClusterDriver cluster;
@@ -64,12 +70,14 @@ public final class ChaosRun {
       }
       Chaos chaos = new Chaos(spec, cluster, admin, Optional.ofNullable(monitor));
       Verification verification;
-      try (ClientDatabase database =
-          new ClientDatabase(
-              Endpoints.plain(cluster.routerAddresses()),
-              PREFIX,
-              spec.timeout(),
-              connectionString())) {
+      try (LoadBalancer balancer = loadBalancer();
+          ClientDatabase database =
+              new ClientDatabase(
+                  Endpoints.plain(cluster.routerAddresses()),
+                  PREFIX,
+                  spec.timeout(),
+                  connectionString(),
+                  balancer == null ? null : Endpoints.plain(List.of(balancer.address())))) {
         verification =
             new Runner(spec.traffic(), database, SystemClock.INSTANCE, watcher)
                 .run(spec.workloads(), chaos, checker);
@@ -93,6 +101,27 @@ public final class ChaosRun {
           chaos.effects(),
           chaos.progress(),
           problems);
+    }
+  }
+
+  /// Returns one address in front of the routers; null if no workload uses it.
+  private @Nullable LoadBalancer loadBalancer() {
+    if (!spec.workloads().contains(WorkloadKind.STREAMS)) {
+      return null;
+    }
+    List<LoadBalancer.Target> routers = new ArrayList<>();
+    for (int i = 0; i < cluster.routerAddresses().size(); i++) {
+      HttpProbe probe = new HttpProbe(cluster.routerHttpAddresses().get(i), READINESS_TIMEOUT);
+      routers.add(new LoadBalancer.Target(cluster.routerAddresses().get(i), () -> isReady(probe)));
+    }
+    return new LoadBalancer(routers, Randomness.seeded(spec.traffic().seed()));
+  }
+
+  private static boolean isReady(HttpProbe router) {
+    try {
+      return router.unready().isEmpty();
+    } catch (IOException noAnswer) {
+      return false;
     }
   }
 

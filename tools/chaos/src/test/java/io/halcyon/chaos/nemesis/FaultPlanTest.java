@@ -64,6 +64,32 @@ class FaultPlanTest {
   }
 
   @Test
+  void anIsolatedRouterLosesEveryOtherServerForAMinute() {
+    FaultPlan plan = new FaultPlan(1, servers(3), List.of(NemesisKind.ISOLATE_ROUTER));
+    for (Fault fault : faults(plan, 10)) {
+      Fault.Cut cut = (Fault.Cut) fault;
+      assertThat(cut.length().toSeconds()).isEqualTo(60);
+      assertThat(cut.partition())
+          .isIn(
+              Partition.between("isolate r1", List.of(ServerId.router(1)), servers(3)),
+              Partition.between("isolate r2", List.of(ServerId.router(2)), servers(3)));
+    }
+  }
+
+  @Test
+  void outagesEndEachRoundAndChangeNoOtherFault() {
+    List<NemesisKind> others = ALL.stream().filter(kind -> !kind.endsRound()).toList();
+    FaultPlan without = new FaultPlan(7, servers(5), others);
+    FaultPlan with = all(7);
+    for (int round = 0; round < 3; round++) {
+      assertThat(faults(with, without.roundLength()))
+          .isEqualTo(faults(without, without.roundLength()));
+      assertThat(List.of(with.next().kind(), with.next().kind()))
+          .containsExactly(NemesisKind.ISOLATE_ROUTER, NemesisKind.FREEZE_ROUTER);
+    }
+  }
+
+  @Test
   void killsDuringTheBootstrapAreInNoRound() {
     assertThat(new FaultPlan(1, servers(3), List.of(NemesisKind.KILL_BOOTSTRAP)).hasNext())
         .isFalse();

@@ -337,6 +337,11 @@ class NemesisTest {
     }
 
     @Override
+    public List<String> routerHttpAddresses() {
+      return List.of();
+    }
+
+    @Override
     public List<String> routerPostgresAddresses() {
       return List.of();
     }

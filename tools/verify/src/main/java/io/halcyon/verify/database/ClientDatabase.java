@@ -3,6 +3,7 @@ package io.halcyon.verify.database;
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.Scan;
+import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
 import io.halcyon.client.Transaction;
 import io.halcyon.client.TransactionOptions;
@@ -17,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// A Halcyon cluster, through the Java client: all keys below a prefix. Each router is the first
 /// choice of one connection; every connection knows all routers and fails over.
@@ -32,6 +34,7 @@ public final class ClientDatabase implements Database {
   private final String prefix;
   private final String source;
   private final SqlOptions options;
+  private final @Nullable BalancedClients balancedClients;
   private final Set<SqlSchema> schemas = ConcurrentHashMap.newKeySet();
 
   /// Connects in the background.
@@ -46,6 +49,18 @@ public final class ClientDatabase implements Database {
   /// @param source the connection string by which the routers reach the cluster's own PostgreSQL
   ///   ports; only {@link #publishingSession} needs it
   public ClientDatabase(Endpoints routers, String prefix, Duration timeout, String source) {
+    this(routers, prefix, timeout, source, null);
+  }
+
+  /// @param loadBalancer one address in front of all routers, through which half of the [Streams]
+  ///   connect; null if there is none
+  public ClientDatabase(
+      Endpoints routers,
+      String prefix,
+      Duration timeout,
+      String source,
+      @Nullable Endpoints loadBalancer) {
+    this.balancedClients = loadBalancer == null ? null : new BalancedClients(loadBalancer, timeout);
     this.source = source;
     this.prefix = prefix;
     this.options = SERIALIZABLE.withStatementTimeout(timeout);
@@ -59,7 +74,16 @@ public final class ClientDatabase implements Database {
 
   @Override
   public Session session(int number) {
-    return new ClientSession(connections.get(number % connections.size()), prefix);
+    HalcyonClient client = connections.get(number % connections.size());
+    return new ClientSession(client, prefix, () -> streams(client));
+  }
+
+  private Streams streams(HalcyonClient client) {
+    String name = prefix + "streamed";
+    SqlSchema schema = SqlSchema.of(name);
+    // With a deadline, so that a frozen router does not stop the workload.
+    Session rows = rows(client, client.sql(), name, schema, Lookup.BY_KEY);
+    return new ClientStreams(client, name + "/", schema, rows, balancedClients);
   }
 
   @Override
@@ -102,13 +126,15 @@ public final class ClientDatabase implements Database {
   }
 
   private Session rows(int number, String name, SqlSchema schema, Lookup lookup) {
-    schemas.add(schema);
     HalcyonClient client = connections.get(number % connections.size());
+    return rows(client, client.sql().withoutDeadline(), name, schema, lookup);
+  }
+
+  private Session rows(
+      HalcyonClient client, SqlClient sql, String name, SqlSchema schema, Lookup lookup) {
+    schemas.add(schema);
     return new SqlPairs(
-        client.sql().withoutDeadline().with(options),
-        schema,
-        lookup,
-        under -> FeedFollower.ofRows(client, name, under));
+        sql.with(options), schema, lookup, under -> FeedFollower.ofRows(client, name, under));
   }
 
   @Override
@@ -154,5 +180,8 @@ public final class ClientDatabase implements Database {
   @Override
   public void close() {
     connections.forEach(HalcyonClient::close);
+    if (balancedClients != null) {
+      balancedClients.close();
+    }
   }
 }

@@ -14,14 +14,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session over one connection of the Java client.
 final class ClientSession implements Session {
   private final HalcyonClient client;
   private final String prefix;
+  private final Supplier<Streams> streams;
 
-  ClientSession(HalcyonClient client, String prefix) {
+  ClientSession(HalcyonClient client, String prefix, Supplier<Streams> streams) {
+    this.streams = streams;
     this.client = client;
     this.prefix = prefix;
   }
@@ -161,6 +164,11 @@ final class ClientSession implements Session {
     public void close() {
       txn.close();
     }
+  }
+
+  @Override
+  public Streams streams() {
+    return streams.get();
   }
 
   @Override

@@ -73,7 +73,7 @@ final class FeedFollower implements Follower {
         event.afterText().map(row -> column(row, "v")).orElse(null));
   }
 
-  private static String column(String row, String name) {
+  static String column(String row, String name) {
     try {
       return JSON.readTree(row).path(name).asText();
     } catch (JsonProcessingException e) {

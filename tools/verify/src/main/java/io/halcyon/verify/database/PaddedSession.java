@@ -182,4 +182,9 @@ public final class PaddedSession implements Session {
   public Locking locks() {
     return plain.locks();
   }
+
+  @Override
+  public Streams streams() {
+    return plain.streams();
+  }
 }

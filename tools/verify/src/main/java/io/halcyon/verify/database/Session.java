@@ -40,4 +40,7 @@ public interface Session extends Reads {
 
   /// Returns the locks, which only sessions over keys have.
   Locking locks();
+
+  /// Returns the streams, which only sessions over keys have.
+  Streams streams();
 }

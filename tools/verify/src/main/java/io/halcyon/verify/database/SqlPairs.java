@@ -229,4 +229,9 @@ final class SqlPairs implements Session {
   public Locking locks() {
     throw new UnsupportedOperationException("rows have no leases");
   }
+
+  @Override
+  public Streams streams() {
+    throw new UnsupportedOperationException("rows have no watches");
+  }
 }

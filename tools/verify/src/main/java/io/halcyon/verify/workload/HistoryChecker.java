@@ -16,6 +16,7 @@ import io.halcyon.checker.workloads.QueueCheck;
 import io.halcyon.checker.workloads.RunningBalanceCheck;
 import io.halcyon.checker.workloads.SequenceCheck;
 import io.halcyon.checker.workloads.SetCheck;
+import io.halcyon.checker.workloads.StreamCheck;
 import io.halcyon.checker.workloads.SubscriberCheck;
 import io.halcyon.checker.workloads.WorkloadCheck;
 import io.halcyon.checker.workloads.WorkloadVerdict;
@@ -76,6 +77,7 @@ public final class HistoryChecker {
       case FEED, SQL_FEED -> List.of(promise(history, new EmptyListCheck(FeedWorkload.WRONG)));
       case SUBSCRIPTION -> List.of(promise(history, new SubscriberCheck()));
       case FENCING -> List.of(promise(history, new FencingCheck()));
+      case STREAMS -> List.of(promise(history, new StreamCheck(StreamsWorkload.WITNESS_SOURCE)));
       case BOOKINGS -> List.of(promise(history, new EmptyListCheck(BookingsWorkload.WRONG)));
       case CONSTRAINTS, TRIGGERS ->
           List.of(promise(history, new EmptyListCheck(ConstraintsWorkload.WRONG)));

@@ -45,7 +45,8 @@ public enum WorkloadKind {
   SUBSCRIPTION(
       "subscription",
       "a subscriber shows only states that its publisher had, and catches up",
-      true);
+      true),
+  STREAMS("streams", "watches, feeds and observers miss no write, and do not stand still", true);
 
   private final String title;
   private final String promise;
@@ -99,6 +100,7 @@ public enum WorkloadKind {
           case CAUSAL_REVERSE, SQL_CAUSAL_REVERSE -> new CausalReverseWorkload(context);
           case FEED, SQL_FEED -> new FeedWorkload(context);
           case FENCING -> new FencingWorkload(context);
+          case STREAMS -> new StreamsWorkload(context);
           case QUEUE -> new QueueWorkload(context);
           case SEQUENCE -> new SequenceWorkload(context);
           case CONSTRAINTS, TRIGGERS -> new ConstraintsWorkload(context, this == TRIGGERS);
@@ -130,7 +132,8 @@ public enum WorkloadKind {
           SETS,
           CAUSAL_REVERSE,
           FEED,
-          FENCING ->
+          FENCING,
+          STREAMS ->
           false;
       case SQL_BANK,
           SQL_LIST_APPEND,

@@ -19,6 +19,10 @@ public enum Defect {
   COMMITTED_ABORT,
   /// Watchers miss some changes.
   LOST_CHANGE,
+  /// A stream starts at its first poll, not when it is opened.
+  LATE_START,
+  /// Streams behind the load balancer deliver nothing for a long time.
+  STALLED_STREAM,
   /// Some values are returned corrupted.
   DAMAGE
 }

@@ -28,6 +28,7 @@ public final class MemoryDatabase implements Database {
   private final boolean transactions;
   private final List<NavigableMap<String, String>> states = new ArrayList<>();
   private final Map<String, MemoryDatabase> schemas = new HashMap<>();
+  private final Map<String, List<Long>> streamLogs = new HashMap<>();
 
   public MemoryDatabase(Defect defect, long seed, SeededScheduler turns, boolean transactions) {
     this.defect = defect;
@@ -123,10 +124,26 @@ public final class MemoryDatabase implements Database {
 
   /// Makes a single write, or loses its answer.
   synchronized void write(Map<String, @Nullable String> writes) {
+    write(() -> apply(writes));
+  }
+
+  boolean has(Defect wanted) {
+    return defect == wanted;
+  }
+
+  synchronized List<Long> streamLog(String source) {
+    return List.copyOf(streamLogs.getOrDefault(source, List.of()));
+  }
+
+  synchronized void appendToStreamLog(String source, long value) {
+    write(() -> streamLogs.computeIfAbsent(source, _ -> new ArrayList<>()).add(value));
+  }
+
+  private void write(Runnable effect) {
     boolean ambiguous = random.nextInt(30) == 0;
     boolean lost = defect == Defect.LOST_WRITE && random.nextInt(15) == 0;
     if (!lost && (!ambiguous || random.nextBoolean())) {
-      apply(writes);
+      effect.run();
     }
     if (ambiguous) {
       throw new HalcyonException(new Failure.Ambiguous("the answer was lost"));

@@ -6,6 +6,7 @@ import io.halcyon.verify.database.Follower;
 import io.halcyon.verify.database.Locking;
 import io.halcyon.verify.database.OpenTxn;
 import io.halcyon.verify.database.Session;
+import io.halcyon.verify.database.Streams;
 import io.halcyon.verify.database.Tables;
 import io.halcyon.verify.database.Txn;
 import java.util.ArrayList;
@@ -200,6 +201,11 @@ final class MemorySession implements Session {
 
     @Override
     public void close() {}
+  }
+
+  @Override
+  public Streams streams() {
+    return new MemoryStreams(database);
   }
 
   @Override

@@ -144,6 +144,9 @@ class WorkloadsTest {
         Arguments.of(WorkloadKind.CAUSAL_REVERSE, Defect.LOST_WRITE),
         Arguments.of(WorkloadKind.FEED, Defect.LOST_CHANGE),
         Arguments.of(WorkloadKind.FEED, Defect.TORN_COMMIT),
+        Arguments.of(WorkloadKind.STREAMS, Defect.LOST_CHANGE),
+        Arguments.of(WorkloadKind.STREAMS, Defect.LOST_WRITE),
+        Arguments.of(WorkloadKind.STREAMS, Defect.LATE_START),
         Arguments.of(WorkloadKind.QUEUE, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.QUEUE, Defect.LOST_WRITE),
         Arguments.of(WorkloadKind.SEQUENCE, Defect.LOST_UPDATE),
@@ -187,7 +190,8 @@ class WorkloadsTest {
         "TRIGGERS",
         "BOOKINGS",
         "LEDGER",
-        "FENCING"
+        "FENCING",
+        "STREAMS"
       })
   void damagedValuesAreFoundOut(WorkloadKind kind) {
     assertThat(run(kind, Defect.DAMAGE, 1, true).damaged()).isPositive();
@@ -201,6 +205,17 @@ class WorkloadsTest {
     assertThat(run(kind, Defect.NONE, 1, true, new TickingClock(second)).damaged()).isZero();
     assertThat(run(kind, Defect.STALE_READ, 1, true, new TickingClock(second)).damaged())
         .isPositive();
+  }
+
+  @Test
+  void aStalledStreamIsWrongOnlyBeyondItsBound() {
+    WorkloadKind kind = WorkloadKind.STREAMS;
+    long step = 100_000_000;
+    assertThat(run(kind, Defect.STALLED_STREAM, 1, true).decision()).isEqualTo(Decision.VALID);
+    assertThat(run(kind, Defect.NONE, 1, true, new TickingClock(step)).decision())
+        .isEqualTo(Decision.VALID);
+    assertThat(run(kind, Defect.STALLED_STREAM, 1, true, new TickingClock(step)).explanation())
+        .containsPattern("behind the load balancer.* nor an error");
   }
 
   @Test
