@@ -212,9 +212,10 @@ scale_in() {
 
 # No pod knows where any other is. Clients wait, or give up.
 restart_all() {
-  local pod
-  for pod in $(k get pod -l app.kubernetes.io/component=node -o name); do k exec "$pod" -- touch /tmp/stop-now; done
-  k delete pod -l 'app.kubernetes.io/component in (node, router)'
+  # Pods of the removed release may still be ending.
+  local pod own=app.kubernetes.io/instance=shop
+  for pod in $(k get pod -l $own,app.kubernetes.io/component=node -o name); do k exec "$pod" -- touch /tmp/stop-now; done
+  k delete pod -l "$own,app.kubernetes.io/component in (node, router)"
   rolled_out
 }
 
