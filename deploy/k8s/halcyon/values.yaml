@@ -45,7 +45,7 @@ node:
   # What becomes of the volumes when the chart is deleted, or nodes are taken away: Retain or Delete.
   volumesWhenDeleted: Retain
   volumesWhenScaled: Retain
-  # SIGTERM moves the node's leaders to others within this many seconds, then it stops.
+  # SIGTERM moves the node's leaders to others within this many seconds, then it stops. 15 s later it is killed.
   drainSeconds: 30
   # Before that, a node whose pod is deleted keeps serving for up to this long while a shard would have no quorum
   # without it. 0: it does not wait.
@@ -72,7 +72,8 @@ router:
   defaultIsolation: serializable
   # Disk space for statements over more rows than there is memory for.
   spillMiB: 8192
-  # The storage class of that space, for instance an encrypted one. Empty: the machine's disk.
+  # The storage class of that space, for instance an encrypted one. Empty: the machine's disk, of which the pod
+  # requests as much.
   spillClassName: ""
   cpu:
     request: "500m"
@@ -167,7 +168,7 @@ backup:
     deadlineSeconds: 86400
     # For the restored data: three times the size of a full backup.
     room: 20Gi
-    # The storage class of that space. Empty: the machine's disk.
+    # The storage class of that space. Empty: the machine's disk, of which the pod requests as much.
     className: ""
     memoryMiB: 2048
     cpu:

@@ -335,6 +335,7 @@ spec:
             memory: 1024Mi
           requests:
             cpu: 500m
+            ephemeral-storage: 8448Mi
             memory: 1024Mi
         securityContext:
           allowPrivilegeEscalation: false
@@ -393,8 +394,6 @@ spec:
   replicas: 3
   # A new cluster begins when all of its nodes are there, and a node is ready when its shards have leaders.
   podManagementPolicy: Parallel
-  # A node that is back catches up and gets its leaders again before the next one goes.
-  minReadySeconds: 10
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -428,6 +427,26 @@ spec:
         - node
         - --log=json
         - --grace=30s
+        command:
+        - bash
+        - -c
+        - |
+          # Runs the command that follows $1, and kills it if it is still running $1 seconds after SIGTERM.
+          stopping=
+          trap stopping=1 TERM
+          "${@:2}" &
+          server=$!
+          # SIGTERM interrupts the wait.
+          [ -n "$stopping" ] || wait "$server"
+          if kill -TERM "$server" 2>/dev/null; then
+            SECONDS=0
+            while kill -0 "$server" 2>/dev/null && [ "$SECONDS" -lt "$1" ]; do sleep 0.1; done
+            kill -KILL "$server" 2>/dev/null
+          fi
+          wait "$server"
+        - bound-shutdown
+        - "45"
+        - halcyon
         env:
         - name: POD_NAME
           valueFrom:
@@ -537,12 +556,14 @@ spec:
             path: /readyz
             port: http
           periodSeconds: 3
+          successThreshold: 5
           timeoutSeconds: 3
         resources:
           limits:
             memory: 2048Mi
           requests:
             cpu: "1"
+            ephemeral-storage: 256Mi
             memory: 2048Mi
         securityContext:
           allowPrivilegeEscalation: false

@@ -90,10 +90,14 @@ capabilities:
   drop: [ALL]
 {{- end -}}
 
+{{/* `tmp`, if given, is the argument of halcyon.tmpVolume. The scheduler does not count an emptyDir's size limit. */}}
 {{- define "halcyon.resources" -}}
 requests:
   cpu: {{ .cpu.request | quote }}
   memory: {{ .memoryMiB }}Mi
+  {{- if and .tmp (not (.tmp).className) }}
+  ephemeral-storage: {{ .tmp.size }}
+  {{- end }}
 limits:
   {{- if .cpu.limit }}
   cpu: {{ .cpu.limit | quote }}
@@ -107,7 +111,8 @@ limits:
 {{- end -}}
 
 {{/* The process is alive: never asks for a quorum, or a partition would restart healthy nodes.
-     `graceSeconds`, if given, replaces the pod's grace period when a probe fails. */}}
+     `graceSeconds`, if given, replaces the pod's grace period when a probe fails.
+     `readySuccesses`, if given, is the number of consecutive successes that make the pod ready. */}}
 {{- define "halcyon.probes" -}}
 startupProbe:
   httpGet: {path: /healthz, port: http}
@@ -129,6 +134,9 @@ readinessProbe:
   periodSeconds: 3
   timeoutSeconds: 3
   failureThreshold: 2
+  {{- with .readySuccesses }}
+  successThreshold: {{ . }}
+  {{- end }}
 {{- end -}}
 
 {{/* Settings of one part as environment variables: node.raft.segment-bytes becomes

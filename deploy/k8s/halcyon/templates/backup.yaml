@@ -49,7 +49,8 @@ spec:
   schedule: "@yearly"
   suspend: true
   {{- $restore := list "restore" (printf "--router=%s:7400" $full) "--newest" (printf "--from=%s" .Values.backup.place) }}
-  {{- include "halcyon.backupJob" (dict "root" . "args" $restore "size" .Values.backup "room" "256Mi" "deadline" .Values.backup.restoreDeadlineSeconds) | nindent 2 }}
+  # One attempt: a second needs --overwrite, which would replace live keys if the first was refused because of them.
+  {{- include "halcyon.backupJob" (dict "root" . "once" true "args" $restore "size" .Values.backup "room" "256Mi" "deadline" .Values.backup.restoreDeadlineSeconds) | nindent 2 }}
 {{- if .Values.backup.verify.enabled }}
 ---
 # Restores the newest backup into a cluster inside the job's own process, and reads every table.
@@ -73,7 +74,7 @@ failedJobsHistoryLimit: 3
 jobTemplate:
   spec:
     # The next run takes the next backup; a job that fails is to be seen.
-    backoffLimit: 1
+    backoffLimit: {{ if .once }}0{{ else }}1{{ end }}
     # Also ends a job whose pod never starts, which would make Kubernetes skip all later runs.
     activeDeadlineSeconds: {{ default 86400 .deadline | int64 }}
     template:
@@ -81,6 +82,7 @@ jobTemplate:
 {{- end -}}
 {{- define "halcyon.backupTemplate" -}}
 {{- $backup := .root.Values.backup -}}
+{{- $tmp := dict "className" .className "size" .room -}}
 metadata:
   labels:
     {{- include "halcyon.labels" .root | nindent 4 }}
@@ -133,7 +135,7 @@ spec:
       envFrom:
         - secretRef: {name: {{ $backup.secret }}}
       {{- end }}
-      resources: {{- include "halcyon.resources" .size | nindent 8 }}
+      resources: {{- include "halcyon.resources" (merge (dict "tmp" $tmp) .size) | nindent 8 }}
       securityContext: {{- include "halcyon.containerSecurity" .root | nindent 8 }}
       volumeMounts:
         - {name: tmp, mountPath: /tmp}
@@ -147,7 +149,7 @@ spec:
         - {name: backups, mountPath: /backups}
         {{- end }}
   volumes:
-    {{- include "halcyon.tmpVolume" (dict "className" .className "size" .room) | nindent 4 }}
+    {{- include "halcyon.tmpVolume" $tmp | nindent 4 }}
     {{- if .root.Values.tls.enabled }}
     {{- include "halcyon.tlsVolume" (dict "root" .root "part" "router") | nindent 4 }}
     {{- end }}

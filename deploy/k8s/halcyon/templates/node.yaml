@@ -24,8 +24,6 @@ spec:
   replicas: {{ .Values.node.count }}
   # A new cluster begins when all of its nodes are there, and a node is ready when its shards have leaders.
   podManagementPolicy: Parallel
-  # A node that is back catches up and gets its leaders again before the next one goes.
-  minReadySeconds: 10
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: {{ .Values.node.volumesWhenDeleted }}
     whenScaled: {{ .Values.node.volumesWhenScaled }}
@@ -51,6 +49,7 @@ spec:
 {{- define "halcyon.nodeTemplate" -}}
 {{- $full := include "halcyon.fullname" . -}}
 {{- $stopSeconds := add .Values.node.drainSeconds 15 -}}
+{{- $tmp := dict "size" "256Mi" -}}
 {{- $waitSeconds := int (include "halcyon.quorumWaitSeconds" .) -}}
 metadata:
   labels:
@@ -125,6 +124,11 @@ spec:
     - name: node
       image: {{ include "halcyon.image" . }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
+      {{- if $waitSeconds }}
+      # The pod's grace period covers the wait for a quorum, so it is too long for a node that hangs. The hook cannot kill
+      # the container's first process, and probes end when a pod is deleted.
+      command: [bash, -c, {{ .Files.Get "files/bound-shutdown.sh" | quote }}, bound-shutdown, {{ quote $stopSeconds }}, halcyon]
+      {{- end }}
       args: [node, --log={{ .Values.logFormat }}, --grace={{ .Values.node.drainSeconds }}s]
       env:
         - name: POD_NAME
@@ -172,7 +176,9 @@ spec:
         - {name: grpc, containerPort: 7410}
         - {name: raft, containerPort: 7411}
         - {name: http, containerPort: 7481}
-      {{- include "halcyon.probes" (dict "graceSeconds" $stopSeconds) | nindent 6 }}
+      # Five successes let a restarted node catch up and regain its leaders before the next one stops. Kubernetes ignores
+      # minReadySeconds for Parallel pods: https://github.com/kubernetes/kubernetes/issues/119234
+      {{- include "halcyon.probes" (dict "graceSeconds" $stopSeconds "readySuccesses" 5) | nindent 6 }}
       {{- if $waitSeconds }}
       # Kubernetes deletes a pod for an update even while another is down. The node serves on until this hook ends,
       # and keeps its name, because its service publishes addresses that are not ready.
@@ -181,7 +187,7 @@ spec:
           exec:
             command: [bash, -c, {{ .Files.Get "files/await-quorum.sh" | quote }}, await-quorum, {{ quote $waitSeconds }}]
       {{- end }}
-      resources: {{- include "halcyon.resources" .Values.node | nindent 8 }}
+      resources: {{- include "halcyon.resources" (merge (dict "tmp" $tmp) .Values.node) | nindent 8 }}
       securityContext: {{- include "halcyon.containerSecurity" . | nindent 8 }}
       volumeMounts:
         - {name: data, mountPath: /data}
@@ -193,8 +199,7 @@ spec:
         - {name: labels, mountPath: /labels, readOnly: true}
         {{- end }}
   volumes:
-    - name: tmp
-      emptyDir: {sizeLimit: 256Mi}
+    {{- include "halcyon.tmpVolume" $tmp | nindent 4 }}
     {{- if .Values.tls.enabled }}
     {{- include "halcyon.tlsVolume" (dict "root" . "part" "node") | nindent 4 }}
     {{- end }}

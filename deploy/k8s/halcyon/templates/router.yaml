@@ -20,6 +20,7 @@ spec:
     {{- include "halcyon.podTemplate" (dict "own" (include "halcyon.routerTemplate" .) "overlay" .Values.router.podTemplate) | nindent 4 }}
 {{- define "halcyon.routerTemplate" -}}
 {{- $full := include "halcyon.fullname" . -}}
+{{- $tmp := dict "className" .Values.router.spillClassName "size" (printf "%dMi" (add .Values.router.spillMiB 256)) -}}
 metadata:
   labels:
     {{- include "halcyon.labels" . | nindent 4 }}
@@ -86,7 +87,7 @@ spec:
       lifecycle:
         preStop:
           exec: {command: [sleep, "5"]}
-      resources: {{- include "halcyon.resources" .Values.router | nindent 8 }}
+      resources: {{- include "halcyon.resources" (merge (dict "tmp" $tmp) .Values.router) | nindent 8 }}
       securityContext: {{- include "halcyon.containerSecurity" . | nindent 8 }}
       volumeMounts:
         - {name: tmp, mountPath: /tmp}
@@ -94,7 +95,7 @@ spec:
         - {name: tls, mountPath: /tls, readOnly: true}
         {{- end }}
   volumes:
-    {{- include "halcyon.tmpVolume" (dict "className" .Values.router.spillClassName "size" (printf "%dMi" (add .Values.router.spillMiB 256))) | nindent 4 }}
+    {{- include "halcyon.tmpVolume" $tmp | nindent 4 }}
     {{- if .Values.tls.enabled }}
     {{- include "halcyon.tlsVolume" (dict "root" . "part" "router") | nindent 4 }}
     {{- end }}

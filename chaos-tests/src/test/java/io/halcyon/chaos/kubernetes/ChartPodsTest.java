@@ -24,6 +24,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the chart's pods are made of, who they are, and who reaches them.
@@ -145,6 +146,28 @@ class ChartPodsTest {
     assertThat(tmp.getEmptyDir()).isNull();
     assertThat(claim.getStorageClassName()).isEqualTo("encrypted");
     assertThat(claim.getResources().getRequests().get("storage")).hasToString("1280Mi");
+    assertThat(pod(yaml, part).getContainers().getFirst().getResources().getRequests())
+        .containsOnlyKeys("cpu", "memory");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node, 256Mi", "router, 8448Mi", "backup, 256Mi", "backup-verify, 20Gi"})
+  void temporarySpaceOnTheMachinesDiskIsRequested(String part, String size) {
+    PodSpec pod = pod(render(BACKUP), part);
+
+    assertThat(pod.getVolumes().getFirst().getEmptyDir().getSizeLimit()).hasToString(size);
+    assertThat(pod.getContainers().getFirst().getResources().getRequests().get("ephemeral-storage"))
+        .hasToString(size);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"backup, 1", "backup-verify, 1", "restore, 0"})
+  void aRestoreIsNeitherRetriedNorOverwrites(String part, int retries) {
+    String yaml = render(BACKUP);
+    CronJob job = Chart.named(yaml, CronJob.class, "shop-halcyon-" + part);
+
+    assertThat(job.getSpec().getJobTemplate().getSpec().getBackoffLimit()).isEqualTo(retries);
+    assertThat(pod(yaml, part).getContainers().getFirst().getArgs()).doesNotContain("--overwrite");
   }
 
   @Test

@@ -56,6 +56,16 @@ class ChartUpgradeTest {
     assertThat(pod.getTerminationGracePeriodSeconds()).isEqualTo(604_800 + 45);
     assertThat(node.getLivenessProbe().getTerminationGracePeriodSeconds()).isEqualTo(45);
     assertThat(node.getStartupProbe().getTerminationGracePeriodSeconds()).isEqualTo(45);
+    assertThat(node.getCommand()).endsWith("bound-shutdown", "45", "halcyon");
+  }
+
+  @Test
+  void aRestartedNodeServesForTenSecondsBeforeItsPodIsReady() {
+    var probe =
+        upgrade("count: 3", "20Gi", WITH_HOOK).getContainers().getFirst().getReadinessProbe();
+
+    assertThat((probe.getSuccessThreshold() - 1) * probe.getPeriodSeconds())
+        .isGreaterThanOrEqualTo(10);
   }
 
   @Test
@@ -65,6 +75,7 @@ class ChartUpgradeTest {
 
     PodSpec forced = upgrade("quorumWaitSeconds: 0", "20Gi", WITHOUT_HOOK, 1, 2);
     assertThat(forced.getContainers().getFirst().getLifecycle()).isNull();
+    assertThat(forced.getContainers().getFirst().getCommand()).isEmpty();
     assertThat(forced.getTerminationGracePeriodSeconds()).isEqualTo(45);
   }
 

@@ -39,7 +39,7 @@ import org.testcontainers.containers.wait.strategy.WaitAllStrategy;
 import org.testcontainers.utility.DockerImageName;
 
 /// Runs pods as containers of this build's image, in a dedicated network. A container gets exactly
-/// the arguments, environment, user, limits, restrictions and volumes of its pod spec.
+/// the command, environment, user, limits, restrictions and volumes of its pod spec.
 final class Kubelet implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final int LOG_CHARACTERS = 20_000;
@@ -235,6 +235,9 @@ final class Kubelet implements AutoCloseable {
 
   private static void confine(CreateContainerCmd command, PodSpec spec, List<Bind> binds) {
     Container container = spec.getContainers().getFirst();
+    if (!container.getCommand().isEmpty()) {
+      command.withEntrypoint(container.getCommand());
+    }
     var security = container.getSecurityContext();
     command.withUser(
         spec.getSecurityContext().getRunAsUser() + ":" + spec.getSecurityContext().getRunAsGroup());
