@@ -57,6 +57,15 @@ class VerifyCommandIT {
   }
 
   @Test
+  void streamsOfEveryKindDeliverTheWritesThatFollowTheirOpening() throws IOException {
+    Run run = verify("--workload=streams");
+
+    assertThat(run.code()).as(run.out() + run.err()).isZero();
+    assertThat(Files.readString(directory.resolve("streams.jsonl")))
+        .contains("prefix watch", "range watch", "key watch", "key feed", "table feed", "observer");
+  }
+
+  @Test
   void recordedHistoriesCanBeJudgedAgain() {
     assertThat(verify("--workload=register,sets").code()).isZero();
     Path page = directory.resolve("again.html");
