@@ -1,7 +1,6 @@
 package io.halcyon.node.membership;
 
 import io.halcyon.core.config.ClusterSettings;
-import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.node.cluster.RingCodec;
@@ -9,7 +8,6 @@ import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.node.sharding.ShardingRecords;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.proto.v1.HistoryState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
@@ -38,7 +36,6 @@ final class InitialState {
         ClusterState.newBuilder()
             .setClusterId(clusterId)
             .setVersion(1)
-            .setHistory(HistoryState.newBuilder().setStartTimestamp(earliestClock(members)))
             .setLevel(ClusterVersions.BUILD.newest());
     for (int i = 0; i < ordered.size(); i++) {
       state.addNodes(
@@ -65,11 +62,5 @@ final class InitialState {
     ClusterState first =
         GrantorRecords.reset(state.setRing(RingCodec.toRecord(Ring.initial(vnodes))).build());
     return chosenShards > 0 ? ShardingRecords.chosen(first) : first;
-  }
-
-  /// Returns a timestamp below all commits, even if the clock of some member is ahead.
-  private static long earliestClock(List<HelloResponse> members) {
-    return HlcTimestamp.packMillis(
-        members.stream().mapToLong(each -> each.getClock().getWallMillis()).min().orElseThrow());
   }
 }

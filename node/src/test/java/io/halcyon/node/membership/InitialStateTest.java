@@ -2,17 +2,13 @@ package io.halcyon.node.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.node.placement.Placement;
-import io.halcyon.proto.internal.v1.ClockRecord;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.LongStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,20 +24,6 @@ class InitialStateTest {
 
     assertThat(Set.copyOf(state.getRing().getShardsList())).hasSize(shards);
     assertThat(state.getSharding().getShardsMin()).isEqualTo(minimum);
-  }
-
-  @Test
-  void theHistoryStartsAtTheSlowestClock() {
-    List<HelloResponse> members =
-        LongStream.of(9_000_000, 1_000, 1_200)
-            .mapToObj(millis ->
-                HelloResponse.newBuilder()
-                    .setClock(ClockRecord.newBuilder().setWallMillis(millis))
-                    .build())
-            .toList();
-
-    assertThat(InitialState.of("c", members, 0, 3).getHistory().getStartTimestamp())
-        .isEqualTo(HlcTimestamp.packMillis(1_000));
   }
 
   @ParameterizedTest

@@ -27,7 +27,7 @@ public record StreamStart(long timestamp, String clusterId) {
     return timestamp >= first
         ? null
         : new Failure.OutOfRange(
-            "timestamp %s is before the cluster was created or restored, at %s: %s"
+            "timestamp %s is before the cluster was restored, at %s: %s"
                 .formatted(new HlcTimestamp(timestamp), new HlcTimestamp(first), advice));
   }
 }

@@ -53,7 +53,7 @@ class StreamsAfterRestoreIT {
 
       try (EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {
         HalcyonClient client = target.client();
-        assertTimestampIsRefused(client, beforeCreation);
+        assertThat(position(client, FeedSpec.keys("k/").after(beforeCreation))).isNotEmpty();
 
         HlcTimestamp beforeRestore = old.put("k/late", "x");
         halcyon("restore", "--router=" + target.routerAddress(), "--from=" + backup);
@@ -62,6 +62,7 @@ class StreamsAfterRestoreIT {
             () ->
                 target.router().view().current().state().getHistory().getStartTimestamp()
                     > beforeRestore.packed());
+        assertTimestampIsRefused(client, beforeCreation);
         assertTimestampIsRefused(client, beforeRestore);
         assertThat(client.sql().query("SELECT 1 FROM pg_replication_slots")).isEmpty();
 
@@ -95,7 +96,7 @@ class StreamsAfterRestoreIT {
       assertOutOfRange(() -> range.poll(PATIENCE), "watch from now");
     }
     assertOutOfRange(
-        () -> position(client, FeedSpec.keys("k/").after(after)), "created or restored");
+        () -> position(client, FeedSpec.keys("k/").after(after)), "was restored");
   }
 
   private static void assertOutOfRange(ThrowingCallable call, String message) {
