@@ -9,16 +9,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// Collects what one logger writes.
 public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
   private final Logger logger;
+  private final @Nullable Level level;
   private final List<Map<String, Object>> lines = new CopyOnWriteArrayList<>();
   private final List<String> texts = new CopyOnWriteArrayList<>();
 
   public LogLines(String name) {
     logger = (Logger) LoggerFactory.getLogger(name);
+    level = logger.getLevel();
     logger.setLevel(Level.INFO);
     start();
     logger.addAppender(this);
@@ -49,6 +52,6 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
   @Override
   public void close() {
     logger.detachAppender(this);
-    logger.setLevel(null);
+    logger.setLevel(level);
   }
 }
