@@ -40,12 +40,16 @@ final class RowExpression {
   }
 
   @Nullable Object evaluate(@Nullable Object[] row) {
+    return compiled.evaluate(begin(row), context).get(0);
+  }
+
+  private Batch begin(@Nullable Object[] row) {
     List<Vector> values = new ArrayList<>(row.length);
     for (int i = 0; i < row.length; i++) {
       values.add(Vector.repeat(columns.get(i).sqlType().physicalType(), row[i], 1));
     }
     allocatedBytes = 0;
-    return compiled.evaluate(new Batch(1, values), context).get(0);
+    return new Batch(1, values);
   }
 
   private void onAllocated(long bytes) {
@@ -58,6 +62,6 @@ final class RowExpression {
   }
 
   boolean isTrue(@Nullable Object[] row) {
-    return Boolean.TRUE.equals(evaluate(row));
+    return Boolean.TRUE.equals(compiled.test(begin(row), context).get(0));
   }
 }

@@ -63,6 +63,7 @@ public final class AnswerCorpus {
           "domain",
           "temporary",
           "temporary-views",
+          "null-guards",
           "tpch",
           "migration",
           "parts",

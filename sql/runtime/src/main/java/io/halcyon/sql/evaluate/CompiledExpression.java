@@ -101,9 +101,16 @@ public final class CompiledExpression {
     return evaluate(batch.select(rows, count), context).select(places, places.length);
   }
 
+  /// Returns for which rows this predicate is true; the others are false or NULL. As in PostgreSQL,
+  /// a conjunct is evaluated only for the rows for which all earlier ones are true.
+  public BooleanVector test(Batch batch, EvaluationContext context) {
+    context.expressionMemory().beforeEvaluation(batch);
+    return LogicNode.test(root, batch, slots == null ? context : context.withSlots(slots));
+  }
+
   /// Returns the rows for which this predicate is true, not false or unknown.
   public Batch filter(Batch batch, EvaluationContext context) {
-    BooleanVector condition = (BooleanVector) evaluate(batch, context);
+    BooleanVector condition = test(batch, context);
     int[] rows = new int[batch.size()];
     int count = select(condition, rows);
     return count == batch.size() ? batch : batch.select(rows, count);

@@ -14,6 +14,18 @@ import org.jspecify.annotations.Nullable;
 record LogicNode(List<Node> operands, boolean all) implements Node {
   @Override
   public Vector evaluate(Batch batch, EvaluationContext context) {
+    return evaluate(batch, context, false);
+  }
+
+  /// Evaluates a predicate of which only truth matters. An unknown conjunct then decides as a false
+  /// one does, and so guards those after it.
+  static BooleanVector test(Node predicate, Batch batch, EvaluationContext context) {
+    return predicate instanceof LogicNode and && and.all
+        ? and.evaluate(batch, context, true)
+        : (BooleanVector) predicate.evaluate(batch, context);
+  }
+
+  private BooleanVector evaluate(Batch batch, EvaluationContext context, boolean unknownDecides) {
     int rows = batch.size();
     boolean[] decided = new boolean[rows];
     long[] unknown = Nulls.none(rows);
@@ -25,14 +37,17 @@ record LogicNode(List<Node> operands, boolean all) implements Node {
     int count = rows;
     for (Node operand : operands) {
       Batch rest = count == rows ? batch : batch.select(open, count);
-      BooleanVector values = (BooleanVector) operand.evaluate(rest, context);
+      BooleanVector values =
+          unknownDecides
+              ? test(operand, rest, context)
+              : (BooleanVector) operand.evaluate(rest, context);
       int kept = 0;
       for (int i = 0; i < count; i++) {
         int row = open[i];
-        if (values.isNull(i)) {
+        if (values.isNull(i) && !unknownDecides) {
           Nulls.set(unknown, row);
           anyUnknown = true;
-        } else if (values.values()[i] != all) {
+        } else if (values.isNull(i) || values.values()[i] != all) {
           decided[row] = true;
           continue;
         }

@@ -170,8 +170,7 @@ final class MergeRunner {
     if (condition == null) {
       return chosen;
     }
-    BooleanVector truth =
-        (BooleanVector) condition.evaluate(rows.select(chosen, chosen.length), context);
+    BooleanVector truth = condition.test(rows.select(chosen, chosen.length), context);
     int[] met = new int[chosen.length];
     int size = 0;
     for (int i = 0; i < chosen.length; i++) {

@@ -322,7 +322,7 @@ final class Upsert {
     Batch all = Batches.beside(stored, proposed.select(conflicting, conflicting.length));
     int width = all.columns().size();
     BoundExpression where = doing.where();
-    Vector wanted = where == null ? null : compiled(where, width).evaluate(all, context);
+    Vector wanted = where == null ? null : compiled(where, width).test(all, context);
     int[] kept =
         IntStream.range(0, all.size())
             .filter(row -> wanted == null || Boolean.TRUE.equals(wanted.get(row)))

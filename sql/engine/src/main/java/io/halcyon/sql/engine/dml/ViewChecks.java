@@ -9,6 +9,7 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.table.RowConstraints;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
 
 /// Enforces `CHECK OPTION` on rows that were written through views.
 record ViewChecks(Target target, TableDescriptor table, EvaluationContext context) {
@@ -21,15 +22,18 @@ record ViewChecks(Target target, TableDescriptor table, EvaluationContext contex
       if (check == null || rows.size() == 0) {
         continue;
       }
-      BoundExpression unmet = new BoundExpression.IsTruth(check.at(), check, true, true);
-      Batch failing =
-          CompiledExpression.folded(unmet, rows.columns().size(), context).filter(rows, context);
-      if (failing.size() > 0) {
+      Vector met =
+          CompiledExpression.folded(check, rows.columns().size(), context).test(rows, context);
+      int failing = 0;
+      while (failing < rows.size() && Boolean.TRUE.equals(met.get(failing))) {
+        failing++;
+      }
+      if (failing < rows.size()) {
         // The error's subject lets the session hide the row from a user who may not read the table.
         throw new SqlError(
                 SqlState.WITH_CHECK_OPTION_VIOLATION,
                 "new row violates check option for view \"%s\"".formatted(view.relation().name()))
-            .withDetail(RowConstraints.failingRowDetail(table, failing, 0, context))
+            .withDetail(RowConstraints.failingRowDetail(table, rows, failing, context))
             .about(
                 new SqlError.Subject(target.relation().schema(), table.name(), null, null, null));
       }

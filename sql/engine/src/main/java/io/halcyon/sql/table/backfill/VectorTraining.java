@@ -89,8 +89,7 @@ public final class VectorTraining {
     CompiledExpression subject = CompiledExpression.of(index.layout().subjects().getFirst(), width);
     return read -> {
       Batch rows = processor.convert(read);
-      BooleanVector has =
-          predicate == null ? null : (BooleanVector) predicate.evaluate(rows, context);
+      BooleanVector has = predicate == null ? null : predicate.test(rows, context);
       Vector values = subject.evaluate(rows, has, context);
       for (int row = 0; row < rows.size(); row++) {
         if ((has == null || Boolean.TRUE.equals(has.get(row)))

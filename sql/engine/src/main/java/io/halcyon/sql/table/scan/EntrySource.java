@@ -161,6 +161,11 @@ public final class EntrySource {
     rangeRows = 0;
   }
 
+  /// Undoes {@link #skipRemainder}.
+  void restoreRemainder(KeyRange rest) {
+    remaining.addFirst(rest);
+  }
+
   private Page points() {
     List<byte[]> wanted = new ArrayList<>();
     for (KeyRange point : remaining) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.table.scan;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessCosts;
 import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.bound.BoundExpression;
@@ -12,13 +13,17 @@ import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.RowByRowRetry;
 import io.halcyon.sql.index.IndexMatch;
+import io.halcyon.sql.memory.SizeEstimator;
+import io.halcyon.sql.plan.logical.Fallibility;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.RowHint;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
@@ -39,6 +44,8 @@ public final class RowSource implements BatchSource {
   /// pushdown may drop entries.
   private static final int FILTERED_PREFETCH_MAX = 24;
 
+  private static final long HELD_BYTES_MAX = 8 << 20;
+
   private final StorageTransaction transaction;
   private final TableLayout layout;
   private final EntryLayout index;
@@ -58,6 +65,9 @@ public final class RowSource implements BatchSource {
   // short range.
   private @Nullable PushdownScan shards;
   private Conjunction residual = Conjunction.TRUE;
+  // A range that shards scan, while none of its rows has been returned; null if any error is final.
+  private @Nullable KeyRange retractable;
+  private final Deque<Batch> heldBack = new ArrayDeque<>(0);
   // An error that is raised after the rows before the failing row have been returned.
   private @Nullable SqlError failure;
   private boolean pushesDownSearch;
@@ -185,9 +195,60 @@ public final class RowSource implements BatchSource {
         return null;
       }
       shards().begin(List.of(rest), counter);
-      entries.skipRemainder();
+      delegate(rest);
     }
     return shards().next();
+  }
+
+  private void delegate(KeyRange rest) {
+    entries.skipRemainder();
+    boolean mayFailBeyondLimit =
+        access.rowsMax() < Long.MAX_VALUE
+            && pushdown.groups() == null
+            && pushdown.topN() == null
+            && Lists.any(access.conditions(), Fallibility::dependsOnRow);
+    retractable = mayFailBeyondLimit ? rest : null;
+  }
+
+  /// Returns the next matching rows from the shards; null if there are none. While the range is
+  /// {@link #retractable}, it holds rows back until they satisfy the limit.
+  private @Nullable Batch matchingFromShards() {
+    long rows = 0;
+    long bytes = 0;
+    try {
+      while (heldBack.isEmpty()
+          || (retractable != null && passed + rows < access.rowsMax() && bytes < HELD_BYTES_MAX)) {
+        Batch evaluated = fromShards();
+        if (evaluated == null) {
+          break;
+        }
+        Batch matching = residual.filter(evaluated, context);
+        if (matching.size() > 0) {
+          heldBack.add(matching);
+          rows += matching.size();
+          bytes += retractable == null ? 0 : SizeEstimator.of(matching);
+        }
+      }
+    } catch (SqlError e) {
+      retract(e);
+    }
+    retractable = null;
+    return heldBack.poll();
+  }
+
+  /// Shards evaluate rows beyond the limit, so their error may not be due. The router then reads
+  /// the range itself, and stops at the limit or at the failing row.
+  private void retract(SqlError error) {
+    if (retractable == null || !RowByRowRetry.isPossible(error, access.conditions())) {
+      throw error;
+    }
+    entries.restoreRemainder(retractable);
+    closePushdown();
+    heldBack.clear();
+    shards = null;
+    search = null;
+    pushesDownScan = false;
+    pushesDownSearch = false;
   }
 
   @Override
@@ -200,13 +261,9 @@ public final class RowSource implements BatchSource {
       if (failure != null) {
         throw failure;
       }
-      Batch evaluated = pushesDownScan ? fromShards() : null;
+      Batch evaluated = pushesDownScan ? matchingFromShards() : null;
       if (evaluated != null) {
-        Batch rows = residual.filter(evaluated, context);
-        if (rows.size() > 0) {
-          return projected(rows);
-        }
-        continue;
+        return projected(evaluated);
       }
       if (!shouldContinue.test(examined * AccessCosts.entry(!fetches))) {
         return null;
@@ -292,7 +349,7 @@ public final class RowSource implements BatchSource {
               transaction, index, access, rest, context, counter, layout::primaryKeys);
       pushesDownSearch = search != null;
       if (pushesDownSearch) {
-        entries.skipRemainder();
+        delegate(rest);
       }
     }
     while (true) {
@@ -314,7 +371,14 @@ public final class RowSource implements BatchSource {
     if (search == null) {
       return shards == null ? List.of() : KeyRange.points(shards.skippedKeys());
     }
-    return search.next(DmlLockPolicy.SEARCH_ROWS_MAX);
+    try {
+      return search.next(DmlLockPolicy.SEARCH_ROWS_MAX);
+    } catch (SqlError e) {
+      retract(e);
+      return List.of();
+    } finally {
+      retractable = null;
+    }
   }
 
   /// Returns the own rows that shards have skipped, or else the next page of an ordinary read.
@@ -365,12 +429,16 @@ public final class RowSource implements BatchSource {
 
   @Override
   public void close() {
+    closePushdown();
+    counter.ended();
+  }
+
+  private void closePushdown() {
     if (shards != null) {
       shards.close();
     }
     if (search != null) {
       search.close();
     }
-    counter.ended();
   }
 }

@@ -407,7 +407,7 @@ public final class TableWriter {
     BooleanVector has =
         entries.predicate() == null
             ? null
-            : (BooleanVector) entries.predicate().evaluate(columns, keyContext);
+            : entries.predicate().test(columns, keyContext);
     List<Vector> values =
         Lists.map(entries.expressions(), each -> each.evaluate(columns, has, keyContext));
     boolean vector = entries.layout().index().vector() != null;

@@ -90,7 +90,7 @@ final class TermEntries {
 
   private List<Indexed> indexed(Batch rows) {
     Batch own = TableWriter.narrowed(layout.table(), rows);
-    BooleanVector has = predicate == null ? null : (BooleanVector) predicate.evaluate(own, context);
+    BooleanVector has = predicate == null ? null : predicate.test(own, context);
     Batch values =
         new Batch(own.size(), Lists.map(parts, each -> each.evaluate(own, has, context)));
     List<Indexed> indexed = new ArrayList<>(own.size());

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.sql.engine.EngineRunner;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,5 +65,15 @@ class GuardsTest {
     assertThat(SQL.run("select id from p where kind = 'number' and v::int = 7"))
         .containsExactly("1900");
     SQL.run("select bt_index_check('numbers')");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " for update", " for update skip locked"})
+  void aRowBeyondTheLimitRaisesNoError(String lock) {
+    String query =
+        "select id from e where (id - 1901) / (id - 1901) * id >= 1899 order by id limit ";
+
+    assertThat(SQL.run(query + 2 + lock)).containsExactly("1899", "1900");
+    assertThatThrownBy(() -> SQL.run(query + 3 + lock)).hasMessageContaining("division by zero");
   }
 }
