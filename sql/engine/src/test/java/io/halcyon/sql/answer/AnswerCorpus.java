@@ -64,6 +64,7 @@ public final class AnswerCorpus {
           "temporary",
           "temporary-views",
           "null-guards",
+          "long-paths",
           "tpch",
           "migration",
           "parts",

@@ -246,7 +246,9 @@ public record TermCondition(
       }
       case IS_AMONG -> terms.addElements(part, (SqlArray) given);
       case IS_ANCESTOR ->
-          terms.addElements(part, SqlArray.of(Types.LTREE, LabelPath.ancestors((String) given)));
+          LabelPath.ancestors((String) given)
+              .takeWhile(_ -> !terms.tooMany())
+              .forEach(ancestor -> terms.addValue(part, Types.LTREE, ancestor));
       case IS_DESCENDANT ->
           terms.addAncestor(
               part, given instanceof PathPattern pattern ? pattern.prefix() : (String) given);

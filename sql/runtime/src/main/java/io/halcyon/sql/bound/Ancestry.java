@@ -19,15 +19,21 @@ public record Ancestry(BoundExpression ancestor, BoundExpression descendant) {
   public static final Function IS_DESCENDANT = ofPaths("ltree_risparent");
 
   private static final Function EQUALS = ofPaths("ltree_eq");
-  private static final Function ANCESTORS = internal("ltree_ancestors", Types.LTREE);
+  private static final Function HEAD = internal("ltree_head", Types.LTREE, Types.INT4);
+  private static final Function ANCESTORS = internal("ltree_ancestors", Types.LTREE, Types.INT4);
+  private static final Function ALL_ANCESTORS =
+      internal("ltree_all_ancestors", Types.LTREE, Types.INT4);
   private static final Function PREFIX = internal("lquery_prefix", Types.LQUERY);
+
+  /// A join hashes this many characters of a path, which bounds the size of its ancestors.
+  private static final int HASHED_CHARS_MAX = 512;
 
   private static Function ofPaths(String name) {
     return Objects.requireNonNull(Functions.exact(name, List.of(Types.LTREE, Types.LTREE)));
   }
 
-  private static Function internal(String name, SqlType argument) {
-    return Function.internal(name, name, true, Function.Volatility.IMMUTABLE, List.of(argument));
+  private static Function internal(String name, SqlType... arguments) {
+    return Function.internal(name, name, true, Function.Volatility.IMMUTABLE, List.of(arguments));
   }
 
   /// Returns the equivalent of a predicate; null if it has none.
@@ -59,11 +65,23 @@ public record Ancestry(BoundExpression ancestor, BoundExpression descendant) {
     };
   }
 
-  /// Returns the path whose ancestors {@link #asMembership} lists; null for other expressions.
-  public static @Nullable BoundExpression pathOf(BoundExpression ancestors) {
-    return ancestors instanceof Call call && call.function().equals(ANCESTORS)
+  /// Returns the path from which an operand of {@link #asJoinKeys} is computed; null for other
+  /// expressions.
+  public static @Nullable BoundExpression pathOf(BoundExpression key) {
+    return key instanceof Call call
+            && (call.function().equals(ANCESTORS) || call.function().equals(HEAD))
         ? call.arguments().getFirst()
         : null;
+  }
+
+  /// Returns the array of all ancestors of a path. It raises a data error if the path is long.
+  public static BoundExpression allAncestors(BoundExpression path) {
+    return apply(
+        ALL_ANCESTORS, Types.byOid(Types.LTREE.arrayOid()), path, chars(path, HASHED_CHARS_MAX));
+  }
+
+  private static BoundExpression chars(BoundExpression path, int count) {
+    return new BoundExpression.Constant(path.at(), Types.INT4, -1, count);
   }
 
   private static Call apply(Function function, SqlType result, BoundExpression... arguments) {
@@ -81,9 +99,21 @@ public record Ancestry(BoundExpression ancestor, BoundExpression descendant) {
         : apply(IS_DESCENDANT, Types.BOOL, descendant, ancestor);
   }
 
-  /// Returns `ancestor = ANY (the ancestors of descendant)`, for a single ancestor.
-  public BoundExpression asMembership() {
-    BoundExpression all = apply(ANCESTORS, Types.byOid(Types.LTREE.arrayOid()), descendant);
+  /// Returns `ancestor = ANY (the ancestors of descendant)`, for a single ancestor that is known to
+  /// have at most `charsMax` characters.
+  public BoundExpression asMembership(int charsMax) {
+    BoundExpression all =
+        apply(
+            ANCESTORS,
+            Types.byOid(Types.LTREE.arrayOid()),
+            descendant,
+            chars(descendant, charsMax));
     return new QuantifiedArray(ancestor.at(), EQUALS, false, ancestor, all);
+  }
+
+  /// Returns a membership that this predicate implies for an ancestor of any length.
+  public BoundExpression asJoinKeys() {
+    BoundExpression head = apply(HEAD, Types.LTREE, ancestor, chars(ancestor, HASHED_CHARS_MAX));
+    return new Ancestry(head, descendant).asMembership(HASHED_CHARS_MAX);
   }
 }

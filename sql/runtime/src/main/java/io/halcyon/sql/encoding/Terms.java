@@ -95,7 +95,9 @@ public final class Terms {
         for (Object each : value instanceof SqlArray array ? array.list() : List.of(value)) {
           if (each instanceof String path) {
             addValue(part, Types.LTREE, path);
-            LabelPath.ancestors(path).forEach(ancestor -> addAncestor(part, ancestor));
+            LabelPath.ancestors(path)
+                .takeWhile(_ -> !tooMany())
+                .forEach(ancestor -> addAncestor(part, ancestor));
           }
         }
       }

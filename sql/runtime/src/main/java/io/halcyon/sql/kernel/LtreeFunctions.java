@@ -40,8 +40,11 @@ final class LtreeFunctions {
     table.three("ltree_index_from", LtreeFunctions::index);
     table.any("lca", (a, _) -> commonAncestor(Arrays.stream(a).map(String.class::cast).toList()));
     table.one("_lca", (SqlArray paths) -> commonAncestor(elements(paths, String.class)));
-    table.one(
-        "ltree_ancestors", (String path) -> SqlArray.of(Types.LTREE, LabelPath.ancestors(path)));
+    table.two("ltree_head", LabelPath::head);
+    table.two(
+        "ltree_ancestors",
+        (String path, Integer charsMax) -> ancestors(LabelPath.head(path, charsMax)));
+    table.two("ltree_all_ancestors", LtreeFunctions::allAncestors);
     table.one("lquery_prefix", PathPattern::prefix);
     table.two("ltree_isparent", LabelPath::isAncestor);
     table.two("ltree_risparent", (String a, String b) -> LabelPath.isAncestor(b, a));
@@ -156,5 +159,17 @@ final class LtreeFunctions {
       common = same;
     }
     return String.join(".", first.subList(0, common));
+  }
+
+  private static SqlArray ancestors(String path) {
+    return SqlArray.of(Types.LTREE, LabelPath.ancestors(path).toArray());
+  }
+
+  private static SqlArray allAncestors(String path, Integer charsMax) {
+    if (path.length() > charsMax) {
+      throw new SqlError(
+          SqlState.STRING_DATA_RIGHT_TRUNCATION, "path is too long to list its ancestors");
+    }
+    return ancestors(path);
   }
 }

@@ -1,8 +1,9 @@
 package io.halcyon.sql.value;
 
-import io.halcyon.sql.error.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Operations on values of type `ltree`, which are strings of labels joined by dots.
 ///
@@ -40,18 +41,19 @@ public final class LabelPath {
             || path.charAt(ancestor.length()) == '.');
   }
 
-  /// Returns all ancestors, from the empty path to the path itself.
-  public static List<String> ancestors(String path) {
-    List<String> ancestors = new ArrayList<>(List.of(""));
-    long bytes = 0;
-    for (int end = 1; end <= path.length(); end++) {
-      if (end == path.length() || path.charAt(end) == '.') {
-        bytes += end;
-        ValueLimit.require(bytes);
-        ancestors.add(path.substring(0, end));
-      }
-    }
-    return ancestors;
+  /// Returns all ancestors, from the empty path to the path itself. Their total length is quadratic
+  /// in that of the path, so the stream is lazy.
+  public static Stream<String> ancestors(String path) {
+    return IntStream.rangeClosed(0, path.length())
+        .filter(end -> end == 0 || end == path.length() || path.charAt(end) == '.')
+        .mapToObj(end -> path.substring(0, end));
+  }
+
+  /// Returns the longest ancestor of at most `charsMax` characters.
+  public static String head(String path, int charsMax) {
+    return path.length() <= charsMax
+        ? path
+        : path.substring(0, Math.max(0, path.lastIndexOf('.', charsMax)));
   }
 
   /// Returns the exclusive upper bound of a path's descendants. It is not a valid path.

@@ -1,10 +1,12 @@
 package io.halcyon.sql.plan.logical;
 
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.bound.Ancestry;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Call;
 import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.text.scalar.Calendar;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// | `a = 1 AND b = 2 OR a = 3 AND b = 4` | `a IN (1, 3)`, `b IN (2, 4)` |
 /// | `a > 1 OR a = 1 AND b > 2` | `a >= 1` |
 /// | a date, timestamp or timestamptz compared with another of these | bounds of its own type |
-public record DerivedPredicates(PlanningContext context) {
+public record DerivedPredicates(PlanningContext context, RelationDescriptor table) {
 
   /// Times are converted only within a few thousand years of the present, which rules out overflow.
   private static final long DAYS_MAX = 1_000_000;
@@ -41,7 +43,7 @@ public record DerivedPredicates(PlanningContext context) {
   public List<BoundExpression> by(List<BoundExpression> conditions) {
     List<BoundExpression> all = new ArrayList<>();
     for (BoundExpression known : conditions) {
-      ofPaths(known, all);
+      ofPaths(known, conditions, all);
       switch (known) {
         case Call call when call.arguments().size() == 2 -> ofCall(call, all);
         case BoundExpression.RowComparison rows -> ofRows(rows, all);
@@ -58,10 +60,14 @@ public record DerivedPredicates(PlanningContext context) {
     return all;
   }
 
-  private static void ofPaths(BoundExpression known, List<BoundExpression> all) {
+  private void ofPaths(
+      BoundExpression known, List<BoundExpression> conditions, List<BoundExpression> all) {
     Ancestry test = Ancestry.of(known);
-    if (test != null && Comparison.isFixed(test.descendant()) && !test.ofSeveral()) {
-      all.add(test.asMembership());
+    if (test != null
+        && Comparison.isFixed(test.descendant())
+        && !test.ofSeveral()
+        && context.isKeyPart(table, test.ancestor(), conditions)) {
+      all.add(test.asMembership(StoredKey.KEY_BYTES_MAX));
     }
     Ancestry implied = Ancestry.impliedBy(known);
     if (implied != null && Comparison.isFixed(implied.ancestor())) {

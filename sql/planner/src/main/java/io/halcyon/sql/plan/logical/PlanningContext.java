@@ -321,6 +321,20 @@ public final class PlanningContext {
     return Lists.filter(predicates, each -> Conjuncts.columns(each).intersects(indexed));
   }
 
+  /// Returns whether an ordered index has the values of an expression for all rows that satisfy the
+  /// predicates. They are then no longer than a key.
+  boolean isKeyPart(
+      RelationDescriptor table, BoundExpression value, List<BoundExpression> predicates) {
+    return Lists.any(
+        environment.tables().indexes(table).indexes(),
+        index ->
+            index.index().isPublic()
+                && !index.index().inverted()
+                && index.containsAllRows(predicates)
+                && Lists.map(index.subjects(), Comparison::subject)
+                    .contains(Comparison.subject(value)));
+  }
+
   private IndexedColumns indexedColumns(RelationDescriptor table) {
     return IndexedColumns.of(environment.tables().indexes(table));
   }

@@ -119,7 +119,7 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
     List<BoundExpression> derived =
         table.kind().computed()
             ? List.of()
-            : new DerivedPredicates(context).by(context.mayBound(table, predicates));
+            : new DerivedPredicates(context, table).by(context.mayBound(table, predicates));
     List<Integer> columns =
         required.needed().get(0, scan.columns().size()).stream().boxed().toList();
     TableAccess all =

@@ -66,9 +66,15 @@ record SearchRestriction(Planner planner) {
     List<BoundExpression> operands = new ArrayList<>();
     for (Alternatives.Match match : alternatives.matches()) {
       SqlType array = match.left().type().isArray() ? null : Types.arrayOf(match.left().type());
-      BoundExpression descendant = Ancestry.pathOf(match.right().expression());
-      BoundExpression subject = descendant == null ? match.right().expression() : descendant;
-      Function function = descendant == null ? match.function() : Ancestry.IS_DESCENDANT;
+      BoundExpression path = Ancestry.pathOf(match.right().expression());
+      BoundExpression subject = path == null ? match.right().expression() : path;
+      Function function =
+          path != null && match.right().elements() ? Ancestry.IS_DESCENDANT : match.function();
+      BoundExpression source = match.left().expression();
+      if (path != null && match.left().elements()) {
+        // The filter needs whole paths. It is omitted if they cannot be computed.
+        source = Ancestry.allAncestors(Objects.requireNonNull(Ancestry.pathOf(source)));
+      }
       if (function == null || array == null || Fallibility.dependsOnRow(subject)) {
         return List.of();
       }
@@ -77,7 +83,7 @@ record SearchRestriction(Planner planner) {
           new Binding(
               values,
               match.left().elements() ? Binding.Summary.ELEMENTS : Binding.Summary.VALUES,
-              match.left().expression()));
+              source));
       operands.add(new QuantifiedArray(values.at(), function, false, subject, values));
     }
     return operands.size() == 1

@@ -54,7 +54,7 @@ public record Alternatives(List<Match> matches) implements JoinSearch {
     }
     Ancestry test = Ancestry.of(condition);
     if (test != null && !test.ofSeveral()) {
-      return match(test.asMembership(), leftWidth);
+      return match(test.asJoinKeys(), leftWidth);
     }
     if (!(condition instanceof BoundExpression.QuantifiedArray in)
         || in.all()
