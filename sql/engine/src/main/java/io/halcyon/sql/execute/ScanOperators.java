@@ -8,7 +8,9 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.bound.UserCalls;
@@ -18,6 +20,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.execute.operator.AdaptiveTopNScan;
 import io.halcyon.sql.execute.operator.BatchSources;
+import io.halcyon.sql.execute.operator.LossyOrder;
 import io.halcyon.sql.execute.operator.SortSource;
 import io.halcyon.sql.plan.explain.OperatorProfile;
 import io.halcyon.sql.plan.logical.PredicateSimplifier;
@@ -28,6 +31,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.DoublePredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Opens the scan of a plan node.
@@ -44,13 +49,17 @@ record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
     }
     PhysicalOperator.Scan fallback = scan.fallback();
     if (fallback != null) {
-      return adaptive(scan, fallback);
+      return scan.lossyOrder().isEmpty()
+              || PhysicalOperator.Scan.readsNoRowLate(table, scan.lossyOrder())
+          ? adaptive(scan, fallback)
+          : BatchSources.lazily(() -> inTwoPasses(scan, fallback));
     }
     // The bounds may depend on a subquery, which must not run unless rows are requested.
     boolean waits =
         Lists.any(scan.access().conditions(), each -> BoundTrees.has(each, Subquery.class));
-    return widened(
-        waits ? BatchSources.lazily(() -> read(scan, groups)) : read(scan, groups), scan);
+    return corrected(
+        widened(waits ? BatchSources.lazily(() -> read(scan, groups)) : read(scan, groups), scan),
+        scan);
   }
 
   private BatchSource read(PhysicalOperator.Scan scan, @Nullable GroupStates groups) {
@@ -100,23 +109,59 @@ record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
     return AdaptiveTopNScan.open(
         topN.count(),
         () -> costOf(fallback),
-        shouldContinue ->
-            widened(
-                withOperands(
-                    ordered.access(),
-                    (access, bound) ->
-                        executor.tables().openWhile(access, ordered.path(), shouldContinue, bound)),
-                ordered),
+        shouldContinue -> corrected(openWhile(ordered, shouldContinue), ordered),
         () -> {
           executor.report(plan, OperatorProfile::fellBack);
-          return new SortSource(
-              open(fallback, null),
-              plan.columns(),
-              topN.keys(),
-              plan.columns().size(),
-              topN.count(),
-              executor.memory(plan));
+          return sorted(open(fallback, null), topN.keys(), topN.count());
         });
+  }
+
+  private BatchSource openWhile(PhysicalOperator.Scan ordered, DoublePredicate shouldContinue) {
+    return widened(
+        withOperands(
+            ordered.access(),
+            (access, bound) ->
+                executor.tables().openWhile(access, ordered.path(), shouldContinue, bound)),
+        ordered);
+  }
+
+  private BatchSource sorted(BatchSource rows, List<SortKey> keys, long rowsMax) {
+    return new SortSource(
+        rows, plan.columns(), keys, plan.columns().size(), rowsMax, executor.memory(plan));
+  }
+
+  private BatchSource corrected(BatchSource rows, PhysicalOperator.Scan scan) {
+    List<SortKey> order = scan.lossyOrder();
+    return order.isEmpty()
+        ? rows
+        : new LossyOrder(rows, order, rest -> sorted(rest, order, scan.access().rowsMax()));
+  }
+
+  /// Finds the first rows in a lossy order. Any rows of that number bound them, and those that the
+  /// index has first do so closely. The second pass sorts the rows within that bound.
+  private BatchSource inTwoPasses(PhysicalOperator.Scan ordered, PhysicalOperator.Scan fallback) {
+    TopN topN = Objects.requireNonNull(fallback.topN());
+    TableAccess all = fallback.access();
+    BoundExpression bound = null;
+    if (all.conditions().stream().allMatch(DeterminismAnalyzer::isDeterministic)) {
+      try (BatchSource first =
+          openWhile(ordered, AdaptiveTopNScan.whileCheaper(() -> costOf(fallback)))) {
+        bound = LossyOrder.bound(first, ordered.lossyOrder().getFirst(), topN.count());
+      }
+    }
+    PhysicalOperator.Scan second = fallback;
+    if (bound != null) {
+      // An index is bounded by the first predicate that fits.
+      List<BoundExpression> conditions =
+          Stream.concat(Stream.of(bound), all.conditions().stream()).toList();
+      second =
+          new PhysicalOperator.Scan(
+              new TableAccess(all.relation(), all.columns(), conditions, all.rowsMax(), null),
+              ordered.path().inAnyOrder(),
+              List.of(),
+              topN);
+    }
+    return sorted(open(second, null), topN.keys(), topN.count());
   }
 
   /// Evaluates once the values that planning left open: parameters, settings and user-defined

@@ -137,6 +137,12 @@ public record IndexMatch(
         && !Lists.any(equal, point -> point.kind() == Comparison.Kind.IS_NULL);
   }
 
+  /// Returns whether the keys of the equalities may also be those of other values.
+  public boolean equatesLossyKeys() {
+    List<KeyPart> lossy = layout.lossyParts();
+    return !lossy.isEmpty() && layout.parts().indexOf(lossy.getFirst()) < equal.size();
+  }
+
   /// Returns whether one shard has all the keys.
   public boolean isSingleShard() {
     int from = layout.index().partFrom();

@@ -60,6 +60,7 @@ public final class EntryLayout {
   private final RowCodec codec;
   private final OutOfLineValues outOfLine;
   private final List<KeyPart> parts;
+  private final List<KeyPart> lossyParts;
   private final List<KeyPart> suffix;
   private final List<KeyPart> keyParts;
   private final List<KeyPart> order;
@@ -72,6 +73,7 @@ public final class EntryLayout {
     this.codec = codec;
     this.outOfLine = new OutOfLineValues(table, codec);
     this.parts = index.inverted() ? List.of(TERM) : parts(table, index);
+    this.lossyParts = Lists.filter(parts, part -> LossyKeys.isLossy(part.type()));
     this.suffix = index.primary() ? List.of() : suffix(table, parts, index.repeatedColumns());
     this.keyParts = Stream.concat(parts.stream(), suffix.stream()).toList();
     this.order = Stream.concat(parts.stream(), suffix(table, parts, 0).stream()).toList();
@@ -158,6 +160,11 @@ public final class EntryLayout {
 
   public List<KeyPart> parts() {
     return parts;
+  }
+
+  /// Returns the {@link #parts} whose keys may {@linkplain LossyKeys merge unequal values}.
+  public List<KeyPart> lossyParts() {
+    return lossyParts;
   }
 
   /// Returns the sort order of entries: the parts, then the rest of the primary key. A unique index

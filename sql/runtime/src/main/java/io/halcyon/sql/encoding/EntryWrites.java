@@ -3,15 +3,15 @@ package io.halcyon.sql.encoding;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The destination to which rows and index entries are written. Owned by one thread.
 public interface EntryWrites {
   /// A unique key that a row is about to claim.
   ///
-  /// @param taken creates the error for the case that another row has the key
-  record KeyClaim(byte[] key, Supplier<SqlError> taken) {}
+  /// @param taken creates the error from the value of an entry that has the key
+  record KeyClaim(byte[] key, Function<byte[], SqlError> taken) {}
 
   void put(byte[] key, byte[] value);
 

@@ -179,12 +179,9 @@ final class Upsert {
         update == null || arbiters.isEmpty()
             ? null
             : lookup.forUpdate(arbiters.getFirst().number(), allKeys);
-    findConflicts(
-        rows,
-        arbiterKeys,
-        (found == null ? lookup.entries(allKeys) : found.entries()).iterator(),
-        conflicts,
-        keyOf);
+    List<byte @Nullable []> entries = found == null ? lookup.entries(allKeys) : found.entries();
+    lookup.requireNoCollision(arbiters, rows, allKeys, entries);
+    findConflicts(rows, arbiterKeys, entries.iterator(), conflicts, keyOf);
     int[] inserted = IntStream.range(0, rows.size()).filter(row -> !conflicts[row]).toArray();
     Batch fresh = rows.select(inserted, inserted.length);
     if (fresh.size() > 0) {

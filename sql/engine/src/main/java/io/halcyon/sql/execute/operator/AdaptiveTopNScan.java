@@ -43,8 +43,7 @@ public final class AdaptiveTopNScan {
       AdaptiveTopNScan scan = new AdaptiveTopNScan();
       BatchSource rows =
           inOrder.apply(cost -> {
-            scan.fellBack |=
-                !scan.fallbackDisabled && cost >= COST_MIN && cost >= scan.limit(fallbackCost);
+            scan.fellBack |= !scan.fallbackDisabled && scan.isTooCostly(cost, fallbackCost);
             return !scan.fellBack;
           });
       List<Batch> kept = scan.first(rows, count);
@@ -54,6 +53,16 @@ public final class AdaptiveTopNScan {
       rows.close();
       return fallback.get();
     });
+  }
+
+  /// Returns the test of whether an ordered scan that has cost so much should continue.
+  public static DoublePredicate whileCheaper(DoubleSupplier fallbackCost) {
+    AdaptiveTopNScan scan = new AdaptiveTopNScan();
+    return cost -> !scan.isTooCostly(cost, fallbackCost);
+  }
+
+  private boolean isTooCostly(double cost, DoubleSupplier fallbackCost) {
+    return cost >= COST_MIN && cost >= limit(fallbackCost);
   }
 
   private double limit(DoubleSupplier fallbackCost) {

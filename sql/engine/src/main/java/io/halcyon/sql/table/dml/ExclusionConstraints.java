@@ -114,7 +114,7 @@ public final class ExclusionConstraints {
 
   /// Returns whether a row would violate the constraint if it were inserted.
   public boolean wouldConflict(TableDescriptor table, IndexDescriptor index, Batch row) {
-    byte[] key = tableModifier.keys(table, index.number(), row).getFirst();
+    byte[] key = tableModifier.uniqueKeys(table, index.number(), row).getFirst();
     if (key == null) {
       return false;
     }

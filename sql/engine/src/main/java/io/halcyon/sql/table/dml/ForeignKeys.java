@@ -10,6 +10,8 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.LossyKeys;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.SizeEstimator;
@@ -517,9 +519,9 @@ public final class ForeignKeys {
         entries.add(entry);
       }
     }
-    Set<Bytes> found = lockExistingParents(lookedUp, entries, bulk);
+    Map<Bytes, @Nullable Object[]> found = lockExistingParents(lookedUp, entries, bulk);
     for (int i = 0; i < lookedUp.size(); i++) {
-      if (!found.contains(new Bytes(entries.get(i).key()))) {
+      if (!entries.get(i).isAmong(found)) {
         without.add(lookedUp.get(i));
       }
     }
@@ -540,11 +542,12 @@ public final class ForeignKeys {
     return null;
   }
 
-  /// Returns the keys of the parents that exist, and protects them by a lock or a validated read.
+  /// Returns the entries that exist, as {@link ParentLocks#lock} does, and protects them by a lock
+  /// or a validated read.
   ///
   /// @param checks either all parent-side or all child-side
   /// @param entries the index entry of each check's parent
-  private Set<Bytes> lockExistingParents(
+  private Map<Bytes, @Nullable Object[]> lockExistingParents(
       List<Check> checks, List<ReferencedEntry> entries, boolean bulk) {
     List<byte[]> keys = Lists.map(entries, ReferencedEntry::key);
     Map<List<Integer>, Set<Bytes>> byIndex = new LinkedHashMap<>();
@@ -568,7 +571,7 @@ public final class ForeignKeys {
                   .mapToObj(keys::get)
                   .toList());
     }
-    Set<Bytes> present = new HashSet<>();
+    Map<Bytes, @Nullable Object[]> present = new HashMap<>();
     byIndex.forEach((index, distinct) -> {
       List<byte[]> wanted = distinct.stream().map(Bytes::array).toList();
       long lockedThen =
@@ -580,10 +583,10 @@ public final class ForeignKeys {
       if (!reads && transaction.hasLockModes()) {
         ParentLocks parents = new ParentLocks(tableModifier, index.getFirst(), index.getLast());
         if (lockedThen > LOCKED_MAX_NON_SERIALIZABLE) {
-          present.addAll(parents.validate(wanted));
+          present.putAll(parents.validate(wanted));
         } else {
           locked.addAll(distinct);
-          present.addAll(parents.lock(wanted));
+          present.putAll(parents.lock(wanted));
         }
         return;
       }
@@ -591,9 +594,13 @@ public final class ForeignKeys {
           reads
               ? transaction.get(wanted)
               : transaction.lock(wanted, LockStrength.SHARE, LockWait.WAIT).values();
+      EntryLayout layout =
+          tableModifier.layout(index.getFirst()).indexNumbered(index.getLast()).entries();
       for (int i = 0; i < wanted.size(); i++) {
-        if (values.get(i) != null) {
-          present.add(new Bytes(wanted.get(i)));
+        byte[] value = values.get(i);
+        if (value != null) {
+          present.put(
+              new Bytes(wanted.get(i)), LossyKeys.stored(layout, layout, wanted.get(i), value));
         }
       }
     });
@@ -605,7 +612,7 @@ public final class ForeignKeys {
                 tableModifier.catalog().table(index.getFirst()),
                 index.getLast(),
                 distinct.size(),
-                distinct.stream().filter(present::contains).count()));
+                distinct.stream().filter(present::containsKey).count()));
     return present;
   }
 

@@ -5,6 +5,7 @@ import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
+import io.halcyon.sql.encoding.LossyKeys;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockedRows;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
@@ -16,8 +17,9 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,7 @@ final class ParentLocks {
   private final TableLayout parent;
   private final EntryLayout index;
   private final RowDecoder decoder;
-  private final Set<Bytes> present = new HashSet<>();
+  private final Map<Bytes, @Nullable Object[]> present = new HashMap<>();
 
   ParentLocks(TableModifier tableModifier, int table, int index) {
     this.transaction = tableModifier.transaction();
@@ -46,16 +48,16 @@ final class ParentLocks {
             tableModifier.context());
   }
 
-  /// Returns the index keys that belong to an existing row. The locks keep these keys valid until
-  /// the commit.
+  /// Returns the index keys that belong to an existing row, each with its {@linkplain
+  /// LossyKeys#stored values}. The locks keep these keys valid until the commit.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001 if a parent in the transaction's fixed snapshot
   ///   has since been removed
-  Set<Bytes> lock(List<byte[]> keys) {
+  Map<Bytes, @Nullable Object[]> lock(List<byte[]> keys) {
     List<byte[]> own = new ArrayList<>();
     List<byte[]> others = new ArrayList<>();
     keys.forEach(key -> (transaction.hasWritten(key) ? own : others).add(key));
-    existing(own).forEach(key -> present.add(new Bytes(key)));
+    addExisting(own);
     List<byte[]> open = isolation == Isolation.SNAPSHOT ? existing(others) : others;
     if (index.index().primary()) {
       lockRows(open, open);
@@ -70,10 +72,10 @@ final class ParentLocks {
   }
 
   /// As [#lock], but rows in the snapshot are not locked. The commit fails if they have changed.
-  Set<Bytes> validate(List<byte[]> keys) {
+  Map<Bytes, @Nullable Object[]> validate(List<byte[]> keys) {
     boolean before = transaction.validateReads(true);
     try {
-      existing(keys).forEach(key -> present.add(new Bytes(key)));
+      addExisting(keys);
     } finally {
       var _ = transaction.validateReads(before);
     }
@@ -81,7 +83,17 @@ final class ParentLocks {
   }
 
   private List<byte[]> absent(List<byte[]> keys) {
-    return Lists.filter(keys, key -> !present.contains(new Bytes(key)));
+    return Lists.filter(keys, key -> !present.containsKey(new Bytes(key)));
+  }
+
+  private void addExisting(List<byte[]> keys) {
+    List<byte @Nullable []> values = keys.isEmpty() ? List.of() : transaction.get(keys);
+    for (int i = 0; i < keys.size(); i++) {
+      byte[] value = values.get(i);
+      if (value != null) {
+        present.put(new Bytes(keys.get(i)), LossyKeys.stored(index, index, keys.get(i), value));
+      }
+    }
   }
 
   /// Reads keys, and returns those that exist in the snapshot.
@@ -127,7 +139,8 @@ final class ParentLocks {
       if (value != null
           && (index.index().primary()
               || Arrays.equals(keys.get(i), entryKey(rows.get(i), value)))) {
-        present.add(new Bytes(keys.get(i)));
+        present.put(
+            new Bytes(keys.get(i)), LossyKeys.stored(index, parent.rows(), rows.get(i), value));
         if (locked.changed()[i]) {
           newer.add(rows.get(i));
         }

@@ -4,20 +4,37 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.LossyKeys;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.table.ColumnMapping;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The unique index entry that a foreign key's parent row must have.
 ///
 /// @param table the id of the referenced table, or of the leaf partition for the row
-/// @param index the number of that table's unique index
-public record ReferencedEntry(int table, int index, byte[] key) {
+/// @param layout that table's unique index
+/// @param row a row of that table with the referenced values
+public record ReferencedEntry(int table, EntryLayout layout, byte[] key, @Nullable Object[] row) {
+  int index() {
+    return layout.index().number();
+  }
+
+  /// Returns whether the parent exists.
+  ///
+  /// @param found the entries that exist, each with its {@linkplain LossyKeys#stored values}
+  boolean isAmong(Map<Bytes, @Nullable Object[]> found) {
+    @Nullable Object[] stored = found.get(new Bytes(key));
+    return stored != null && !LossyKeys.differ(layout, stored, row);
+  }
+
   /// Returns null if no row can have the values.
   public static @Nullable ReferencedEntry of(
       TableModifier tableModifier,
@@ -55,9 +72,8 @@ public record ReferencedEntry(int table, int index, byte[] key) {
   }
 
   private static ReferencedEntry in(TableLayout layout, int index, @Nullable Object[] row) {
+    EntryLayout entries = layout.indexNumbered(index).entries();
     return new ReferencedEntry(
-        layout.table().id(),
-        index,
-        layout.indexNumbered(index).entries().key(row, new @Nullable Object[0]));
+        layout.table().id(), entries, entries.key(row, new @Nullable Object[0]), row);
   }
 }

@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.encoding.LossyKeys;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.StorageTransaction.InsertLock;
@@ -88,6 +89,23 @@ public final class UniqueKeyLookup {
       entries = claim(keys, InsertLock.ALL);
     }
     return new Found(entries, existing -> rowsAt(index, existing));
+  }
+
+  /// Checks that proposed rows share the keys of unique indexes only with equal values.
+  ///
+  /// @param entries the values of `keys`
+  public void requireNoCollision(
+      List<IndexDescriptor> indexes,
+      Batch rows,
+      List<byte[]> keys,
+      List<byte @Nullable []> entries) {
+    for (IndexDescriptor index : indexes) {
+      EntryLayout layout = tableModifier.layout(table.id()).indexNumbered(index.number()).entries();
+      if (!layout.lossyParts().isEmpty()) {
+        LossyKeys.requireNoCollision(
+            layout, rows, tableModifier.uniqueKeys(table, index.number(), rows), keys, entries);
+      }
+    }
   }
 
   /// Returns the rows that have keys of a unique index, in the order of the keys and with their

@@ -7,15 +7,18 @@ import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.encoding.LossyKeys;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.LabelPath;
+import io.halcyon.sql.value.Order;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -63,12 +66,24 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
         List<String> roots = roots(evaluate(lower, context), RANGES_MAX / prefixes.size());
         ranges.addAll(subtrees(prefix.bytes(), layout.parts().get(used), roots, part));
       } else if (bounded) {
+        int first = ranges.size();
         KeyRange range = bounded(prefix.bytes(), layout.parts().get(used), match, part, context);
         if (range != null && keyset != null) {
           range = keyset.narrow(range, prefix.bytes(), context);
         }
         if (range != null) {
           ranges.add(range);
+        }
+        if (lower != null
+            && lower.kind().fromBelow()
+            && LossyKeys.isPadded(layout.parts().get(used).type())) {
+          List<@Nullable Object> below = new ArrayList<>(padded(match, context).keysBelow());
+          for (Prefix each : extended(List.of(prefix), layout, used, below)) {
+            ranges.add(new KeyRange(each.bytes(), end(each.bytes()), part(each, layout, used + 1)));
+          }
+          ranges
+              .subList(first, ranges.size())
+              .sort(Comparator.comparing(KeyRange::start, Arrays::compareUnsigned));
         }
       } else {
         ranges.add(new KeyRange(prefix.bytes(), end(prefix.bytes()), part));
@@ -260,15 +275,27 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
         }
         continue;
       }
-      byte[] encoded = encode(part, converted(value, part.type()));
-      if (encoded == null) {
-        // The value is longer than any key, so only the row filter applies this comparison.
-        continue;
-      }
-      byte[] bound = concat(prefix, encoded);
       boolean inclusive =
           comparison.kind() == Comparison.Kind.GREATER_OR_EQUAL
               || comparison.kind() == Comparison.Kind.LESS_OR_EQUAL;
+      byte[] encoded;
+      if (!LossyKeys.isLossy(part.type())) {
+        encoded = encode(part, converted(value, part.type()));
+      } else if (LossyKeys.isPadded(part.type())) {
+        PaddedRange range = padded(match, context);
+        encoded = encode(asText(part), fromBelow ? range.firstKey() : range.upper());
+        inclusive |= fromBelow && range.includesFirstKey();
+      } else {
+        // Only a lower bound breaks ties. Keys with lossy members are in no useful order.
+        boolean ordered = part.type().isArray() && !LossyKeys.isLossy(Types.elementOf(part.type()));
+        encoded = ordered ? encode(part, value) : null;
+        inclusive = true;
+      }
+      if (encoded == null) {
+        // No key stands for the value, so only the row filter applies this comparison.
+        continue;
+      }
+      byte[] bound = concat(prefix, encoded);
       if (fromBelow != part.order().descending()) {
         start = inclusive ? bound : end(bound);
       } else {
@@ -278,6 +305,26 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
     start = cut(start);
     end = cut(end);
     return Arrays.compareUnsigned(start, end) < 0 ? new KeyRange(start, end, shard) : null;
+  }
+
+  private static PaddedRange padded(IndexMatch match, EvaluationContext context) {
+    KeyPart part = match.layout().parts().get(match.equal().size());
+    return new PaddedRange(
+        unpadded(match.lower(), context),
+        unpadded(match.upper(), context),
+        part.ordinal() < 0 ? -1 : match.layout().table().columns().get(part.ordinal()).modifier());
+  }
+
+  private static @Nullable String unpadded(@Nullable Comparison bound, EvaluationContext context) {
+    return bound != null && bound.value() != null && evaluate(bound, context) instanceof String text
+        ? Order.withoutPadding(text)
+        : null;
+  }
+
+  /// Returns a part that encodes a text without dropping anything.
+  private static KeyPart asText(KeyPart part) {
+    return new KeyPart(
+        part.ordinal(), part.expression(), Types.TEXT, part.keyType(), part.order(), true);
   }
 
   /// Truncates a bound to a length that shards accept. The same keys sort before the result.

@@ -5,9 +5,9 @@ import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.encoding.LossyKeys;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.IndexMatch;
-import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -56,8 +56,7 @@ record KeysetBound(List<KeyPart> parts, List<Comparison> fields, boolean whole) 
           || !IndexMatch.comparable(part.type(), field.valueType())
           || !field.agreesWith(part.type())
           // Unequal values of these types may share a key, and the next column would then decide.
-          || part.type().isArray()
-          || part.type().equals(Types.BPCHAR)) {
+          || LossyKeys.isLossy(part.type())) {
         break;
       }
       fields.add(field);

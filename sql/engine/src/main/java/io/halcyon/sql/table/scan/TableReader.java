@@ -299,7 +299,11 @@ public final class TableReader implements Tables {
                 && bounds.boundingCount() == access.conditions().size());
     long wanted = access.rowsMax();
     long rowsMax = bounded || wanted > Batch.ROWS ? wanted : wanted + SPARE_ROWS;
-    int rowsEach = exact ? Math.clamp(path.rowsEach(), 1, Integer.MAX_VALUE) : Integer.MAX_VALUE;
+    // The leading entries of a lossy key may be those of another value.
+    int rowsEach =
+        exact && !match.equatesLossyKeys()
+            ? Math.clamp(path.rowsEach(), 1, Integer.MAX_VALUE)
+            : Integer.MAX_VALUE;
     List<KeyRange> inOrder = path.reverse() ? ranges.reversed() : ranges;
     boolean isPointLookup =
         index.index().primary() && match.isUnique() && ranges.size() <= access.rowsMax();

@@ -14,8 +14,6 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.KeyRanges;
-import io.halcyon.sql.type.SqlType;
-import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +35,7 @@ final class BlindWriteTarget {
   static byte @Nullable [] key(TableLayout layout, BoundQuery source, EvaluationContext context) {
     IndexMatch match = match(layout, source);
     if (match == null
-        || Lists.any(layout.rows().parts(), part -> hasLossyKeys(part.type()))
+        || !layout.rows().lossyParts().isEmpty()
         || conditions(source).size() != match.equal().size()) {
       return null;
     }
@@ -63,12 +61,6 @@ final class BlindWriteTarget {
       return List.of();
     }
     return where instanceof BoundExpression.And(_, var operands) ? operands : List.of(where);
-  }
-
-  /// Returns whether unequal values of a type may have the same key, so that the row has to be read
-  /// to compare them.
-  private static boolean hasLossyKeys(SqlType type) {
-    return type.isArray() || type.equals(Types.BPCHAR);
   }
 
   /// Returns whether an expression is independent of the row, and its evaluation has no observable

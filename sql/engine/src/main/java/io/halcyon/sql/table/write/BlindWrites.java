@@ -130,8 +130,9 @@ public final class BlindWrites {
       List<KeyClaim> keys, Function<List<byte[]>, List<byte @Nullable []>> reader) {
     List<byte @Nullable []> found = reader.apply(Lists.map(keys, KeyClaim::key));
     for (int i = 0; i < found.size(); i++) {
-      if (found.get(i) != null) {
-        return keys.get(i).taken().get();
+      byte[] value = found.get(i);
+      if (value != null) {
+        return keys.get(i).taken().apply(value);
       }
     }
     return null;

@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.IndexDescriptor.State;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryWrites;
+import io.halcyon.sql.encoding.LossyKeys;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
@@ -26,7 +27,6 @@ import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -322,7 +322,7 @@ public final class TableWriter {
   public List<byte @Nullable []> uniqueKeys(int index, Batch rows) {
     Entries entries = entries(index);
     IndexDescriptor described = entries.layout().index();
-    List<byte @Nullable []> keys = keys(entries, rows).keys();
+    List<byte @Nullable []> keys = keys(entries, rows, true).keys();
     if (!described.primary() && !described.nullsNotDistinct()) {
       for (int row = 0; row < rows.size(); row++) {
         if (keys.get(row) != null && Arrays.asList(values(entries, rows, row)).contains(null)) {
@@ -354,7 +354,7 @@ public final class TableWriter {
                     ? deferredUnique.currentKeys(places(entries, rows))
                     : Arrays.asList(new byte[rows.size()][])));
       } else if (removing || !entries.removesOnly()) {
-        keys.add(keys(entries, rows));
+        keys.add(keys(entries, rows, !removing));
       }
     }
     return keys;
@@ -403,11 +403,14 @@ public final class TableWriter {
   }
 
   private Keys keys(Entries entries, Batch rows) {
+    return keys(entries, rows, false);
+  }
+
+  /// @param proposed whether the rows are about to be written
+  private Keys keys(Entries entries, Batch rows, boolean proposed) {
     Batch columns = narrowed(rows);
     BooleanVector has =
-        entries.predicate() == null
-            ? null
-            : entries.predicate().test(columns, keyContext);
+        entries.predicate() == null ? null : entries.predicate().test(columns, keyContext);
     List<Vector> values =
         Lists.map(entries.expressions(), each -> each.evaluate(columns, has, keyContext));
     boolean vector = entries.layout().index().vector() != null;
@@ -420,6 +423,9 @@ public final class TableWriter {
       @Nullable Object[] expressions = new @Nullable Object[values.size()];
       for (int i = 0; i < expressions.length; i++) {
         expressions[i] = values.get(i).get(row);
+      }
+      if (proposed && !entries.layout().lossyParts().isEmpty()) {
+        LossyKeys.requireKept(entries.layout(), rows.row(row), expressions);
       }
       keys.add(
           vector
@@ -470,19 +476,27 @@ public final class TableWriter {
         continue;
       }
       Keys before = old == null ? null : find(old, ofIndex.entries());
-      Set<Bytes> seen = new HashSet<>();
+      Map<Bytes, Integer> seen = new HashMap<>();
       for (int row = 0; row < rows.size(); row++) {
         byte[] key = ofIndex.keys().get(row);
         if (key == null) {
           continue;
         }
         int index = row;
-        if (!seen.add(new Bytes(key))) {
-          throw duplicate(ofIndex.entries(), rows, index);
+        Integer first = seen.putIfAbsent(new Bytes(key), index);
+        if (first != null) {
+          throw conflict(ofIndex.entries(), rows, index, rows.row(first));
         }
         if (before == null || !Arrays.equals(key, before.keys().get(row))) {
           wanted.add(
-              new EntryWrites.KeyClaim(key, () -> duplicate(ofIndex.entries(), rows, index)));
+              new EntryWrites.KeyClaim(
+                  key,
+                  value ->
+                      conflict(
+                          ofIndex.entries(),
+                          rows,
+                          index,
+                          LossyKeys.stored(entries, entries, key, value))));
         }
       }
     }
@@ -493,6 +507,13 @@ public final class TableWriter {
     if (taken != null) {
       throw taken;
     }
+  }
+
+  /// Unequal values that share a key cannot be stored, but they are no duplicates.
+  private SqlError conflict(Entries entries, Batch rows, int row, @Nullable Object[] holder) {
+    return LossyKeys.differ(entries.layout(), holder, rows.row(row))
+        ? LossyKeys.indistinct(entries.layout())
+        : duplicate(entries, rows, row);
   }
 
   /// Returns whether this is the hidden key of a table without a primary key. Such keys are random

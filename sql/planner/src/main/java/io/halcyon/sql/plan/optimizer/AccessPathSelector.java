@@ -6,9 +6,12 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.SortKey;
+import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.encoding.LossyKeys;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
+import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.statistics.Selectivity;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -19,7 +22,7 @@ import java.util.List;
 import java.util.Set;
 
 /// Chooses among the access paths of a table.
-record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties required) {
+record AccessPathSelector(TableAccess access, RequiredProperties required) {
 
   /// Above this many rows, an index that provides the order is preferred to a sort, so that the
   /// rows stream.
@@ -43,7 +46,7 @@ record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties r
         double rows = Math.max(1, path.rows());
         double read =
             deliversEach(path)
-                ? Math.min(rows, (double) required.rowsEach() * combinations(predicates))
+                ? Math.min(rows, (double) required.rowsEach() * combinations(access.conditions()))
                 : rows;
         cost = path.cost() * read / rows + CostModel.sort(read);
       }
@@ -121,14 +124,42 @@ record AccessPathSelector(List<BoundExpression> predicates, RequiredProperties r
   boolean delivers(AccessPath path) {
     return !required.order().isEmpty()
         && !path.orderedPerValue()
-        && ordered(path, required.order(), fixed(predicates, false));
+        && ordered(path, required.order(), fixed(access.conditions(), false))
+        && (!needsSecondPass() || (required.topN() != null && access.lock() == null));
+  }
+
+  /// Returns the required order without its fixed columns if an index would have it by {@linkplain
+  /// LossyKeys lossy keys}; otherwise an empty list.
+  List<SortKey> lossyOrder() {
+    return lossyOrder(false);
+  }
+
+  private List<SortKey> lossyOrder(boolean each) {
+    if (!Lists.any(required.order(), AccessPathSelector::isLossy)) {
+      return List.of();
+    }
+    Set<Integer> fixed = fixed(access.conditions(), each);
+    List<SortKey> order = Lists.filter(required.order(), key -> !isFixed(key, fixed));
+    return Lists.any(order, AccessPathSelector::isLossy) ? order : List.of();
+  }
+
+  private static boolean isLossy(SortKey key) {
+    return LossyKeys.isLossy(key.expression().type());
+  }
+
+  /// Returns whether an ordered scan can only find a bound for the first rows, which a second scan
+  /// then reads.
+  boolean needsSecondPass() {
+    List<SortKey> order = lossyOrder();
+    return !order.isEmpty() && !PhysicalOperator.Scan.readsNoRowLate(access.relation(), order);
   }
 
   /// Returns whether there is a row limit for each combination of `IN` values, and the path returns
   /// the rows of each combination in the required order.
   boolean deliversEach(AccessPath path) {
     return required.rowsEach() < Long.MAX_VALUE
-        && ordered(path, required.order(), fixed(predicates, true));
+        && ordered(path, required.order(), fixed(access.conditions(), true))
+        && lossyOrder(true).isEmpty();
   }
 
   private static boolean ordered(AccessPath path, List<SortKey> order, Set<Integer> fixed) {

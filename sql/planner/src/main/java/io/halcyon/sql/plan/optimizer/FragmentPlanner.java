@@ -286,7 +286,7 @@ final class FragmentPlanner {
     return new Restriction(
         Restriction.Mode.RUNTIME_FILTER,
         List.copyOf(bindings),
-        right.under(new PhysicalOperator.Scan(matches, scan.path(), scan.bounds(), null, null)),
+        right.under(new PhysicalOperator.Scan(matches, scan.path(), scan.bounds(), null)),
         Long.MAX_VALUE);
   }
 

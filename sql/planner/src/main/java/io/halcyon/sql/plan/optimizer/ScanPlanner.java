@@ -130,7 +130,7 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
             RequiredProperties.ALL,
             scan.lock());
     List<AccessPath> paths = context.paths(all);
-    AccessPathSelector selector = new AccessPathSelector(all.conditions(), required);
+    AccessPathSelector selector = new AccessPathSelector(all, required);
     AccessPath path = selector.choose(paths);
     if (!required.underLimit() || required.rowsMax() < RequiredProperties.ALL) {
       path = selector.orSorted(path, paths);
@@ -165,7 +165,8 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
             firstOfEach ? taken.firstOfEach(required.rowsEach()) : taken,
             bounds,
             sorted ? null : required.topN(),
-            sorted ? fallback(all, paths, required) : null);
+            sorted ? fallback(all, paths, required, selector.needsSecondPass()) : null,
+            sorted ? selector.lossyOrder() : List.of());
     // The path's estimate treated an OR and the predicates derived from it as independent.
     boolean countedTwice =
         nearest == null
@@ -196,17 +197,16 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
   }
 
   private PhysicalOperator.@Nullable Scan fallback(
-      TableAccess all, List<AccessPath> paths, RequiredProperties required) {
+      TableAccess all, List<AccessPath> paths, RequiredProperties required, boolean always) {
     TopN topN = required.topN();
-    if (topN == null || all.conditions().isEmpty() || scan.lock() != null) {
+    if (topN == null || (all.conditions().isEmpty() && !always) || scan.lock() != null) {
       return null;
     }
     return new PhysicalOperator.Scan(
         all,
         AccessPathSelector.bestInAnyOrder(paths).inAnyOrder(),
         List.of(),
-        new TopN(required.order(), topN.count()),
-        null);
+        new TopN(required.order(), topN.count()));
   }
 
   private double seeks(List<BoundExpression> bounds) {

@@ -8,6 +8,7 @@ import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
+import io.halcyon.sql.encoding.LossyKeys;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.JoinKey;
 import io.halcyon.sql.plan.logical.JoinKind;
@@ -56,13 +57,32 @@ public sealed interface PhysicalOperator {
   /// @param topN which rows are needed; null for all
   /// @param fallback the unordered scan that takes over once this ordered scan has cost as much as
   ///   the fallback would
+  /// @param lossyOrder the required order, without its fixed columns, if the path has it only as
+  ///   far as lossy keys do; execution then corrects it. Otherwise empty
   record Scan(
       TableAccess access,
       AccessPath path,
       List<BoundExpression> bounds,
       @Nullable TopN topN,
-      @Nullable Scan fallback)
-      implements PhysicalOperator {}
+      @Nullable Scan fallback,
+      List<SortKey> lossyOrder)
+      implements PhysicalOperator {
+    /// Creates a scan that promises no order.
+    public Scan(
+        TableAccess access, AccessPath path, List<BoundExpression> bounds, @Nullable TopN topN) {
+      this(access, path, bounds, topN, null, List.of());
+    }
+
+    /// Returns whether a scan in a lossy order reads no row later than it is due. That holds for
+    /// ascending `char(n)` keys, unless partitions are merged.
+    public static boolean readsNoRowLate(RelationDescriptor table, List<SortKey> lossyOrder) {
+      return !table.partitioned()
+          && lossyOrder.stream()
+              .allMatch(key ->
+                  !LossyKeys.isLossy(key.expression().type())
+                      || (LossyKeys.isPadded(key.expression().type()) && !key.descending()));
+    }
+  }
 
   /// Reads a table by disjoint scans, one for each operand of an `OR`.
   record IndexUnion(RelationDescriptor table, List<PhysicalPlan> inputs)
