@@ -265,7 +265,8 @@ public final class Dependencies {
     return ids;
   }
 
-  List<Integer> direct(Descriptor object) {
+  /// Returns the ids of the objects that an object uses directly.
+  public List<Integer> direct(Descriptor object) {
     List<Integer> ids = byId(object);
     for (int oid : userTypes(object)) {
       UserDefinedType type = catalog.definitionOf(oid);
@@ -294,7 +295,8 @@ public final class Dependencies {
     return types(object).filter(oid -> oid >= CatalogSnapshot.FIRST_USER_ID).toList();
   }
 
-  static Stream<Integer> types(Descriptor object) {
+  /// Returns the OIDs of the types of an object's columns, fields or parameters; 0 is no type.
+  public static Stream<Integer> types(Descriptor object) {
     return switch (object) {
       case TableDescriptor table ->
           Stream.concat(

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /// Splits stored SQL texts and names into words, so that an index can tell which texts may use a
 /// name. A text that uses a name always has its {@link #key}. Stateless.
-final class Words {
+public final class Words {
   /// Without leading underscores, because `_mood` names arrays of `mood`.
   private static final Pattern WORD = Pattern.compile("[A-Za-z0-9$][\\w$]*+");
 
@@ -33,7 +33,7 @@ final class Words {
   }
 
   /// Returns the words of texts in lower case, with the empty word if there is any text.
-  static Set<String> in(List<String> texts) {
+  public static Set<String> in(List<String> texts) {
     Set<String> words = new LinkedHashSet<>();
     for (String text : texts) {
       words.add("");
@@ -45,7 +45,7 @@ final class Words {
   }
 
   /// Returns the words by which an object may name others.
-  static Set<String> in(Descriptor object) {
+  public static Set<String> in(Descriptor object) {
     if (object instanceof FunctionDescriptor function) {
       List<String> texts = new ArrayList<>(function.calls());
       for (FunctionDescriptor.Parameter parameter : function.parameters()) {

@@ -8,6 +8,7 @@ import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.ddl.drop.ExtensionUsers;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -15,12 +16,14 @@ import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Executes DDL on extensions, with which migrations and dumps often begin. Extensions are built
-/// in, so nothing is installed or removed (see {@link Extension}). A schema only records the
+/// in, so no code is installed or removed (see {@link Extension}). A schema only records the
 /// extensions created in it, so that dumps include them.
 public record ExtensionDdlExecutor(CatalogEditor editor) {
   public String create(ObjectStatement.CreateExtension create) {
@@ -109,10 +112,13 @@ public record ExtensionDdlExecutor(CatalogEditor editor) {
   }
 
   public String drop(ObjectStatement.Drop drop) {
+    Set<Extension> named = EnumSet.noneOf(Extension.class);
     for (ObjectRef object : drop.objects()) {
       Extension.named(name(object))
-          .ifPresentOrElse(
-              this::removeRecord, () -> editor.skipOrThrow(drop.ifExists(), unknown(object)));
+          .ifPresentOrElse(named::add, () -> editor.skipOrThrow(drop.ifExists(), unknown(object)));
+    }
+    for (Extension extension : ExtensionUsers.release(editor, named, drop.cascade())) {
+      removeRecord(extension);
     }
     return "DROP EXTENSION";
   }

@@ -27,13 +27,36 @@ import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Tells whether stored SQL binds differently in two catalogs. Its text does not show which casts
-/// and which overloads of an operator it uses.
-public record StoredMeaning(CatalogSnapshot one, CatalogSnapshot other) {
+/// Tests stored SQL by binding it. Its text does not show which casts and which overloads of an
+/// operator it uses.
+public final class StoredMeaning {
   private static final SessionContext SESSION = SessionContext.FOR_TEXTS;
+
+  private final Predicate<Binding> test;
+
+  /// Tests whether SQL binds differently in two catalogs.
+  public StoredMeaning(CatalogSnapshot one, CatalogSnapshot other) {
+    // A text that does not bind in the first catalog has no meaning to lose.
+    this(binding -> {
+      List<Object> first = fingerprint(binding, one);
+      return first != null && !first.equals(fingerprint(binding, other));
+    });
+  }
+
+  private StoredMeaning(Predicate<Binding> test) {
+    this.test = test;
+  }
+
+  /// Tests whether bound SQL has an expression of some kind.
+  public static StoredMeaning having(CatalogSnapshot catalog, Predicate<BoundExpression> kind) {
+    return new StoredMeaning(
+        binding -> Lists.any(Objects.requireNonNullElse(nodes(binding, catalog), List.of()), kind));
+  }
 
   /// Binds stored SQL, and passes its expressions to a visitor.
   private interface Binding {
@@ -58,7 +81,7 @@ public record StoredMeaning(CatalogSnapshot one, CatalogSnapshot other) {
   public boolean inQuery(Relation view) {
     String query = view.query();
     return query != null
-        && differs((names, visitor) ->
+        && test.test((names, visitor) ->
             UserCalls.visit(
                 QueryBinder.bind((Query) Parser.stored(query), names.inside(view), SESSION),
                 visitor));
@@ -66,7 +89,7 @@ public record StoredMeaning(CatalogSnapshot one, CatalogSnapshot other) {
 
   /// @param text a default, a check or an expression of an index
   public boolean inExpression(TableDescriptor table, String text) {
-    return differs((names, visitor) -> {
+    return test.test((names, visitor) -> {
       RowExpressions binder = RowExpressions.over(names, SESSION, table.relation(""));
       Expression parsed = StoredSql.parse(text);
       UserCalls.visit(binder.bind(parsed), visitor);
@@ -82,7 +105,7 @@ public record StoredMeaning(CatalogSnapshot one, CatalogSnapshot other) {
   public boolean inTrigger(TableDescriptor table, TriggerDescriptor trigger) {
     String text = trigger.condition();
     return text != null
-        && differs((names, visitor) ->
+        && test.test((names, visitor) ->
             UserCalls.visit(
                 RowExpressions.over(names, SESSION, null)
                     .ofTriggers(table.relation(""))
@@ -91,7 +114,7 @@ public record StoredMeaning(CatalogSnapshot one, CatalogSnapshot other) {
   }
 
   public boolean inPolicy(TableDescriptor table, Policy policy) {
-    return differs((names, visitor) -> {
+    return test.test((names, visitor) -> {
       CatalogSnapshot catalog = names.snapshot();
       for (Policy.Condition condition : policy.conditions()) {
         UserCalls.visit(
@@ -106,7 +129,7 @@ public record StoredMeaning(CatalogSnapshot one, CatalogSnapshot other) {
   }
 
   public boolean inDomain(DomainDescriptor domain, String text) {
-    return differs((names, visitor) -> {
+    return test.test((names, visitor) -> {
       SqlType type = names.snapshot().type(domain.type());
       RowExpressions binder = RowExpressions.ofValue(type, domain.modifier(), names, SESSION);
       Expression parsed = StoredSql.parse(text);
@@ -118,23 +141,25 @@ public record StoredMeaning(CatalogSnapshot one, CatalogSnapshot other) {
     });
   }
 
-  /// A text that does not bind in the first catalog has no meaning to lose.
-  private boolean differs(Binding binding) {
-    List<Object> first = fingerprint(binding, one);
-    return first != null && !first.equals(fingerprint(binding, other));
-  }
-
   /// Returns the kinds, types and functions of all nodes; null if the text does not bind.
   private static @Nullable List<Object> fingerprint(Binding binding, CatalogSnapshot catalog) {
-    List<Object> nodes = new ArrayList<>();
+    List<BoundExpression> nodes = nodes(binding, catalog);
+    return nodes == null
+        ? null
+        : Lists.map(
+            nodes,
+            each ->
+                List.of(
+                    each.getClass(),
+                    each.type().oid(),
+                    Lists.map(BoundTrees.functions(each), Function::id)));
+  }
+
+  /// Returns null if the text does not bind.
+  private static @Nullable List<BoundExpression> nodes(Binding binding, CatalogSnapshot catalog) {
+    List<BoundExpression> nodes = new ArrayList<>();
     try {
-      binding.visit(
-          SystemTables.viewForStoredSql(catalog),
-          each -> {
-            nodes.add(each.getClass());
-            nodes.add(each.type().oid());
-            nodes.add(Lists.map(BoundTrees.functions(each), Function::id));
-          });
+      binding.visit(SystemTables.viewForStoredSql(catalog), nodes::add);
       return nodes;
     } catch (SqlError unbound) {
       return null;

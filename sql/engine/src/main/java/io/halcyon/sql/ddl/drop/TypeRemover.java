@@ -198,7 +198,7 @@ public record TypeRemover(CatalogEditor editor) {
     return dependents;
   }
 
-  private void removeAttribute(int composite, String name) {
+  void removeAttribute(int composite, String name) {
     if (editor.snapshot().find(composite) instanceof CompositeDescriptor type) {
       editor.put(new CompositeTypeDdlExecutor(editor).without(type, name));
     }

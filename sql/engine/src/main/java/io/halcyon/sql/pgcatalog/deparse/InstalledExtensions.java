@@ -126,6 +126,28 @@ public final class InstalledExtensions {
     return schema != null && catalog.userType(schema.id(), name.getLast()) != null;
   }
 
+  /// Returns the extensions whose operator classes an index uses.
+  public static Set<Extension> ofIndex(TableDescriptor table, IndexDescriptor index) {
+    Set<Extension> used = EnumSet.noneOf(Extension.class);
+    for (IndexDescriptor.Part part : index.parts()) {
+      if (part.declared() != null) {
+        Extension extension = part.declared().extension(part.typeIn(table));
+        if (extension != null) {
+          used.add(extension);
+        }
+      } else if (part.terms() == OperatorClass.GIN_TRGM_OPS) {
+        used.add(Extension.PG_TRGM);
+      } else if (part.terms() == OperatorClass.SCALAR) {
+        used.add(Extension.BTREE_GIN);
+      } else if (DdlDeparser.method(table, index).equals("gist")
+          && !part.typeIn(table).isRanges()
+          && !part.typeIn(table).equals(Types.POINT)) {
+        used.add(Extension.BTREE_GIST);
+      }
+    }
+    return used;
+  }
+
   /// One scan of a catalog for uses of extensions.
   private static final class Search {
     private final CatalogSnapshot catalog;
@@ -164,7 +186,7 @@ public final class InstalledExtensions {
         case TableDescriptor table -> {
           table.columns().forEach(column -> inType(column.declaredType()));
           table.columns().forEach(column -> inType(column.type()));
-          table.indexes().forEach(index -> inIndex(table, index));
+          table.indexes().forEach(index -> used.addAll(ofIndex(table, index)));
         }
         case ViewDescriptor view -> view.types().forEach(this::inType);
         case DomainDescriptor domain -> inType(domain.type());
@@ -199,25 +221,6 @@ public final class InstalledExtensions {
       SqlType type = Types.findDeclared(DomainDescriptor.idOf(oid));
       if (type != null && Extension.has(type)) {
         used.add(Extension.of(type));
-      }
-    }
-
-    private void inIndex(TableDescriptor table, IndexDescriptor index) {
-      for (IndexDescriptor.Part part : index.parts()) {
-        if (part.declared() != null) {
-          Extension extension = part.declared().extension(part.typeIn(table));
-          if (extension != null) {
-            used.add(extension);
-          }
-        } else if (part.terms() == OperatorClass.GIN_TRGM_OPS) {
-          used.add(Extension.PG_TRGM);
-        } else if (part.terms() == OperatorClass.SCALAR) {
-          used.add(Extension.BTREE_GIN);
-        } else if (DdlDeparser.method(table, index).equals("gist")
-            && !part.typeIn(table).isRanges()
-            && !part.typeIn(table).equals(Types.POINT)) {
-          used.add(Extension.BTREE_GIST);
-        }
       }
     }
 
