@@ -13,10 +13,13 @@ public final class BuiltInTriggers {
   public static final int TSVECTOR_UPDATE = 3752;
   public static final int TSVECTOR_UPDATE_COLUMN = 3753;
 
+  public static final int SUPPRESS_REDUNDANT_UPDATES = 1291;
+
   private static final List<FunctionDescriptor> ALL =
       List.of(
           function(TSVECTOR_UPDATE, "tsvector_update_trigger"),
-          function(TSVECTOR_UPDATE_COLUMN, "tsvector_update_trigger_column"));
+          function(TSVECTOR_UPDATE_COLUMN, "tsvector_update_trigger_column"),
+          function(SUPPRESS_REDUNDANT_UPDATES, "suppress_redundant_updates_trigger"));
 
   private BuiltInTriggers() {}
 
@@ -45,11 +48,15 @@ public final class BuiltInTriggers {
   }
 
   public static boolean has(int id) {
+    return updatesTsVector(id) || id == SUPPRESS_REDUNDANT_UPDATES;
+  }
+
+  public static boolean updatesTsVector(int id) {
     return id == TSVECTOR_UPDATE || id == TSVECTOR_UPDATE_COLUMN;
   }
 
   static FunctionDescriptor of(int id) {
-    return ALL.get(id - TSVECTOR_UPDATE);
+    return ALL.stream().filter(each -> each.id() == id).findAny().orElseThrow();
   }
 
   /// Returns the trigger function with a name; null if there is none.

@@ -72,6 +72,9 @@ public final class CatalogVersionGate {
   /// The first cluster version in which a job's time zone may be a POSIX rule.
   public static final int POSIX_ZONES = 14;
 
+  /// The first cluster version with `ctid` in stored SQL, and `suppress_redundant_updates_trigger`.
+  public static final int ROW_IDENTIFIERS = 18;
+
   private static final int RANGES = 9;
   private static final int VIEW_TRIGGERS = 8;
   private static final int DEFERRALS = 7;
@@ -148,6 +151,11 @@ public final class CatalogVersionGate {
     }
   }
 
+  private static boolean suppressesUpdates(Relation relation) {
+    return Lists.any(
+        relation.triggers(), each -> each.function() == BuiltInTriggers.SUPPRESS_REDUNDANT_UPDATES);
+  }
+
   private static int highestRequiredVersion(Collection<Descriptor> objects) {
     return objects.stream().mapToInt(CatalogVersionGate::requiredVersion).max().orElse(0);
   }
@@ -174,6 +182,7 @@ public final class CatalogVersionGate {
   static int requiredVersion(Descriptor object) {
     return switch (object) {
       case Descriptor _ when PrivilegeUse.in(object) -> PREDEFINED_ROLES;
+      case Relation relation when suppressesUpdates(relation) -> ROW_IDENTIFIERS;
       case PublicationDescriptor _, SubscriptionDescriptor _ -> LOGICAL_REPLICATION;
       case RoleDescriptor role when role.is(RoleDescriptor.Attribute.REPLICATION) ->
           LOGICAL_REPLICATION;

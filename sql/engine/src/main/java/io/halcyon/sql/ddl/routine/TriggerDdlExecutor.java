@@ -167,6 +167,12 @@ public record TriggerDdlExecutor(CatalogEditor editor) {
     if (builtIn == null || !editor.view().visibleUserFunctions(name).isEmpty()) {
       return function(create.function());
     }
+    if (builtIn.id() == BuiltInTriggers.SUPPRESS_REDUNDANT_UPDATES) {
+      if (create.timing().equals("INSTEAD OF")) {
+        throw invalidDefinition(builtIn.name() + " must be fired BEFORE UPDATE, FOR EACH ROW");
+      }
+      return builtIn;
+    }
     if (!create.timing().equals("BEFORE")
         || !create.forEachRow()
         || events.contains(Event.DELETE)) {

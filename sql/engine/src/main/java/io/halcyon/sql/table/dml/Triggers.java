@@ -262,7 +262,7 @@ public final class Triggers {
             each ->
                 each.before()
                     && (event != Event.UPDATE
-                        || !BuiltInTriggers.has(each.function())
+                        || !BuiltInTriggers.updatesTsVector(each.function())
                         || new TsVectorTrigger(table, each).readsAny(assigned)));
     if (triggers.isEmpty()) {
       return new ModifiedRows(null, rows);
@@ -428,7 +428,10 @@ public final class Triggers {
     if (!conditionHolds(trigger, table, old, newValue)) {
       return given;
     }
-    if (BuiltInTriggers.has(trigger.function())) {
+    if (trigger.function() == BuiltInTriggers.SUPPRESS_REDUNDANT_UPDATES) {
+      return SuppressRedundantUpdates.apply(trigger, event, table, old, given);
+    }
+    if (BuiltInTriggers.updatesTsVector(trigger.function())) {
       return new TsVectorTrigger(table, trigger).apply(given, tableModifier.context().session());
     }
     if (!(call(firing(trigger, event, table, old, newValue)) instanceof Object[] returned)) {
@@ -477,6 +480,9 @@ public final class Triggers {
   }
 
   private @Nullable Object call(TriggerContext triggerContext) {
+    if (triggerContext.trigger().function() == BuiltInTriggers.SUPPRESS_REDUNDANT_UPDATES) {
+      throw SuppressRedundantUpdates.misplaced(triggerContext.trigger(), triggerContext.event());
+    }
     return tableModifier
         .context()
         .session()
