@@ -25,6 +25,7 @@ import io.halcyon.sql.ddl.database.DatabaseDdlExecutor;
 import io.halcyon.sql.ddl.database.ExtensionDdlExecutor;
 import io.halcyon.sql.ddl.database.SchemaDdlExecutor;
 import io.halcyon.sql.ddl.dependency.DependencyValidator;
+import io.halcyon.sql.ddl.dependency.SessionLifetimes;
 import io.halcyon.sql.ddl.drop.CollationRemover;
 import io.halcyon.sql.ddl.drop.CustomObjectRemover;
 import io.halcyon.sql.ddl.drop.DropExecutor;
@@ -117,6 +118,7 @@ public final class DdlExecutor {
     transaction.catalogChanged();
     List<DescriptorDiff> differences = DescriptorDiff.between(before, editor.snapshot());
     ColumnCountLimits.validate(differences);
+    SessionLifetimes.validate(differences, editor.snapshot(), editor.storage().clusterVersion());
     UniqueNames.validate(before, editor.snapshot(), differences);
     RangeDdlExecutor.requireDistinctConstructors(differences, editor.snapshot());
     new DependencyValidator(editor).validate(before, differences);

@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.RowIdentifiers;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -112,10 +113,24 @@ public final class ColumnMapping {
   /// Returns the same access to the partition, without the columns that it lacks.
   public TableAccess toPartition(TableAccess access, CatalogSnapshot catalog) {
     RelationDescriptor relation = catalog.described(partition);
+    List<BoundExpression> conditions = new ArrayList<>();
+    for (BoundExpression each : access.conditions()) {
+      BoundExpression condition = toPartition(each);
+      conditions.add(condition);
+      // The planner knows no key of such a table.
+      if (access.relation().key().isEmpty()
+          && !partition.partitioned()
+          && RowIdentifiers.isLookup(condition)) {
+        conditions.addAll(
+            RowIdentifiers.keyPredicates(
+                condition,
+                Lists.map(partition.identifyingColumns(), ColumnDescriptor::visibleName)));
+      }
+    }
     return new TableAccess(
         access.relation().columns().size() > down.length ? relation.withStoredValues() : relation,
         Lists.map(Lists.filter(access.columns(), this::has), this::ordinal),
-        Lists.map(access.conditions(), this::toPartition),
+        conditions,
         access.rowsMax(),
         access.lock());
   }

@@ -215,7 +215,7 @@ final class FromBinder {
     scope.addTable(known, alias == null ? found.schema() : null, named, oid);
     scope.typeRows(found.row());
     if (columns.size() > found.columns().size()) {
-      scope.storedValuesAt(found.columns().size());
+      scope.storedValuesOf(found);
     }
     ColumnUse reads = context.catalog.columnUse(found, context.view, Command.SELECT);
     scope.reportReads(reads);

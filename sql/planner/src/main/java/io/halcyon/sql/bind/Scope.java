@@ -84,7 +84,7 @@ public final class Scope {
   /// Properties that are set after an item is added. The item's copies in other scopes share them.
   private static final class Traits {
     private ColumnUse reads = ColumnUse.UNCHECKED;
-    private int storedAt = -1;
+    private @Nullable RelationDescriptor stored;
     private int starWidth = Integer.MAX_VALUE;
   }
 
@@ -209,9 +209,9 @@ public final class Scope {
     sources.getLast().traits().reads = reads;
   }
 
-  /// Records which column of the last added item holds the stored row values.
-  void storedValuesAt(int place) {
-    sources.getLast().traits().storedAt = place;
+  /// Records that the last added item has the columns of a table, and then its stored row values.
+  void storedValuesOf(RelationDescriptor table) {
+    sources.getLast().traits().stored = table;
   }
 
   /// Restricts `*` to the first `count` columns of the last added item.
@@ -474,15 +474,11 @@ public final class Scope {
       return around == null ? null : BoundTrees.raise(around, 1);
     }
     Source table = tables.getFirst();
-
-    int place = table.traits().storedAt;
+    RelationDescriptor stored = table.traits().stored;
     return columns.read(
         parts.getLast(),
         Objects.requireNonNull(tableOid(parts, 0, at)),
-        place < 0
-            ? null
-            : new BoundExpression.Column(
-                at, Types.BYTEA, -1, 0, table.first() + place, table.name(), "*"),
+        stored == null ? null : new SystemColumns.StoredRow(stored, table.first(), table.name()),
         at);
   }
 

@@ -2,21 +2,24 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.RowIdentifiers;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.Types;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Binds `xmin` and `xmax`, which are read from a row's stored value. Scans normally have no column
-/// for that value, and their widths are fixed before expressions are bound. The rare statement that
-/// references one is therefore bound a second time, with the stored values. One instance per
-/// binding.
+/// Binds `ctid`, `xmin` and `xmax`, which are read from a row's stored value. Scans normally have
+/// no column for that value, and their widths are fixed before expressions are bound. The rare
+/// statement that references one is therefore bound a second time, with the stored values. One
+/// instance per binding.
 final class SystemColumns {
-  private static final Set<String> REFUSED = Set.of("ctid", "cmin", "cmax");
+  private static final Set<String> REFUSED = Set.of("cmin", "cmax");
+  private static final String CTID = "ctid";
   private static final Map<String, Function> VERSIONS =
       Map.of("xmin", reader("xmin"), "xmax", reader("xmax"));
 
@@ -47,7 +50,7 @@ final class SystemColumns {
   }
 
   static boolean has(String name) {
-    return VERSIONS.containsKey(name) || REFUSED.contains(name);
+    return name.equals(CTID) || VERSIONS.containsKey(name) || REFUSED.contains(name);
   }
 
   /// Returns the relation to scan, with the stored value column if that is enabled.
@@ -57,20 +60,57 @@ final class SystemColumns {
         : relation;
   }
 
+  /// The position of a table's columns, followed by its stored value, in the input of a query.
+  ///
+  /// @param item the name of the `FROM` item
+  record StoredRow(RelationDescriptor table, int first, String item) {
+    BoundExpression value(Position at) {
+      return new BoundExpression.Column(
+          at, Types.BYTEA, -1, 0, first + table.columns().size(), item, "*");
+    }
+
+    /// Returns columns that include the key of any row. The partitions of a table without a primary
+    /// key may each have their own.
+    Map<String, BoundExpression> keyColumns(Position at) {
+      Map<String, BoundExpression> found = new LinkedHashMap<>();
+      for (int i = 0; i < table.columns().size(); i++) {
+        RelationDescriptor.Column column = table.columns().get(i);
+        boolean hiddenKey =
+            column.hidden()
+                && column.type().equals(Types.UUID)
+                && (column.notNull() || table.partitioned());
+        boolean wanted =
+            table.key().isEmpty()
+                ? hiddenKey || (!column.hidden() && table.partitioned())
+                : table.key().contains(i);
+        if (wanted) {
+          found.put(
+              column.hidden() ? "" : column.name(),
+              new BoundExpression.Column(
+                  at, column.type(), column.modifier(), 0, first + i, item, CTID));
+        }
+      }
+      return found;
+    }
+  }
+
   /// Returns the value of a system column.
   ///
-  /// @param stored the row's stored value; null if it is not available
+  /// @param row null if the stored value is not available
   BoundExpression read(
-      String name, BoundExpression tableOid, @Nullable BoundExpression stored, Position at) {
-    Function reader = VERSIONS.get(name);
-    if (reader == null) {
+      String name, BoundExpression tableOid, @Nullable StoredRow row, Position at) {
+    if (REFUSED.contains(name)) {
       throw SqlError.unsupported("system column \"%s\"".formatted(name), at)
           .withHint("Identify a row by its primary key, and its version by xmin.");
     }
-    if (stored == null) {
+    if (row == null) {
       missed = true;
       throw SqlError.unsupported("system column \"%s\" in this position".formatted(name), at);
     }
-    return new BoundExpression.Call(at, reader, Types.XID, -1, List.of(tableOid, stored), false);
+    Function reader = VERSIONS.get(name);
+    return reader == null
+        ? RowIdentifiers.of(tableOid, row.value(at), row.keyColumns(at))
+        : new BoundExpression.Call(
+            at, reader, Types.XID, -1, List.of(tableOid, row.value(at)), false);
   }
 }

@@ -72,7 +72,7 @@ record TargetRelation(
       scope.addComputed(name, schema, named.outputs(), columns, rows.columns().size());
     }
     if (columns == null && rows.columns().size() > table.columns().size()) {
-      scope.storedValuesAt(table.columns().size());
+      scope.storedValuesOf(table);
     }
     scope.typeRows(named.row());
     scope.reportReads(catalog.columnUse(named, 0, Command.SELECT));

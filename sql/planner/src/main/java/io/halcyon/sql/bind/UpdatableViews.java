@@ -200,7 +200,7 @@ public final class UpdatableViews {
     Scope scope = new Scope(null);
     if (computed == null) {
       scope.addTable(name, schema, columns, base.id());
-      scope.storedValuesAt(columns.size());
+      scope.storedValuesOf(base);
     } else {
       // The width does not matter, because no other item follows in this scope.
       scope.addComputed(name, schema, columns, computed, 0);

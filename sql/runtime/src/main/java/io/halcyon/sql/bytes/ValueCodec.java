@@ -24,6 +24,7 @@ import io.halcyon.sql.value.Range;
 import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.Tid;
 import io.halcyon.sql.value.TimeWithZone;
 import io.halcyon.sql.value.TsQuery;
 import io.halcyon.sql.value.TsVector;
@@ -106,6 +107,11 @@ public final class ValueCodec {
         : writesOwnPart(type);
   }
 
+  /// Like {@link #writes}, for values that stay in the router: spill files and temporary tables.
+  public static boolean writesLocally(SqlType type) {
+    return writes(type) || type.equals(Types.TID) || type.elementOid() == Types.TID.oid();
+  }
+
   private static boolean writesOwnPart(SqlType type) {
     if (type.isContainer()) {
       return type.fields().stream().allMatch(field -> field.number() > 0);
@@ -136,6 +142,7 @@ public final class ValueCodec {
         out.signed(micros);
         out.signed(zone);
       }
+      case Tid tid -> out.bytes(tid.number().toByteArray());
       case Cube cube -> out.bytes(cube.toBytes());
       case ParsedQuery query -> out.utf8(query.toString());
       case Json json -> out.utf8(JsonText.write(json));
@@ -266,6 +273,7 @@ public final class ValueCodec {
       case "vector" -> DenseVector.read(ByteBuffer.wrap(in.rest()));
       case "interval" -> new Interval((int) in.signed(), (int) in.signed(), in.signed());
       case "timetz" -> new TimeWithZone(in.signed(), (int) in.signed());
+      case "tid" -> new Tid(new BigInteger(in.rest()));
       case "cube" -> Cube.read(ByteBuffer.wrap(in.rest()));
       case "lquery", "ltxtquery", "query_int" -> QueryText.read(type, in.utf8());
       case "jsonb", "hstore" -> JsonText.readStored(in.utf8());

@@ -211,4 +211,9 @@ public record ColumnDescriptor(
         null,
         null);
   }
+
+  /// Returns its name; empty if it is hidden.
+  public String visibleName() {
+    return hidden ? "" : name;
+  }
 }

@@ -182,6 +182,15 @@ public record TableDescriptor(
     return primary().constraint();
   }
 
+  /// Returns the columns of the primary index in the order in which a `ctid` has them. It is that
+  /// of their names, on which a table and its partitions agree.
+  public List<ColumnDescriptor> identifyingColumns() {
+    List<ColumnDescriptor> key = new ArrayList<>();
+    primary().parts().forEach(part -> key.add(columnById(part.column())));
+    key.sort(Comparator.comparing(ColumnDescriptor::visibleName));
+    return key;
+  }
+
   /// Returns the index that is its replica identity; null if there is none.
   public @Nullable IndexDescriptor identityIndex() {
     return switch (replication.identity()) {

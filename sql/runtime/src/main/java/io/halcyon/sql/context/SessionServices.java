@@ -111,6 +111,11 @@ public interface SessionServices {
     throw SqlError.unsupported("a system column outside of a session");
   }
 
+  /// Returns the hash by which a `ctid` tells a row from others that have had its key.
+  default long rowDigest(long table, Bytes stored) {
+    throw SqlError.unsupported("a system column outside of a session");
+  }
+
   /// Allocates the next values of a sequence, at least one.
   default long[] nextValues(long sequence, int count) {
     throw SqlError.unsupported("a sequence outside of a session");

@@ -1,5 +1,7 @@
 package io.halcyon.sql.encoding;
 
+import com.dynatrace.hash4j.hashing.HashStream64;
+import com.dynatrace.hash4j.hashing.Hashing;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -69,6 +71,23 @@ public final class RowVersions {
 
   public static long xmax(Bytes stored) {
     return field(stored, FIELD + 1, 0);
+  }
+
+  /// Returns the stored value that `RETURNING` sees if it needs the row's columns too.
+  ///
+  /// @param written the result of {@link #written}
+  public static Bytes withColumns(Bytes written, byte[] stored) {
+    return new Bytes(xmax(written) == 0 ? stored : RowPatch.merged(stored, written.array()));
+  }
+
+  /// Returns a hash of a row's storage id, columns and version. The version alone would not tell
+  /// apart the rows to which one transaction gives the same key in turn.
+  public static long digest(Bytes stored, TableDescriptor table) {
+    HashStream64 hash = Hashing.xxh3_64().hashStream().putInt(table.storage());
+    for (StoredFields field = new StoredFields(stored.array()); field.id() <= FIELD; field.next()) {
+      hash.putLong(field.id()).putInt(field.kind()).putByteArray(field.payload().rest());
+    }
+    return hash.getAsLong();
   }
 
   private static long field(Bytes stored, int id, long absent) {

@@ -21,7 +21,7 @@ public record TotalityAnalyzer(UnaryOperator<BoundExpression> folding) {
       Pattern.compile(
           "lower|upper|jsonb?_(object_field|array_element)(_text)?|jsonb_(contains|contained|exists.*)"
               + "|array(contains|contained|overlap)|similarity_op|ts_match_(vq|qv)"
-              + "|ltree_r?isparent|nlevel|cube_(contains|contained|overlap)"
+              + "|row_ctid|tid_keys?|ltree_r?isparent|nlevel|cube_(contains|contained|overlap)"
               + "|(multi)?range_(over.*|contain.*|adjacent.*|before.*|after.*)|elem_contained_by_.*");
 
   private static final Set<String> LIKE = Set.of("textlike", "texticlike");

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// length | value`. Stateless.
 public final class StateCodec {
   private static final int STATE_VALUES_MAX = 64;
-  private static final Set<String> NOT_WRITTEN = Set.of("json", "jsonb", "jsonpath", "record");
+  private static final Set<String> NOT_WRITTEN =
+      Set.of("json", "jsonb", "jsonpath", "record", "tid");
 
   private StateCodec() {}
 

@@ -51,6 +51,7 @@ final class ComparisonFunctions {
           Map.entry("bytea", Types.BYTEA),
           Map.entry("network_", Types.INET),
           Map.entry("pg_lsn_", Types.LSN),
+          Map.entry("tid", Types.TID),
           Map.entry("macaddr_", Types.MACADDR),
           Map.entry("macaddr8_", Types.MACADDR8),
           Map.entry("uuid_", Types.UUID),

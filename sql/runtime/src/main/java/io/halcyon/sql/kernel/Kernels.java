@@ -48,6 +48,7 @@ public final class Kernels {
     JsonbFunctions.define(TABLE);
     JsonBuildFunctions.define(TABLE);
     PartFunctions.define(TABLE);
+    TidFunctions.define(TABLE);
     RowFunctions.define(TABLE);
     JsonRecordFunctions.define(TABLE);
     BytesFunctions.define(TABLE);

@@ -46,7 +46,7 @@ public final class OperatorMemory implements AutoCloseable {
 
   /// Returns whether rows of these column types can spill.
   public boolean canSpill(List<SqlType> types) {
-    return budget.hasDisk() && types.stream().allMatch(ValueCodec::writes);
+    return budget.hasDisk() && types.stream().allMatch(ValueCodec::writesLocally);
   }
 
   /// Tries to reserve memory for rows, and returns whether it succeeded.

@@ -13,6 +13,7 @@ import io.halcyon.sql.value.Range;
 import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.Tid;
 import io.halcyon.sql.value.TsQuery;
 import io.halcyon.sql.value.TsVector;
 import io.halcyon.sql.value.Vector;
@@ -47,6 +48,7 @@ public final class SizeEstimator {
       case null -> 0;
       case String text -> OBJECT_BYTES + text.length();
       case Bytes(byte[] array) -> OBJECT_BYTES + array.length;
+      case Tid tid -> 2L * OBJECT_BYTES + tid.number().bitLength() / Byte.SIZE;
       case DenseVector vector -> OBJECT_BYTES + (long) Float.BYTES * vector.dimensions();
       case BitString(String digits) -> OBJECT_BYTES + digits.length();
       case Cube cube -> 2 * (OBJECT_BYTES + (long) Double.BYTES * cube.dimensions());

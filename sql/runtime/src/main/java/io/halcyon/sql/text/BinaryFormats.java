@@ -30,6 +30,7 @@ import io.halcyon.sql.value.Point;
 import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.Tid;
 import io.halcyon.sql.value.TimeWithZone;
 import io.halcyon.sql.value.TsQuery;
 import io.halcyon.sql.value.TsVector;
@@ -66,6 +67,9 @@ public final class BinaryFormats {
               ? ByteBuffer.allocate(2).putShort(number.shortValue()).array()
               : ByteBuffer.allocate(4).putInt(number).array();
       case Long number -> ofLong(type, number);
+      case Tid _ ->
+          throw SqlError.unsupported("type tid in binary format")
+              .withHint("A ctid does not fit its six bytes. Cast it to text.");
       case Lsn(long position) -> ofLong(Types.INT8, position);
       case Double place when type.kind() == SqlType.Kind.ENUM ->
           write(type, type.labels().text(place), encoding);

@@ -39,6 +39,7 @@ import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SearchText;
 import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.Tid;
 import io.halcyon.sql.value.TimeWithZone;
 import io.halcyon.sql.value.TsQuery;
 import java.util.UUID;
@@ -116,6 +117,7 @@ public final class TextFormats {
       case "cube" -> CubeText.read(text);
       case "jsonb" -> JsonText.read(text);
       case "jsonpath" -> JsonPath.parse(text);
+      case "tid" -> Tid.parse(text);
       case "pg_lsn" -> Lsn.parse(text);
       default -> readTime(type, modifier, text, session);
     };

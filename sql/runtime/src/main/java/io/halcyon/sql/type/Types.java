@@ -52,6 +52,7 @@ public final class Types {
   public static final SqlType OID = named("oid");
   public static final SqlType LSN = named("pg_lsn");
 
+  public static final SqlType TID = named("tid");
   public static final SqlType XID = named("xid");
   public static final SqlType JSON = named("json");
   public static final SqlType JSONB = named("jsonb");

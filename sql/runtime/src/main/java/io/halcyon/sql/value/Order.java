@@ -73,6 +73,7 @@ public final class Order {
       case "macaddr", "macaddr8" -> (left, right) -> ((Bytes) left).compareTo((Bytes) right);
       case "bit", "varbit" -> (left, right) -> ((BitString) left).compareTo((BitString) right);
       case "pg_lsn" -> (left, right) -> ((Lsn) left).compareTo((Lsn) right);
+      case "tid" -> (left, right) -> ((Tid) left).compareTo((Tid) right);
       case "uuid" -> (left, right) -> uuids((UUID) left, (UUID) right);
       case "jsonb", "hstore" -> (left, right) -> ((Json) left).compareTo((Json) right);
       case "cube" -> (left, right) -> ((Cube) left).compareTo((Cube) right);

@@ -58,7 +58,7 @@ class FunctionsDocumentTest {
           "bool|(bp|var)?char|name|text|oid|int[248]|float[48]|numeric|(var)?bit|cidr|date|interval"
               + "|time(stamp)?(tz)?|regclass|vector|array_to_vector|vector_(cmp|to_.*|l2_.*)"
               + "|int[48](inc|dec)|.*(larger|smaller|_statefunc)|numeric_.*|d(exp|log10?|round|trunc)"
-              + "|money|macaddr8?|xml|(cash|macaddr8?)_cmp"
+              + "|money|macaddr8?|xml|(cash|macaddr8?)_cmp|bttidcmp"
               + "|textlen|in_range|(not)?like|like_escape|similar(_to)?_escape|_pg_.*");
 
   /// Functions behind operators that users also call by name.
@@ -85,6 +85,7 @@ class FunctionsDocumentTest {
         section(
             "Comparisons",
             ComparisonFunctions::define,
+            TidFunctions::define,
             BooleanFunctions::define,
             InRangeFunctions::define),
         section(

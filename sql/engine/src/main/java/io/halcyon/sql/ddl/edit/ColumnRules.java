@@ -55,7 +55,7 @@ public final class ColumnRules {
             || type.kind() == SqlType.Kind.ENUM
             || type.isRanges()
             || type.isComposite();
-    if (!plain || !ValueCodec.writes(type)) {
+    if (!plain || !ValueCodec.writesLocally(type)) {
       throw SqlError.unsupported("a column of type " + type, at);
     }
     var _ = countMembers(type, 0, 0);

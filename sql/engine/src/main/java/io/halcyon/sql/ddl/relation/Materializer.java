@@ -12,12 +12,14 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.Materialized;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.ddl.dependency.SessionLifetimes;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ColumnRules;
 import io.halcyon.sql.ddl.edit.DdlErrors;
@@ -97,6 +99,10 @@ public final class Materializer {
     transaction.edit().put(table);
     DdlPrivilegeChecker.checkAndAssignOwners(session, create, before, transaction.edit());
     CatalogVersionGate.require(editor.storage(), before, transaction.snapshot());
+    SessionLifetimes.validate(
+        DescriptorDiff.between(before, transaction.snapshot()),
+        transaction.snapshot(),
+        editor.storage().clusterVersion());
     transaction.catalogChanged();
     Audit.changed(SecurityContext.of(session).describe(), tag, before, transaction.snapshot());
     if (!create.withData()) {

@@ -6,6 +6,7 @@ import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.RowChecks;
+import io.halcyon.sql.bound.RowIdentifiers;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -402,9 +403,14 @@ final class DmlRunner {
     if (!dml.returning().given() || rows.size() == 0) {
       return;
     }
+    Batch input =
+        dml instanceof BoundDml.Delete
+                || !Lists.any(dml.returning().expressions(), RowIdentifiers::mayOccurIn)
+            ? rows
+            : transaction.tableModifier().withStoredValues(layout(dml).table(), rows);
     List<Vector> columns = new ArrayList<>();
     for (BoundExpression expression : dml.returning().expressions()) {
-      columns.add(compiled(expression, rows.columns().size()).evaluate(rows, context));
+      columns.add(compiled(expression, rows.columns().size()).evaluate(input, context));
     }
     returningSink.accept(new Batch(rows.size(), columns));
   }

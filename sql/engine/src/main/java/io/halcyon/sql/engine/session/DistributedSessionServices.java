@@ -647,6 +647,13 @@ public final class DistributedSessionServices extends CatalogServices
   }
 
   @Override
+  public long rowDigest(long table, Bytes stored) {
+    requireClusterVersion(CatalogVersionGate.ROW_VERSIONS);
+    return RowVersions.digest(
+        stored, Objects.requireNonNull(lastCatalogView()).snapshot().table((int) table));
+  }
+
+  @Override
   public long lastValue() {
     return sequences.last(view().snapshot(), privilegeChecker);
   }

@@ -241,6 +241,7 @@ final class PgRelations {
     systemColumn(rows, table, "tableoid", Types.OID, -6);
     systemColumn(rows, table, "xmax", Types.XID, -4);
     systemColumn(rows, table, "xmin", Types.XID, -2);
+    systemColumn(rows, table, "ctid", Types.TID, -1);
     BitSet shown = new BitSet();
     for (ColumnDescriptor column : DdlDeparser.visibleColumns(table)) {
       column(rows, table, column);

@@ -39,6 +39,7 @@ import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -332,6 +333,26 @@ public final class TableModifier {
             PhysicalType.OBJECT,
             RowVersions.written(writes.rowVersion(), conflicted),
             rows.size()));
+    return new Batch(rows.size(), columns);
+  }
+
+  /// Completes the column that {@link #withVersions} has added, so that `ctid` can be read from it.
+  public Batch withStoredValues(TableDescriptor table, Batch rows) {
+    int width = table.columns().size();
+    List<byte[]> keys = new ArrayList<>();
+    for (byte[] key : keys(table, IndexDescriptor.PRIMARY, TableWriter.narrowed(table, rows))) {
+      keys.add(Objects.requireNonNull(key));
+    }
+    List<byte @Nullable []> stored = writes.written(keys);
+    VectorBuilder values = new VectorBuilder(PhysicalType.OBJECT, rows.size());
+    for (int row = 0; row < rows.size(); row++) {
+      Bytes version = (Bytes) Objects.requireNonNull(rows.columns().get(width).get(row));
+      byte[] value = stored.get(row);
+      // A trigger of a later row may have deleted this one.
+      values.add(value == null ? version : RowVersions.withColumns(version, value));
+    }
+    List<Vector> columns = new ArrayList<>(rows.columns());
+    columns.set(width, values.build());
     return new Batch(rows.size(), columns);
   }
 

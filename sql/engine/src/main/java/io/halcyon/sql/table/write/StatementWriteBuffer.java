@@ -197,6 +197,11 @@ public final class StatementWriteBuffer implements EntryWrites {
     return withBuffered(keys, EntrySource.read(transaction, keys, lock));
   }
 
+  /// Returns the values of keys that the statement has written.
+  public List<byte @Nullable []> written(List<byte[]> keys) {
+    return withBuffered(keys, transaction.peek(keys));
+  }
+
   @Override
   public List<byte @Nullable []> claim(TableDescriptor table, List<byte[]> keys) {
     if (!mayLockEntryBeforeRow(table, keys)) {

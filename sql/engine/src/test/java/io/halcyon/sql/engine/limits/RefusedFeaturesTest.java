@@ -46,9 +46,8 @@ class RefusedFeaturesTest {
           select '(1,2),(3,4)'::box | box
           select lseg(point(1, 2), point(3, 4)) | lseg
           create domain d as circle | circle
-          select ctid from t | ctid
-          delete from t a using t b where a.ctid < b.ctid | ctid
-          insert into t values (1) returning ctid | ctid
+          select cmin from t | cmin
+          select ctid from pg_class | ctid
           select xmin from pg_class | xmin
           create aggregate a(int order by int) (sfunc = int4pl, stype = int) | ordered-set
           create aggregate a(int) (sfunc = int4pl, stype = internal) | internal
@@ -74,6 +73,20 @@ class RefusedFeaturesTest {
     storage.level = 13;
     assertThat(sql.ask(statement).lines().getFirst()).startsWith("! 55000");
     storage.level = 14;
+    assertThat(sql.ask(statement).error()).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "create view v as select ctid::text as place from t",
+        "create materialized view v as select ctid::text as place from t",
+        "create trigger w before update on t for each row execute function suppress_redundant_updates_trigger()"
+      })
+  void needsClusterVersion18(String statement) {
+    storage.level = 17;
+    assertThat(sql.ask(statement).lines().getFirst()).startsWith("! 55000");
+    storage.level = 18;
     assertThat(sql.ask(statement).error()).isNull();
   }
 }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.plan.explain;
 
 import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.RowIdentifiers;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
@@ -129,6 +130,9 @@ final class ExpressionText {
 
   private static String call(BoundExpression.Call call, IntFunction<String> over) {
     List<BoundExpression> arguments = call.arguments();
+    if (RowIdentifiers.is(call)) {
+      return call.function().name();
+    }
     Operator operator = operator(call.function());
     if (operator != null && operator.left() != null && arguments.size() == 2) {
       return "(%s %s %s)"

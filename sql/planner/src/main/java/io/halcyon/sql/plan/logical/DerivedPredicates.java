@@ -1,13 +1,16 @@
 package io.halcyon.sql.plan.logical;
 
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.Ancestry;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Call;
 import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.bound.RowIdentifiers;
 import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.SqlType;
@@ -30,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// | `t LIKE 'ab%c'` | `t >= 'ab'`, `t < 'ac'` |
 /// | `path @> 'a.b'` | `path IN ('', 'a', 'a.b')` |
 /// | `path ~ 'a.b.*'` | `path <@ 'a.b'` |
+/// | `ctid = x` | the primary key equals the one in `x` |
 /// | `(a, b) > (1, 2)` | `a >= 1` |
 /// | `a = 1 AND b = 2 OR a = 3 AND b = 4` | `a IN (1, 3)`, `b IN (2, 4)` |
 /// | `a > 1 OR a = 1 AND b > 2` | `a >= 1` |
@@ -44,6 +48,14 @@ public record DerivedPredicates(PlanningContext context, RelationDescriptor tabl
     List<BoundExpression> all = new ArrayList<>();
     for (BoundExpression known : conditions) {
       ofPaths(known, conditions, all);
+      if (RowIdentifiers.isLookup(known) && !(table.partitioned() && table.key().isEmpty())) {
+        all.addAll(
+            RowIdentifiers.keyPredicates(
+                known,
+                Lists.map(
+                    context.profile(table).table().identifyingColumns(),
+                    ColumnDescriptor::visibleName)));
+      }
       switch (known) {
         case Call call when call.arguments().size() == 2 -> ofCall(call, all);
         case BoundExpression.RowComparison rows -> ofRows(rows, all);

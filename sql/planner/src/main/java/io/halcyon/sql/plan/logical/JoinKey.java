@@ -4,6 +4,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Call;
 import io.halcyon.sql.bound.BoundExpression.QuantifiedArray;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.RowIdentifiers;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.type.SqlType;
@@ -61,6 +62,11 @@ public record JoinKey(
         && !left.type().isArray()
         && Types.arrayOf(left.type()) != null
         && Comparisons.columnIndex(right) >= 0;
+  }
+
+  /// Returns whether the right operand is a `ctid`, which can be restricted in the same way.
+  public boolean identifiesRightRows() {
+    return RowIdentifiers.is(right);
   }
 
   /// Returns the type of that array.

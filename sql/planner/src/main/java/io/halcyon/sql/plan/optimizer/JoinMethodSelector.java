@@ -92,7 +92,10 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
     List<JoinKey> keys =
         Lists.filter(
             condition.keys(),
-            key -> key.canRestrict() && right.estimate().column(key.right()).origin() != null);
+            key ->
+                key.canRestrict()
+                    ? right.estimate().column(key.right()).origin() != null
+                    : key.identifiesRightRows());
     List<List<JoinKey>> choices = new ArrayList<>(Lists.map(keys, List::of));
     if (keys.size() > 1) {
       choices.addFirst(keys);
