@@ -63,6 +63,7 @@ public final class AnswerCorpus {
           "domain",
           "temporary",
           "temporary-views",
+          "temporary-functions",
           "row-identifiers",
           "redundant-updates",
           "extension-users",

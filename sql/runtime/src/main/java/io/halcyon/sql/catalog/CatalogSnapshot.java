@@ -357,11 +357,11 @@ public final class CatalogSnapshot {
         : roles().stream().map(role -> grantee(role, object)).toList();
   }
 
-  /// Returns the temporary schema if a relation is in it; else null.
+  /// Returns the temporary schema if a relation or function is in it; else null.
   public @Nullable SchemaDescriptor temporarySchemaOf(int object) {
     return find(SchemaDescriptor.TEMPORARY.id()) instanceof SchemaDescriptor schema
-            && find(object) instanceof Relation relation
-            && relation.schema() == schema.id()
+            && object != schema.id()
+            && SchemaDescriptor.isTemporary(find(object))
         ? schema
         : null;
   }

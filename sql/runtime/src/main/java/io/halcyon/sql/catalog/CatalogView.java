@@ -228,7 +228,8 @@ public final class CatalogView implements Catalog {
             SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for schema " + wanted);
       }
       if (wanted.equals(SchemaDescriptor.TEMPORARY.name())) {
-        throw SqlError.unsupported("a temporary object other than a table, view or sequence");
+        throw SqlError.unsupported(
+            "a temporary object other than a table, view, sequence or function");
       }
       if (schema == null) {
         throw new SqlError(
@@ -445,7 +446,8 @@ public final class CatalogView implements Catalog {
       SchemaDescriptor schema = snapshot.schema(schemaName);
       boolean hidden =
           sealed && !found.isEmpty() && schemaName.equals(SchemaDescriptor.PUBLIC_NAME);
-      if (schema != null && !hidden) {
+      // A temporary function must not take the calls of code that runs with other privileges.
+      if (schema != null && !hidden && (name.size() > 1 || !SchemaDescriptor.isTemporary(schema))) {
         found.addAll(snapshot.routines().named(schema.id(), name.getLast()));
       }
     }

@@ -81,6 +81,8 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
       found.add(function);
       found.addAll(catalog.routines().calledBy(function));
     }
+    // A temporary function only shares the name of a callee: no other session could call it.
+    found.removeIf(each -> SchemaDescriptor.isTemporary(each) && !functions.contains(each));
     return List.copyOf(found);
   }
 

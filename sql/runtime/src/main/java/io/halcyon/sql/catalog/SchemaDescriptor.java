@@ -80,6 +80,7 @@ public record SchemaDescriptor(
     return switch (object) {
       case SchemaDescriptor schema -> schema.id() == TEMPORARY.id();
       case Relation relation -> relation.schema() == TEMPORARY.id();
+      case FunctionDescriptor function -> function.schema() == TEMPORARY.id();
       case null, default -> false;
     };
   }

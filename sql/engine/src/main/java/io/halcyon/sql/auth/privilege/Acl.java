@@ -222,9 +222,12 @@ public final class Acl {
       changed.addAll(holding(role.withEntries(object, entries), plain));
     }
     SchemaDescriptor temporary = catalog.temporarySchemaOf(object);
-    List<Descriptor> written =
-        temporary == null ? changed : List.of(temporary.withGrants(object, grants(changed)));
-    return Lists.filter(written, each -> !each.equals(catalog.find(each.id())));
+    if (temporary != null) {
+      List<Grant> grants = grants(Lists.filter(changed, RoleDescriptor.class::isInstance));
+      changed.removeIf(RoleDescriptor.class::isInstance);
+      changed.add(temporary.withGrants(object, grants));
+    }
+    return Lists.filter(changed, each -> !each.equals(catalog.find(each.id())));
   }
 
   private List<Grant> grants(List<Descriptor> roles) {

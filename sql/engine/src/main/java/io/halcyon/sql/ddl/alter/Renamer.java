@@ -258,6 +258,7 @@ public final class Renamer {
     }
     requirePermanent(place.id());
     if (FunctionEditor.edits(move.object().kind())) {
+      requirePermanent(new FunctionEditor(editor).find(move.object()).schema());
       return new FunctionEditor(editor).move(move.object(), place, null);
     }
     if (CustomObjectEditor.edits(move.object().kind())) {

@@ -9,7 +9,7 @@ import io.halcyon.sql.error.SqlState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the schema of a new table, view or sequence.
+/// Chooses the schema of a new table, view, sequence or function, which may be temporary.
 public record RelationSchemas(CatalogEditor editor) {
 
   /// Returns the schema for a new table, view or sequence, whose name must be unused.
@@ -44,6 +44,23 @@ public record RelationSchemas(CatalogEditor editor) {
           .put(SchemaDescriptor.TEMPORARY.in(editor.snapshot().database().id()));
     }
     return SchemaDescriptor.TEMPORARY;
+  }
+
+  /// Returns the schema for a new function, procedure or aggregate.
+  public SchemaDescriptor schemaForRoutine(QualifiedName name) {
+    return schemaFor(
+        name,
+        name.parts().size() == 1 && pathBeginsTemporary()
+            ? Persistence.TEMPORARY
+            : Persistence.PERMANENT);
+  }
+
+  private boolean pathBeginsTemporary() {
+    String temporary = SchemaDescriptor.TEMPORARY.name();
+    return editor.session().searchPath().stream()
+        .filter(each -> each.equals(temporary) || editor.view().hasSchema(each))
+        .limit(1)
+        .anyMatch(temporary::equals);
   }
 
   private @Nullable SchemaDescriptor schemaIfNameUnused(

@@ -14,6 +14,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.OptionText;
+import io.halcyon.sql.ddl.edit.RelationSchemas;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Casts;
@@ -219,7 +220,7 @@ public final class CreateAggregateExecutor {
   }
 
   private void put(List<Parameter> parameters, SqlType result, AggregateDefinition definition) {
-    int schemaId = editor.view().schemaForNew(create.name().parts()).id();
+    int schemaId = new RelationSchemas(editor).schemaForRoutine(create.name()).id();
     String name = create.name().last();
     FunctionDescriptor old =
         editor.snapshot().routines().find(schemaId, name, Lists.map(parameters, Parameter::type));

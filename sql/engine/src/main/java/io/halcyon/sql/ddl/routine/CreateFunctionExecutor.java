@@ -27,6 +27,7 @@ import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.ddl.edit.RelationSchemas;
 import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -52,7 +53,7 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
   private record Result(int type, int rowsOf) {}
 
   public String run() {
-    SchemaDescriptor place = editor.view().schemaForNew(create.name().parts());
+    SchemaDescriptor place = new RelationSchemas(editor).schemaForRoutine(create.name());
     String name = create.name().last();
     List<Parameter> parameters = parameters();
     List<Integer> types =

@@ -4,9 +4,11 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.TableStatement.OnCommit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDependencies;
@@ -26,9 +28,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The temporary tables, views and sequences of one session. Only that session sees them, and
-/// neither they nor their rows are stored, so they disappear however the session ends. Owned by the
-/// session's thread.
+/// The temporary tables, views, sequences and functions of one session. Only that session sees
+/// them, and neither they nor their rows are stored, so they disappear however the session ends.
+/// Owned by the session's thread.
 public final class TemporaryTables implements DdlTransaction.Temporary {
   private final TemporaryRows rows;
   private final Map<Integer, OnCommit> atCommit = new HashMap<>();
@@ -70,26 +72,39 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
     if (made == null || committed != overlayBase) {
       CatalogSnapshot catalog = committed.snapshot();
       List<Descriptor> left = known.stream().filter(object -> typesExist(object, catalog)).toList();
-      made = committed.updatedTo(withoutBrokenViews(catalog.with(left, List.of())));
+      made = committed.updatedTo(withoutBrokenUsers(catalog.with(left, List.of())));
       overlayBase = committed;
       overlay = made;
     }
     return made;
   }
 
-  private CatalogSnapshot withoutBrokenViews(CatalogSnapshot catalog) {
+  private CatalogSnapshot withoutBrokenUsers(CatalogSnapshot catalog) {
     List<Integer> broken = new ArrayList<>();
     views.forEach((id, needed) -> {
       if (catalog.find(id) != null && !needed.areMetBy(catalog)) {
         broken.add(id);
       }
     });
-    return broken.isEmpty() ? catalog : withoutBrokenViews(catalog.with(List.of(), broken));
+    for (Descriptor object : known) {
+      if (catalog.find(object.id()) instanceof FunctionDescriptor aggregate
+          && Lists.any(
+              aggregate.supportFunctions(),
+              id -> id >= CatalogSnapshot.FIRST_USER_ID && catalog.find(id) == null)) {
+        broken.add(aggregate.id());
+      }
+    }
+    return broken.isEmpty() ? catalog : withoutBrokenUsers(catalog.with(List.of(), broken));
   }
 
   private static boolean typesExist(Descriptor object, CatalogSnapshot catalog) {
     if (object instanceof ViewDescriptor view) {
       return view.types().stream().allMatch(type -> catalog.findType(type) != null);
+    }
+    if (object instanceof FunctionDescriptor function) {
+      return Dependencies.types(function)
+              .allMatch(type -> type == 0 || catalog.findType(type) != null)
+          && function.relations().stream().allMatch(id -> catalog.find(id) != null);
     }
     return !(object instanceof TableDescriptor table)
         || table.columns().stream()
