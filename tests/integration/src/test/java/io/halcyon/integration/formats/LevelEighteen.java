@@ -23,6 +23,11 @@ final class LevelEighteen {
           REVOKE USAGE ON TYPE hue FROM PUBLIC; GRANT USAGE ON TYPE hue TO painter
           """,
           "CREATE TABLE probes AS SELECT 7 AS n; GRANT SELECT ON probes TO pg_monitor",
+          "CREATE TABLE queue AS SELECT 1 AS n; CREATE VIEW places AS SELECT ctid AS place FROM queue",
+          """
+          CREATE TABLE quiet AS SELECT 1 AS n;
+          CREATE TRIGGER same BEFORE UPDATE ON quiet FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger()
+          """,
           "ALTER DEFAULT PRIVILEGES REVOKE USAGE ON TYPES FROM PUBLIC");
 
   private static final List<String> USES =
@@ -62,6 +67,8 @@ final class LevelEighteen {
             "chief halcyon t",
             "painter chief f",
             "has gaps");
+    assertThat(sql.query("SELECT n FROM queue, places WHERE queue.ctid = place")).hasSize(1);
+    assertThat(sql.query("UPDATE quiet SET n = 1 RETURNING n")).isEmpty();
     sql.update("SET LOCAL ROLE chief; GRANT crew TO reporter");
     assertThatThrownBy(() -> sql.update("SET LOCAL ROLE painter; GRANT crew TO resetter"))
         .hasMessageContaining("must have admin option");
