@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -117,13 +118,8 @@ public final class OutOfLineValues {
         field.next()) {
       ByteSource bytes = field.payload();
       if (field.kind() == RowCodec.BYTES && bytes.remaining() >= least) {
-        int length = (int) bytes.unsigned();
-        int column = (int) field.id();
-        Pointer pointer = new Pointer(column, length, name(key, column, bytes.copy()));
-        outOfLine.put(pointer, bytes);
-        out.unsigned((field.id() - last) << 3 | RowCodec.OUT_OF_LINE);
-        out.unsigned(length);
-        out.bytes(pointer.name().array());
+        var _ = bytes.unsigned();
+        outOfLine.put(appendPointer(key, (int) field.id(), bytes, last, out), bytes);
         last = field.id();
       } else {
         last = field.copyTo(out, last);
@@ -133,6 +129,15 @@ public final class OutOfLineValues {
       throw tooBig(table, out.length(), StoredKey.VALUE_BYTES_MAX);
     }
     return new Split(out.toBytes(), outOfLine);
+  }
+
+  /// Writes the field that points to a column's value, after the field of column `last`.
+  static Pointer appendPointer(byte[] key, int column, ByteSource value, long last, ByteSink out) {
+    Pointer pointer = new Pointer(column, value.remaining(), name(key, column, value.copy()));
+    out.unsigned((column - last) << 3 | RowCodec.OUT_OF_LINE);
+    out.unsigned(pointer.length());
+    out.bytes(pointer.name().array());
+    return pointer;
   }
 
   /// Returns the size of the shortest payload that must be moved out of line.
@@ -177,12 +182,15 @@ public final class OutOfLineValues {
     List<Pointer> pointers = new ArrayList<>();
     for (StoredFields field = new StoredFields(row); field.id() != StoredFields.END; field.next()) {
       if (field.kind() == RowCodec.OUT_OF_LINE) {
-        ByteSource payload = field.payload();
-        pointers.add(
-            new Pointer((int) field.id(), (int) payload.unsigned(), new Bytes(payload.rest())));
+        pointers.add(pointer(field));
       }
     }
     return pointers;
+  }
+
+  static Pointer pointer(StoredFields field) {
+    ByteSource payload = field.payload();
+    return new Pointer((int) field.id(), (int) payload.unsigned(), new Bytes(payload.rest()));
   }
 
   /// Returns the pointers to the out-of-line values of the requested columns, by ordinal.
@@ -240,9 +248,13 @@ public final class OutOfLineValues {
         .outOfLine()
         .forEach((value, bytes) -> {
           if (!old.contains(value)) {
-            keys(value).forEach(chunk -> writes.writeDerived(chunk, nextChunk(bytes)));
+            writeChunks(value, bytes, writes::writeDerived);
           }
         });
+  }
+
+  void writeChunks(Pointer value, ByteSource bytes, BiConsumer<byte[], byte @Nullable []> writer) {
+    keys(value).forEach(chunk -> writer.accept(chunk, nextChunk(bytes)));
   }
 
   /// Deletes a row and its out-of-line values.
@@ -261,6 +273,12 @@ public final class OutOfLineValues {
   /// @throws SqlError 53200 if the value is too large for this server, XX001 if a chunk is missing
   public Object read(
       int ordinal, Pointer value, Function<List<byte[]>, List<byte @Nullable []>> reader) {
+    return ValueCodec.read(table.columns().get(ordinal).sqlType(), bytes(ordinal, value, reader));
+  }
+
+  /// Like {@link #read}, without decoding the value.
+  ByteSource bytes(
+      int ordinal, Pointer value, Function<List<byte[]>, List<byte @Nullable []>> reader) {
     ValueLimit.require(value.length());
     ByteBuffer bytes = ByteBuffer.allocate(value.length());
     List<byte[]> keys = keys(value);
@@ -276,6 +294,6 @@ public final class OutOfLineValues {
         bytes.put(chunk);
       }
     }
-    return ValueCodec.read(table.columns().get(ordinal).sqlType(), new ByteSource(bytes.array()));
+    return new ByteSource(bytes.array());
   }
 }

@@ -1,9 +1,7 @@
 package io.halcyon.sql.engine.maintenance;
 
-import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.bound.LockStrength;
-import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -18,6 +16,7 @@ import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.catalog.store.StorageIdAllocator.UnreferencedStorage;
 import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.encoding.DroppedFields;
+import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.storage.Storage;
@@ -32,13 +31,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /// The SQL part of one erasure: deletes the copies of deleted data that the store still considers
 /// live (docs/internals/erasure.md). Owned by one thread; calls block.
 public final class SqlErasure {
   private static final int PAGE_ROWS = 200;
-  private static final long LOCK_MILLIS = 1_000;
 
   /// Retries an idempotent step that fails, or aborts the erasure.
   public interface Retry {
@@ -97,9 +94,10 @@ public final class SqlErasure {
   /// Deletes or replaces derived data in ordinary transactions, and records the dropped tables and
   /// indexes.
   public void deleteCopies(long requestedAt) {
-    for (Descriptor each : retry.call(catalogs::current).all()) {
+    CatalogSnapshot catalog = retry.call(catalogs::current);
+    for (Descriptor each : catalog.all()) {
       if (each instanceof TableDescriptor table && !table.partitioned()) {
-        stripDroppedColumns(table);
+        stripDroppedValues(new DroppedFields(table, catalog));
       }
     }
     change(transaction -> StatisticsStore.refuseSamplesBefore(transaction, requestedAt));
@@ -139,40 +137,15 @@ public final class SqlErasure {
         page -> change(transaction -> MovedRows.erase(transaction, page.keys())));
   }
 
-  private void stripDroppedColumns(TableDescriptor table) {
-    var fields = new DroppedFields(table);
-    if (!fields.possible()) {
-      return;
-    }
-    byte[] rows =
-        new KeyEncoder()
-            .tablePrefix(table.storage(), table.indexes().getFirst().number())
-            .toBytes();
-    forEachPage(
-        KeyRange.of(rows),
-        page -> {
-          List<byte[]> keys =
-              IntStream.range(0, page.keys().size())
-                  .filter(i ->
-                      fields.stripped(page.values().get(i)).length < page.values().get(i).length)
-                  .mapToObj(page.keys()::get)
-                  .toList();
-          if (!keys.isEmpty()) {
-            change(transaction -> strip(transaction, fields, keys));
-          }
-        });
-  }
-
-  private static void strip(
-      StorageTransaction transaction, DroppedFields fields, List<byte[]> keys) {
-    transaction.lockTimeout(() -> LOCK_MILLIS);
-    var rows = transaction.lock(keys, LockStrength.NO_KEY_UPDATE, LockWait.WAIT).values();
-    for (int i = 0; i < keys.size(); i++) {
-      byte[] row = rows.get(i);
-      if (row != null) {
-        transaction.putKeepingKeys(keys.get(i), fields.stripped(row));
-        fields.pieces(row).forEach(transaction::delete);
-      }
+  private void stripDroppedValues(DroppedFields fields) {
+    for (EntryLayout index : fields.affectedIndexes()) {
+      var remover = new DroppedValueRemover(fields, index);
+      forEachPage(
+          index.all(),
+          page ->
+              remover
+                  .batches(page)
+                  .forEach(keys -> change(transaction -> remover.strip(transaction, keys))));
     }
   }
 
@@ -183,8 +156,10 @@ public final class SqlErasure {
     if (stored == null) {
       return;
     }
-    Descriptor table = catalogs.current().find(id);
-    if (table instanceof TableDescriptor existing && !new DroppedFields(existing).possible()) {
+    CatalogSnapshot catalog = catalogs.current();
+    Descriptor table = catalog.find(id);
+    if (table instanceof TableDescriptor existing
+        && !new DroppedFields(existing, catalog).hasDroppedColumns()) {
       return;
     }
     storage.update(transaction -> {

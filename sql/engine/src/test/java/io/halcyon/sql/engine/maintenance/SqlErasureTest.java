@@ -1,13 +1,23 @@
 package io.halcyon.sql.engine.maintenance;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.JobStore;
+import io.halcyon.sql.encoding.DroppedFields;
+import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.SessionRunner;
+import io.halcyon.sql.engine.catalog.CatalogCache;
+import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// `ErasureIT` searches the disks for the other copies.
 class SqlErasureTest {
@@ -16,6 +26,157 @@ class SqlErasureTest {
 
   private SqlErasure erasure() {
     return engine.erasure(Supplier::get);
+  }
+
+  /// Erases, and returns the stored keys and values. Dropped storage is removed too.
+  private String erased() {
+    SqlErasure erasure = erasure();
+    erasure.deleteCopies(engine.now());
+    erasure.removeDropped(engine.now());
+    return stored();
+  }
+
+  private String stored() {
+    StringBuilder all = new StringBuilder();
+    sql.storage
+        .committed()
+        .forEach((key, value) ->
+            all.append(new String(key, ISO_8859_1)).append(new String(value, ISO_8859_1)));
+    return all.toString();
+  }
+
+  static Stream<String> tablesThatStoreAContact() {
+    return Stream.of(
+        "create table t as select @ as v",
+        "create table t as select array[[@, null], [@, row(null, null, null)::contact]] as v",
+        "create domain d as contact; create table t as select (@)::d as v",
+        "create domain d as contact[]; create table t as select array[@]::d as v",
+        """
+        create type inside as (n int, c contact[]); create type outside as (i inside, s text);
+        create table t as select array[row(row(1, array[@]), 'kept')::outside] as v\
+        """,
+        "create table u (c contact); create table t as select row(@)::u as v",
+        "create table t (v contact primary key, n int unique); insert into t values (@, 1)",
+        "create table t as select @ as v; create index on t (v)",
+        "create table t as select array[@] as v; create index on t using gin (v)",
+        "create table t as select @ as v; create index on t ((array[v]))",
+        "create table t as select 1 as n, @ as v; create index on t (n) include (v)",
+        """
+        create table t (k numeric primary key, n int, v contact, unique (n) include (v) deferrable);
+        insert into t values (1.50, 1, @), (2, null, @)\
+        """,
+        """
+        create table t (n int, v contact) partition by list (n);
+        create table p partition of t default; create index on t (n) include (v);
+        insert into t values (1, @)\
+        """,
+        """
+        create table u as select @ as v; create materialized view t as table u;
+        create index on t ((1)) include (v); delete from u\
+        """,
+        "create table t as select @ as v from generate_series(1, 500); analyze t",
+        "create table t as select 1 as n; alter table t add v contact default @",
+        "create table t (v contact default '(north,secret,7)'); insert into t default values",
+        """
+        create table t (v contact, w contact[] generated always as (array[v]) stored);
+        insert into t values (@)\
+        """,
+        // Out of line, with little, much or nothing left.
+        """
+        create table t (n int, v contact, s text);
+        insert into t values (1, row('a', repeat('secret', 300000), 1), ''),
+          (2, row(repeat('ab', 700000), 'secret', 2), repeat('cd', 700000)),
+          (3, row(null, repeat('secret', 300000), null), null),
+          (4, row(repeat('ef', 700000), null, 4), null)\
+        """);
+  }
+
+  @ParameterizedTest
+  @MethodSource("tablesThatStoreAContact")
+  void aDroppedAttributeIsErased(String tables) {
+    assertErased(
+        "create type contact as (town text, phone text, floor int)",
+        tables,
+        "alter type contact drop attribute phone");
+  }
+
+  @ParameterizedTest
+  @MethodSource("tablesThatStoreAContact")
+  void aDroppedColumnOfAStoredRowTypeIsErased(String tables) {
+    assertErased(
+        "create table contact (town text, phone text, floor int)",
+        tables,
+        "alter table contact drop column phone");
+  }
+
+  private void assertErased(String type, String tables, String drop) {
+    sql.run(type);
+    sql.run(tables.replace("@", "row('north', 'secret', 7)::contact"));
+    assertThat(stored().contains("secret")).isTrue();
+    sql.run(drop);
+    String rows = "select md5(t::text) from t order by 1";
+    List<String> before = sql.run(rows);
+
+    assertThat(erased().contains("secret")).isFalse();
+
+    assertThat(sql.run(rows)).isNotEmpty().isEqualTo(before);
+  }
+
+  @Test
+  void anIndexLosesADroppedAttributeThatAnUpdateHasRemovedFromTheRow() {
+    sql.run(
+        """
+        create type contact as (town text, phone text);
+        create table t (k int primary key, n int, other int, v contact);
+        create index on t (n) include (v);
+        insert into t values (1, 2, 3, row('north', 'secret'))\
+        """);
+    sql.run("alter type contact drop attribute phone");
+    sql.run("update t set other = 4 where n = 2 returning *");
+
+    assertThat(erased()).doesNotContain("secret");
+
+    assertThat(sql.run("set enable_seqscan = off; select k, v from t where n = 2"))
+        .containsExactly("1,(north)");
+  }
+
+  @Test
+  void anAttributeThatIsAddedDuringAnErasureKeepsItsValues() {
+    sql.run(
+        """
+        create type contact as (town text, phone text);
+        create table t as select row('north', 'secret')::contact as v\
+        """);
+    sql.run("alter type contact drop attribute phone");
+    CatalogSnapshot earlier = new CatalogCache(sql.storage).current();
+    TableDescriptor table =
+        earlier
+            .tablesUsing(
+                earlier.all().stream()
+                    .filter(each -> each.name().equals("contact"))
+                    .findFirst()
+                    .orElseThrow())
+            .getFirst();
+    var fields = new DroppedFields(table, earlier);
+    EntryLayout rows = fields.affectedIndexes().getFirst();
+    List<byte[]> keys =
+        List.copyOf(
+            sql.storage.committed().subMap(rows.all().start(), rows.all().toBefore()).keySet());
+    sql.run("alter type contact add attribute mail text");
+    sql.run("update t set v.mail = 'new'");
+
+    sql.storage.update(each -> new DroppedValueRemover(fields, rows).strip(each, keys));
+
+    assertThat(keys).hasSize(1);
+    assertThat(sql.run("table t")).containsExactly("(north,new)");
+  }
+
+  @Test
+  void anAttributeThatACascadeHasDroppedIsErased() {
+    assertErased(
+        "create domain number as text; create type contact as (town text, phone number, floor int)",
+        "create table t as select @ as v",
+        "drop domain number cascade");
   }
 
   @Test
