@@ -106,11 +106,9 @@ public final class Exporter {
         page = ask(request);
         if (page.getResolved() || page.getBlockingCount() > 0) {
           // A large commit may keep the page waiting for longer than the GC window.
-          long since = request.getSinceTimestamp();
           String place = request.getPlace().isEmpty() ? "" : " to " + request.getPlace();
-          protectedTimestamps.protectPagedRead(
-              since == 0 ? request.getAtTimestamp() : since,
-              () -> "a backup" + place + caller.attribution());
+          protectedTimestamps.protectBackup(
+              request, () -> "a backup" + place + caller.attribution());
         }
         unblock(request, page);
       } catch (HalcyonException e) {

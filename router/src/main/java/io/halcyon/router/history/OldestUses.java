@@ -16,10 +16,14 @@ final class OldestUses {
 
   void add(long untilPeriod, String reader, long time) {
     Map<String, Long> uses = byPeriod.computeIfAbsent(untilPeriod, _ -> new HashMap<>());
-    uses.merge(reader.substring(0, Math.min(reader.length(), NAME_CHARS_MAX)), time, Math::min);
+    uses.merge(shortened(reader), time, Math::min);
     if (uses.size() > READERS_MAX) {
       uses.remove(Collections.max(uses.entrySet(), Map.Entry.comparingByValue()).getKey());
     }
+  }
+
+  static String shortened(String reader) {
+    return reader.substring(0, Math.min(reader.length(), NAME_CHARS_MAX));
   }
 
   /// Returns each reader's oldest time that is still registered in `period`, and discards earlier

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /// and the request of its oldest long transaction.
 ///
 /// Every change of that state is sent to all processes. The timestamp is therefore lowered at once,
-/// but raised or released only at a renewal. It stays in place when the router stops, because
-/// backups and feeds resume on another router.
+/// but raised or released only at a renewal, or when a backup has finished. It stays in place when
+/// the router stops, because backups and feeds resume on another router.
 ///
 /// Thread-safe; runs on its own thread.
 public final class ProtectedTimestampUpdater implements AutoCloseable {
@@ -41,6 +41,7 @@ public final class ProtectedTimestampUpdater implements AutoCloseable {
   // Owned by the background thread.
   private long publishedNanos;
   private boolean failing;
+  private boolean backupFinished;
 
   /// @param requestTemplate identifies the router
   /// @param state supplies the router's cached cluster state
@@ -77,11 +78,13 @@ public final class ProtectedTimestampUpdater implements AutoCloseable {
   /// Reconciles against the cluster state, not against the last update sent: an update that seemed
   /// lost may take effect after a later one.
   void reconcile() {
+    ClusterState current = state.get();
+    backupFinished |= protectedTimestamps.releaseFinished(current.getHistory().getBackupsList());
     long request = protectedTimestamps.oldestRequest().orElse(0);
     // A record without a timestamp would be released.
     long wanted = protectedTimestamps.oldest().orElse(HlcTimestamp.packMillis(request));
     HistoryHold held =
-        state.get().getHoldsList().stream()
+        current.getHoldsList().stream()
             .filter(hold -> hold.getId() == requestTemplate.getId())
             .findAny()
             .orElse(HistoryHold.getDefaultInstance());
@@ -91,7 +94,8 @@ public final class ProtectedTimestampUpdater implements AutoCloseable {
     boolean lacking =
         isUnprotected(held.getTimestamp(), wanted)
             || isUnprotected(held.getRequestMillis(), request);
-    if (lacking || (held.getTimestamp() != 0 && now - publishedNanos >= renewal)) {
+    if (lacking
+        || (held.getTimestamp() != 0 && (backupFinished || now - publishedNanos >= renewal))) {
       publish(wanted, request, now);
     }
   }
@@ -109,6 +113,7 @@ public final class ProtectedTimestampUpdater implements AutoCloseable {
               .build());
       publishedNanos = now;
       failing = false;
+      backupFinished = false;
     } catch (HalcyonException e) {
       if (!failing && closed.getCount() > 0) {
         log.atWarn()

@@ -3,7 +3,11 @@ package io.halcyon.router.history;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.internal.v1.OldReaders;
+import io.halcyon.proto.v1.BackupRecord;
+import io.halcyon.proto.v1.ExportRequest;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
@@ -25,6 +29,9 @@ public final class ProtectedTimestamps {
 
   /// The same for the creation times of requests.
   private final OldestUses requests = new OldestUses();
+
+  /// The same for the timestamps of backups.
+  private final BackupReads backups = new BackupReads();
 
   /// @param age the age from which a timestamp needs protection
   public ProtectedTimestamps(PhysicalClock clock, Duration age) {
@@ -49,6 +56,27 @@ public final class ProtectedTimestamps {
     register(timestamp, BETWEEN_PAGES, reader);
   }
 
+  /// Like {@link #protectPagedRead}, for a page of a backup. The registration also ends when the
+  /// backup has {@linkplain #releaseFinished finished}.
+  public void protectBackup(ExportRequest page, Supplier<String> reader) {
+    long from = page.getSinceTimestamp() == 0 ? page.getAtTimestamp() : page.getSinceTimestamp();
+    if (isOld(from)) {
+      long until = period(clock.monotonicNanos() + BETWEEN_PAGES.toNanos());
+      String name = OldestUses.shortened(reader.get());
+      synchronized (this) {
+        if (!backups.add(page, from, name, until)) {
+          timestamps.add(until, name, from);
+        }
+      }
+    }
+  }
+
+  /// Ends the registrations of the backups that the cluster has recorded. Returns whether there
+  /// were any.
+  synchronized boolean releaseFinished(List<BackupRecord> recorded) {
+    return backups.removeFinished(recorded);
+  }
+
   /// Registers an open transaction that may outlive the retry window.
   ///
   /// @param createdMillis the creation time of its request
@@ -65,8 +93,12 @@ public final class ProtectedTimestamps {
     return requests.oldest(period(clock.monotonicNanos()));
   }
 
+  private boolean isOld(long timestamp) {
+    return timestamp > 0 && HlcTimestamp.millisOf(timestamp) < clock.millis() - age.toMillis();
+  }
+
   private void register(long timestamp, Duration counts, Supplier<String> reader) {
-    if (timestamp > 0 && HlcTimestamp.millisOf(timestamp) < clock.millis() - age.toMillis()) {
+    if (isOld(timestamp)) {
       long until = period(clock.monotonicNanos() + counts.toNanos());
       String name = reader.get();
       synchronized (this) {
@@ -77,7 +109,15 @@ public final class ProtectedTimestamps {
 
   /// Returns the oldest timestamp that may still be read; empty if none is old.
   synchronized OptionalLong oldest() {
-    return timestamps.oldest(period(clock.monotonicNanos()));
+    return byReader(period(clock.monotonicNanos())).values().stream()
+        .mapToLong(Long::longValue)
+        .min();
+  }
+
+  private Map<String, Long> byReader(long period) {
+    Map<String, Long> oldest = timestamps.byReader(period);
+    backups.addTo(oldest, period);
+    return oldest;
   }
 
   /// Returns the oldest readers whose registrations have not expired.
@@ -86,9 +126,7 @@ public final class ProtectedTimestamps {
   public synchronized OldReaders readers(long router) {
     long now = period(clock.monotonicNanos());
     OldReaders.Builder all = OldReaders.newBuilder().setRouter(router);
-    timestamps
-        .byReader(now)
-        .forEach((name, at) -> all.addReadersBuilder().setName(name).setTimestamp(at));
+    byReader(now).forEach((name, at) -> all.addReadersBuilder().setName(name).setTimestamp(at));
     requests
         .byReader(now)
         .forEach((name, at) -> all.addReadersBuilder().setName(name).setRequestMillis(at));

@@ -7,10 +7,14 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.proto.internal.v1.OldReaders;
+import io.halcyon.proto.v1.BackupRecord;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.HistoryHold;
 import io.halcyon.proto.v1.HoldHistoryRequest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// What a router tells the cluster of its old reads, and when.
@@ -27,6 +31,7 @@ class ProtectedTimestampUpdaterTest {
           this::state,
           this::told,
           clock);
+  private final List<BackupRecord> recorded = new ArrayList<>();
   private long held;
   private long heldRequest;
   private int changes;
@@ -35,6 +40,7 @@ class ProtectedTimestampUpdaterTest {
   private ClusterState state() {
     ClusterState.Builder state = ClusterState.newBuilder();
     state.addHoldsBuilder().setId(ID + 1).setTimestamp(1);
+    state.getHistoryBuilder().addAllBackups(recorded);
     if (held != 0) {
       state.addHolds(
           HistoryHold.newBuilder().setId(ID).setTimestamp(held).setRequestMillis(heldRequest));
@@ -106,6 +112,60 @@ class ProtectedTimestampUpdaterTest {
     protectedTimestamps.protectPagedRead(at, () -> "a reader");
     pass(600, () -> {});
     assertThat(held).isEqualTo(at);
+    pass(150, () -> {});
+    assertThat(held).isZero();
+  }
+
+  private void readPage(String place, long since, long at, boolean segment) {
+    protectedTimestamps.protectBackup(
+        ExportRequest.newBuilder()
+            .setPlace(place)
+            .setSinceTimestamp(since)
+            .setAtTimestamp(at)
+            .setAllVersions(segment)
+            .build(),
+        () -> "a backup to " + place);
+    updater.reconcile();
+  }
+
+  private void record(String place, long at) {
+    recorded.add(BackupRecord.newBuilder().setPlace(place).setTimestamp(at).build());
+    updater.reconcile();
+  }
+
+  @Test
+  void aFinishedBackupReleasesItsHistoryAtOnce() {
+    readPage("/b/tuesday", ago(900), ago(0), false);
+    readPage("/rotated/20270104T000000Z", ago(800), ago(0), false);
+    protectedTimestamps.protectPagedRead(ago(100), () -> "a scan");
+    record("/b/tue", ago(0));
+    record("/b/tuesday", ago(1));
+    assertThat(held).isEqualTo(ago(900));
+    assertThat(protectedTimestamps.readers(1).getReadersList())
+        .extracting(OldReaders.Reader::getName)
+        .contains("a backup to /b/tuesday");
+
+    record("/b/tuesday", ago(0));
+    assertThat(held).isEqualTo(ago(800));
+
+    cutOff = true;
+    record("/rotated", ago(0));
+    cutOff = false;
+    updater.reconcile();
+    assertThat(held).isEqualTo(ago(100));
+  }
+
+  @Test
+  void aContinuousBackupReleasesItsSegmentsButNotItsRunningFullBackup() {
+    long full = ago(200);
+    readPage("/c/log", ago(900), ago(600), true);
+    readPage("/c/log", ago(600), ago(60), true);
+    readPage("/c/full/1", 0, full, false);
+
+    record("/c", ago(60));
+
+    pass(600, () -> {});
+    assertThat(held).isEqualTo(full);
     pass(150, () -> {});
     assertThat(held).isZero();
   }
