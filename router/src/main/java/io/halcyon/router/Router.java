@@ -37,6 +37,7 @@ import io.halcyon.router.history.ProtectedTimestampUpdater;
 import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.kv.KvRequestHandler;
+import io.halcyon.router.lease.LeaseErasure;
 import io.halcyon.router.lease.LeaseExpiry;
 import io.halcyon.router.lease.Locks;
 import io.halcyon.router.metrics.RouterMetrics;
@@ -355,7 +356,12 @@ public final class Router implements AutoCloseable {
             new Exporter(dispatcher, transactions.protectedTimestamps()),
             new Loader(dispatcher, admission, bulk, clock),
             new TableRestores(storage, engine, operators, view),
-            new Erasure.Services(operators, engine, peers.withLocal(localHandler), clock),
+            new Erasure.Services(
+                operators,
+                engine,
+                new LeaseErasure(blocking),
+                peers.withLocal(localHandler),
+                clock),
             hlc,
             tracing,
             access,

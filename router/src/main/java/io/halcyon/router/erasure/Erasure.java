@@ -17,6 +17,7 @@ import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.proto.v1.HistoryState;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.admin.ClusterAdmin;
+import io.halcyon.router.lease.LeaseErasure;
 import io.halcyon.router.peers.PeerRouters;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import java.time.Duration;
@@ -44,9 +45,14 @@ public final class Erasure {
   ///
   /// @param routers all routers, including this one
   public record Services(
-      ClusterAdmin admin, DistributedSqlEngine engine, PeerRouters routers, PhysicalClock clock) {}
+      ClusterAdmin admin,
+      DistributedSqlEngine engine,
+      LeaseErasure leases,
+      PeerRouters routers,
+      PhysicalClock clock) {}
 
   private final DistributedSqlEngine engine;
+  private final LeaseErasure leases;
   private final PhysicalClock clock;
   private final ClusterSteps cluster;
   private final ErasureBlockers blockers;
@@ -65,6 +71,7 @@ public final class Erasure {
           new Failure.Invalid("the reason has more than " + REASON_CHARS_MAX + " characters"));
     }
     this.engine = services.engine();
+    this.leases = services.leases();
     this.clock = services.clock();
     this.cluster = new ClusterSteps(services.admin());
     this.blockers = new ErasureBlockers(services.routers());
@@ -137,6 +144,9 @@ public final class Erasure {
             "an earlier load, restore or schema change is running, or was abandoned in the last ten minutes"));
     retryLoop.reportProgress("refreshing statistics and other derived data");
     sql.deleteCopies(requestedAt);
+    for (long lease : retryLoop.call(leases::leasesInUse)) {
+      retryLoop.run(() -> leases.erase(lease));
+    }
 
     long horizon = chooseHorizon();
     retryLoop.reportProgress(

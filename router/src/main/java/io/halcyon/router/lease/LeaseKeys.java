@@ -34,6 +34,14 @@ final class LeaseKeys {
     return key(LEASES, lease, new byte[0], Long.BYTES);
   }
 
+  static Span leases() {
+    return withPrefix(Arrays.copyOf(prefix(LEASES, 0), StoredKey.SQL_PREFIX_BYTES));
+  }
+
+  static long idOfLease(Key key) {
+    return ByteBuffer.wrap(key.bytes()).getLong(StoredKey.SQL_PREFIX_BYTES);
+  }
+
   static Key attachment(long lease, Key key) {
     return key(ATTACHMENTS, lease, hash(key.bytes()), Long.BYTES);
   }
@@ -68,7 +76,10 @@ final class LeaseKeys {
   }
 
   private static Span all(int index, long first) {
-    byte[] prefix = prefix(index, first);
+    return withPrefix(prefix(index, first));
+  }
+
+  private static Span withPrefix(byte[] prefix) {
     return new Span(new Key(prefix), new Key(Objects.requireNonNull(StoredKey.prefixEnd(prefix))));
   }
 

@@ -13,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes leases within one transaction.
@@ -47,6 +49,17 @@ final class LeaseTable {
 
   private static @Nullable StoredLease parse(@Nullable Value value) {
     return value == null ? null : Records.parse(StoredLease.parser(), value);
+  }
+
+  /// Visits every lease with its id, expired or not.
+  void forEach(BiConsumer<Long, StoredLease> visitor) {
+    txn.scan(
+        LeaseKeys.leases(),
+        null,
+        row ->
+            visitor.accept(
+                LeaseKeys.idOfLease(row.key()),
+                Objects.requireNonNull(parse(row.version().value()))));
   }
 
   boolean isExpired(StoredLease lease) {
@@ -121,12 +134,7 @@ final class LeaseTable {
       }
     }
     if (isOverfull(lease)) {
-      for (Attachment each : attachments(id)) {
-        if (!each.current() && !entries.containsKey(each.entry())) {
-          txn.write(each.entry(), null);
-          count(lease, -1, each.key().bytes().length);
-        }
-      }
+      removeDetached(id, lease, entries.keySet());
     }
     if (isOverfull(lease)) {
       throw Records.invalid(
@@ -134,6 +142,23 @@ final class LeaseTable {
               .formatted(ENTRIES_MAX, ENTRY_BYTES_MAX));
     }
     put(id, lease.build());
+  }
+
+  /// Removes a locked lease's attachments to keys that have been written or deleted since.
+  void removeDetached(long id, StoredLease before) {
+    StoredLease.Builder lease = before.toBuilder();
+    removeDetached(id, lease, Set.of());
+    put(id, lease.build());
+  }
+
+  /// @param renewed the attachments that this transaction writes
+  private void removeDetached(long id, StoredLease.Builder lease, Set<Key> renewed) {
+    for (Attachment each : attachments(id)) {
+      if (!each.current() && !renewed.contains(each.entry())) {
+        txn.write(each.entry(), null);
+        count(lease, -1, each.key().bytes().length);
+      }
+    }
   }
 
   private static boolean isOverfull(StoredLease.Builder lease) {

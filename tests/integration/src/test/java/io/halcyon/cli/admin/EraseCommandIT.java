@@ -8,6 +8,7 @@ import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.FileSearch;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.HalcyonTest;
 import java.io.IOException;
@@ -69,7 +70,7 @@ class EraseCommandIT {
   }
 
   @Test
-  void aTransactionAndABackupThatHoldHistoryAreNamed() throws IOException {
+  void aTransactionThatHoldsHistoryIsNamedAndAFinishedBackupHoldsNone() throws IOException {
     String settings = "router: {transactions: {hold-after: 500ms}}";
     try (EmbeddedCluster own =
             Halcyon.cluster(1)
@@ -92,13 +93,37 @@ class EraseCommandIT {
 
       Run refused = Run.halcyon(List.of("admin", "erase", "--grace=1s", "--wait=1s", router));
 
-      assertThat(refused.err()).contains("for a backup to " + backup);
       Matcher named =
           Pattern.compile("for transaction (\\w+) of session " + pid).matcher(refused.err());
       assertThat(named.find()).as(refused.err()).isTrue();
       assertThat(Run.halcyon(List.of("admin", "txn", "abort", named.group(1), router)).code())
           .isZero();
+      session.update("ROLLBACK");
+      Run erased = Run.halcyon(List.of("admin", "erase", "--grace=1s", "--wait=2m", router));
+      assertThat(erased.code()).as(erased.err()).isZero();
     }
+  }
+
+  @Test
+  void aLeaseLosesTheNamesOfItsDeletedKeysAndKeepsTheOthers() {
+    String lease = halcyon("kv lease grant 1h").out().strip();
+    for (String key : List.of("qzgonedeleted", "qzgonereused", "qzkeptleased", "qzkeptdetached")) {
+      assertThat(halcyon("kv put", key, "v", "--lease=" + lease).code()).isZero();
+    }
+    cluster.client().put("qzgonereused", "without a lease");
+    cluster.client().put("qzkeptdetached", "without a lease");
+    cluster.client().delete("qzgonereused");
+    cluster.client().delete("qzgonedeleted");
+    assertThat(FileSearch.filesContaining(cluster.directory(), "qzgone")).isNotEmpty();
+
+    Run erased = halcyon("admin erase --grace=1s --force");
+
+    assertThat(erased.code()).as(erased.err()).isZero();
+    assertThat(FileSearch.filesContaining(cluster.directory(), "qzgone")).isEmpty();
+    assertThat(cluster.client().get("qzkeptleased")).isPresent();
+    assertThat(halcyon("kv lease revoke", lease).code()).isZero();
+    assertThat(cluster.client().get("qzkeptleased")).isEmpty();
+    assertThat(cluster.client().get("qzkeptdetached")).isPresent();
   }
 
   @Test
