@@ -17,10 +17,12 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -288,6 +290,29 @@ public final class EntryLayout {
               .formatted(value.length, StoredKey.VALUE_BYTES_MAX, index.name()));
     }
     return value;
+  }
+
+  /// Returns whether the entries' values may contain a composite value, at any depth.
+  public boolean storesComposites() {
+    return !(index.inverted() && index.vector() == null)
+        && IntStream.range(0, stored.length)
+            .filter(ordinal -> stored[ordinal])
+            .mapToObj(ordinal -> table.columns().get(ordinal).sqlType())
+            .anyMatch(type -> Lists.any(type.withMembers(), SqlType::isComposite));
+  }
+
+  /// Returns the value of a secondary entry as it would be written now: without dropped attributes.
+  public byte[] reencoded(byte[] value) {
+    int[] slots = new int[stored.length];
+    Arrays.setAll(slots, ordinal -> stored[ordinal] ? ordinal : -1);
+    VectorBuilder[] columns =
+        table.columns().stream()
+            .map(column -> new VectorBuilder(column.sqlType().physicalType(), 1))
+            .toArray(VectorBuilder[]::new);
+    codec.decode(new ByteSource(value), slots, stored, columns, 0);
+    @Nullable Object[] row = new @Nullable Object[stored.length];
+    Arrays.setAll(row, ordinal -> stored[ordinal] ? columns[ordinal].build(1).get(0) : null);
+    return value(row, null);
   }
 
   public RowCodec codec() {

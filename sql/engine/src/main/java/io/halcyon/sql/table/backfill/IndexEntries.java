@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Verifies one index against the rows of its table. Owned by one thread.
@@ -34,19 +35,20 @@ public record IndexEntries(
   /// @param heartbeat called periodically; may throw
   /// @throws SqlError XX002
   public void check(StorageTransaction snapshot, Runnable heartbeat) {
+    UnaryOperator<byte[]> compared = comparedPart();
     EntryDigest expected = new EntryDigest();
     forEachExpected(
         snapshot,
         heartbeat,
         entries ->
-            entries.forEach(e -> expected.add(e.key().array(), compared(e.value().array()))));
+            entries.forEach(e -> expected.add(e.key().array(), compared.apply(e.value().array()))));
     EntryDigest stored = new EntryDigest();
     EntrySource source =
         new EntrySource(snapshot, List.of(range()), EntrySource.RangeReadOptions.ALL, null);
     for (EntrySource.Page page = source.next(); page != null; page = source.next()) {
       heartbeat.run();
       for (int i = 0; i < page.keys().size(); i++) {
-        stored.add(page.keys().get(i), compared(page.values().get(i)));
+        stored.add(page.keys().get(i), compared.apply(page.values().get(i)));
       }
     }
     if (!stored.isOfSameEntriesAs(expected)) {
@@ -89,12 +91,14 @@ public record IndexEntries(
   }
 
   private void requireStored(List<Entry> entries, StorageTransaction snapshot) {
+    UnaryOperator<byte[]> compared = comparedPart();
     List<byte @Nullable []> found =
         snapshot.get(entries.stream().map(entry -> entry.key().array()).toList());
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       byte[] value = found.get(i);
-      if (value == null || !Arrays.equals(compared(value), compared(entry.value().array()))) {
+      if (value == null
+          || !Arrays.equals(compared.apply(value), compared.apply(entry.value().array()))) {
         throw mismatch(
             "The entry %s is %s."
                 .formatted(
@@ -105,9 +109,13 @@ public record IndexEntries(
   }
 
   /// Values of the primary index are not compared: they are the rows themselves, and retain dropped
-  /// columns.
-  private byte[] compared(byte[] value) {
-    return index == IndexDescriptor.PRIMARY ? new byte[0] : value;
+  /// columns. Other entries retain the dropped attributes of included columns.
+  private UnaryOperator<byte[]> comparedPart() {
+    if (index == IndexDescriptor.PRIMARY) {
+      return _ -> new byte[0];
+    }
+    EntryLayout entries = layout.indexNumbered(index).entries();
+    return entries.storesComposites() ? entries::reencoded : UnaryOperator.identity();
   }
 
   private SqlError mismatch(String how) {

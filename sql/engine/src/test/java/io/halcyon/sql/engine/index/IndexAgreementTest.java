@@ -55,6 +55,23 @@ class IndexAgreementTest {
         .hasMessage("\"t\" is not a committed index");
   }
 
+  @Test
+  void theCheckOfAnIndexIgnoresOnlyTheDroppedAttributesOfAnIncludedColumn() {
+    EngineRunner engine = new EngineRunner();
+    engine.run("create type pair as (kept int, dropped int)");
+    engine.run("create table t (id int primary key, a int, b pair[])");
+    engine.run("create index by_a on t (a) include (b)");
+    engine.run("insert into t values (1, 1, array[(1, 1)::pair]), (2, 2, array[(2, 2)::pair])");
+    InMemoryStorage stored = engine.storage;
+    byte[] last = stored.committed().lastKey();
+    engine.run("alter type pair drop attribute dropped");
+
+    assertThat(engine.run(CHECK_ALL)).hasSize(2);
+
+    stored.store(last, stored.committed().lowerEntry(last).getValue());
+    assertDiffers(engine, "is not its row's");
+  }
+
   private static void assertDiffers(EngineRunner engine, String how) {
     assertThatThrownBy(() -> engine.run("select bt_index_check('by_a', heapallindexed => true)"))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.detail()).contains(how))
