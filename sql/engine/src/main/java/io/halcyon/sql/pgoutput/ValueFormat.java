@@ -1,10 +1,11 @@
 package io.halcyon.sql.pgoutput;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.pgcatalog.deparse.CatalogNames;
 import io.halcyon.sql.text.BinaryFormats;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.text.scalar.Encoding;
@@ -16,12 +17,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param session supplies the settings of text output, such as the time zone
 public record ValueFormat(SessionContext session, Encoding encoding, boolean binary) {
-  /// Returns the format for a type. The names of text search objects come from the catalog at the
-  /// stream's position, not from the session's.
+  /// Returns the format for a type. The names of objects come from the catalog at the stream's
+  /// position, not from the session's.
   ValueFormat of(SqlType type, CatalogSnapshot catalog) {
-    return SearchObjects.kindOf(type.isArray() ? Types.elementOf(type) : type) == null
-        ? this
-        : new ValueFormat(SessionContext.forTextsOf(catalog), encoding, binary);
+    return Lists.any(
+            type.withMembers(),
+            each -> Types.namesObjects(each.isArray() ? Types.elementOf(each) : each))
+        ? new ValueFormat(CatalogNames.of(catalog, session), encoding, binary)
+        : this;
   }
 
   /// Adds a column's value to a tuple.

@@ -1,6 +1,5 @@
 package io.halcyon.sql.table;
 
-import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -32,9 +31,10 @@ public final class ChangefeedRowDecoder {
   private final int[] slots;
 
   /// @param name the table name that the feed reports
-  public ChangefeedRowDecoder(TableLayout layout, String name, CatalogSnapshot catalog) {
+  /// @param context converts values to text
+  public ChangefeedRowDecoder(TableLayout layout, String name, SessionContext context) {
     this.name = name;
-    this.context = SessionContext.forTextsOf(catalog);
+    this.context = context;
     this.rows = layout.rows();
     this.columns = layout.table().columns();
     this.key = rows.parts().stream().map(EntryLayout.KeyPart::ordinal).toList();

@@ -110,6 +110,20 @@ class LogicalDecoderTest {
   }
 
   @Test
+  void objectsHaveTheNamesOfTheCatalogAtTheChange() {
+    commit("create type holder as (t regtype); create table k (r regclass, h holder)");
+    publish("table k");
+    commit(
+        "create table later (); create type mood as enum ()",
+        "insert into k values ('later', row('mood'))",
+        "alter table later rename to renamed",
+        "insert into k values ('renamed', null)");
+
+    assertThat(transactions)
+        .containsExactly("I k N(public.later,(public.mood))", "I k N(public.renamed,)");
+  }
+
+  @Test
   void oldRowsFollowTheReplicaIdentity() {
     commit(
         """

@@ -1,12 +1,9 @@
 package io.halcyon.sql.context;
 
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogView;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /// The session state that affects the results of statements. Immutable except for `random`, which
@@ -53,19 +50,6 @@ public record SessionContext(
         "halcyon",
         List.of("public"),
         Randomness.unseeded());
-  }
-
-  /// Returns a context like {@link #FOR_TEXTS} that writes the qualified names of a catalog's text
-  /// search objects.
-  public static SessionContext forTextsOf(CatalogSnapshot catalog) {
-    CatalogView view = new CatalogView(catalog, List.of(), Map.of());
-    return FOR_TEXTS.with(
-        new SessionServices() {
-          @Override
-          public CatalogView lastCatalogView() {
-            return view;
-          }
-        });
   }
 
   public SessionContext {

@@ -6,9 +6,11 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.pgcatalog.deparse.CatalogNames;
 import io.halcyon.sql.table.ChangefeedRowDecoder;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +71,7 @@ public final class ChangefeedSchema {
         database.id() == DatabaseDescriptor.FIRST_ID
             ? QuotedName.along(List.of("public"), schema, table.name())
             : QuotedName.joined(List.of(database.name(), schema, table.name()));
-    return new ChangefeedRowDecoder(own.layout(table.id()), name, own.snapshot());
+    return new ChangefeedRowDecoder(
+        own.layout(table.id()), name, CatalogNames.of(own.snapshot(), SessionContext.FOR_TEXTS));
   }
 }

@@ -7,7 +7,6 @@ import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CompositeDescriptor;
-import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -33,7 +32,6 @@ import io.halcyon.sql.pgcatalog.function.CatalogFunctionEvaluator;
 import io.halcyon.sql.pgcatalog.schema.PgTriggers;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
-import io.halcyon.sql.type.TypeNames;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -81,50 +79,6 @@ abstract class CatalogServices implements DeparsingServices {
   }
 
   @Override
-  public @Nullable String relationName(long oid) {
-    CatalogView seen = lastCatalogView();
-    if (seen == null) {
-      return null;
-    }
-    Descriptor found = seen.snapshot().find((int) oid);
-    if (!(found instanceof Relation relation)) {
-      RelationDescriptor system = SystemTables.find(oid);
-      if (system != null) {
-        boolean searched = system.schema().equals("pg_catalog");
-        return searched ? system.name() : system.schema() + "." + system.name();
-      }
-      CompositeDescriptor type = CompositeDescriptor.ofRelation((int) oid, seen.snapshot());
-      return type != null
-          ? typeName(type.id(), -1)
-          : DdlDeparser.nameOfIndex(oid, seen.searchPath(), seen.snapshot());
-    }
-    boolean visible = relation.equals(seen.find(List.of(relation.name())));
-    SchemaDescriptor schema = (SchemaDescriptor) seen.snapshot().find(relation.schema());
-    String name = QuotedName.of(relation.name());
-    return visible || schema == null ? name : QuotedName.of(schema.name()) + "." + name;
-  }
-
-  @Override
-  public @Nullable String typeName(long oid, int modifier) {
-    CatalogView seen = lastCatalogView();
-    SystemRowType system = SystemRowType.find(oid);
-    if (system != null && seen != null) {
-      return system.displayName(seen.searchPath());
-    }
-    SqlType type = seen == null ? null : seen.snapshot().findType((int) oid);
-    if (seen == null
-        || type == null
-        || (oid < CatalogSnapshot.FIRST_USER_ID && !Extension.has(type))) {
-      return DeparsingServices.super.typeName(oid, modifier);
-    }
-    String name = DdlDeparser.typeName(type, seen.searchPath(), seen.snapshot());
-    // An extension's type may be schema-qualified and may have a modifier.
-    return oid < CatalogSnapshot.FIRST_USER_ID && type.domain() == null
-        ? name.substring(0, name.lastIndexOf('.') + 1) + TypeNames.display(type, modifier)
-        : name;
-  }
-
-  @Override
   public @Nullable Long type(String name) {
     try {
       return (long) new TypeBinder(view()).bind(Scripts.typeName(name)).type().declaredOid();
@@ -163,12 +117,6 @@ abstract class CatalogServices implements DeparsingServices {
   @Override
   public @Nullable Long schema(String name) {
     return DdlDeparser.schemaId(QuotedName.parts(name).getFirst(), view().snapshot());
-  }
-
-  @Override
-  public @Nullable String schemaName(long oid) {
-    CatalogView seen = lastCatalogView();
-    return seen == null ? null : DdlDeparser.schemaName(oid, seen.snapshot());
   }
 
   @Override

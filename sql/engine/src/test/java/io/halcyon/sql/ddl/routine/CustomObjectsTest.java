@@ -12,6 +12,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.kernel.JsonBuild;
+import io.halcyon.sql.pgcatalog.deparse.CatalogNames;
 import io.halcyon.sql.restore.TableRestore;
 import io.halcyon.sql.table.ChangefeedRowDecoder;
 import io.halcyon.sql.text.TextFormats;
@@ -138,7 +139,7 @@ class CustomObjectsTest {
     assertThat(sql.run("select to_json('low'::mood)")).containsExactly("0");
     CatalogSnapshot catalog =
         Objects.requireNonNull(sql.session().context().services().lastCatalogView()).snapshot();
-    SessionContext feed = SessionContext.forTextsOf(catalog);
+    SessionContext feed = CatalogNames.of(catalog, SessionContext.FOR_TEXTS);
     SqlType mood =
         catalog.type(Integer.parseInt(sql.run("select 'mood'::regtype::oid").getFirst()));
     StringBuilder json = new StringBuilder();
@@ -207,17 +208,18 @@ class CustomObjectsTest {
   }
 
   @Test
-  void aFeedNamesConfigurations() {
+  void aFeedNamesObjects() {
     sql.run(
         """
         create text search configuration own (copy = simple);
-        create table t (c regconfig); insert into t values ('own')
+        create table t (c regconfig, r regclass[], o regrole);
+        create role somebody; insert into t values ('own', '{t,pg_class}', 'somebody')
         """);
     ChangefeedRowDecoder rows =
         new CatalogCache(sql.storage).schemaAt(sql.storage.now).tableNamed("t");
     var stored = sql.storage.committed().ceilingEntry(rows.prefix());
     assertThat(rows.read(stored.getKey(), stored.getValue(), true, _ -> List.of()).row())
-        .isEqualTo("{\"c\":\"public.own\"}");
+        .isEqualTo("{\"c\":\"public.own\",\"r\":[\"public.t\",\"pg_class\"],\"o\":\"somebody\"}");
   }
 
   @Test
