@@ -130,6 +130,8 @@ final class OidRows {
             relationsIn(storedExpressions(table)),
             changesIn(references, described(Set.of()))::test);
     read(
+        loaded,
+        saved,
         List.of(loaded.range()),
         List.copyOf(needed),
         rows -> {
@@ -208,12 +210,17 @@ final class OidRows {
     try {
       // All deletions come first, because one row's new key may be another's old key.
       TableWriter before = writer(transaction, loaded, saved);
-      readFound(rows -> before.delete(withStoredValues(rows, transaction)));
+      readFound(loaded, saved, rows -> before.delete(withStoredValues(rows, transaction)));
       TableLayout layout = DependencyValidator.layout(table, catalog);
       TableWriter after = writer(transaction, layout, catalog);
       EvaluationContext context = context(layout, catalog);
-      readFound(rows ->
-          after.rewrite(GeneratedColumns.fill(layout, renumbered(rows, renumbering), context)));
+      // Values carry their types, so they are read again with the restored ones.
+      readFound(
+          layout,
+          catalog,
+          rows ->
+              after.rewrite(
+                  GeneratedColumns.fill(layout, renumbered(table, rows, renumbering), context)));
     } catch (SqlError e) {
       if (e.sqlState().equals(SqlState.SERIALIZATION_FAILURE)) {
         throw e;
@@ -246,10 +253,10 @@ final class OidRows {
     return Batches.beside(rows, new Batch(rows.size(), List.of(stored.build(rows.size()))));
   }
 
-  private Batch renumbered(Batch rows, Renumbering renumbering) {
+  private Batch renumbered(TableDescriptor table, Batch rows, Renumbering renumbering) {
     List<Vector> columns = new ArrayList<>(rows.columns());
     for (int ordinal : changed) {
-      SqlType type = loaded.table().columns().get(ordinal).sqlType();
+      SqlType type = table.columns().get(ordinal).sqlType();
       VectorBuilder values = new VectorBuilder(type.physicalType(), rows.size());
       for (int row = 0; row < rows.size(); row++) {
         values.set(row, OidValues.replace(type, columns.get(ordinal).get(row), renumbering::id));
@@ -259,15 +266,21 @@ final class OidRows {
     return new Batch(rows.size(), columns);
   }
 
-  private void readFound(Consumer<Batch> consumer) {
+  private void readFound(TableLayout layout, CatalogSnapshot catalog, Consumer<Batch> consumer) {
     keys.stream()
         .gather(Gatherers.windowFixed(StorageTransaction.RANGES_MAX))
-        .forEach(some -> read(KeyRange.points(some), ordinals().boxed().toList(), consumer));
+        .forEach(some ->
+            read(layout, catalog, KeyRange.points(some), ordinals().boxed().toList(), consumer));
   }
 
   /// Passes committed rows to a consumer. Columns that are not needed are NULL.
-  private void read(List<KeyRange> ranges, List<Integer> needed, Consumer<Batch> consumer) {
-    var relation = loaded.table().relation(saved.schemaName(loaded.table().schema()));
+  private void read(
+      TableLayout layout,
+      CatalogSnapshot catalog,
+      List<KeyRange> ranges,
+      List<Integer> needed,
+      Consumer<Batch> consumer) {
+    var relation = layout.table().relation(catalog.schemaName(layout.table().schema()));
     var access = new TableAccess(relation, needed, List.of(), Long.MAX_VALUE, null);
     var _ =
         storage.readSnapshot(snapshot -> {
@@ -275,7 +288,7 @@ final class OidRows {
           var entries = new EntrySource(snapshot, ranges, EntrySource.RangeReadOptions.ALL, null);
           try (RowSource source =
               new RowSource(
-                      snapshot, loaded, loaded.rows(), entries, access, context(loaded, saved))
+                      snapshot, layout, layout.rows(), entries, access, context(layout, catalog))
                   .withPushdown(PushdownSpec.NONE)) {
             for (Batch rows = source.next(); rows != null; rows = source.next()) {
               var columns =

@@ -38,6 +38,24 @@ class RestoredOidsTest {
     return SessionRunner.inDatabase(target.storage, "again");
   }
 
+  @Test
+  void aRewrittenRowKeepsItsValuesOfUserDefinedTypes() {
+    source.run(OBJECTS);
+    source.run(
+        """
+        create type feeling as (m mood, r regclass);
+        create table t (f feeling primary key, moods mood[] unique, others feeling[]);
+        insert into t values ('(ok,visits)', '{ok}', '{"(ok,t)"}');
+        alter table t add later regclass default 'visits'
+        """);
+
+    SessionRunner copy = restoreDatabase();
+
+    assertThat(copy.run("select * from t where f = '(ok,visits)'::feeling"))
+        .isEqualTo(source.run("table t"));
+    assertThat(copy.run("select bt_index_check(indexrelid) from pg_index")).hasSize(3);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
