@@ -1,6 +1,5 @@
 package io.halcyon.sql.pgoutput;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
@@ -20,9 +19,7 @@ public record ValueFormat(SessionContext session, Encoding encoding, boolean bin
   /// Returns the format for a type. The names of objects come from the catalog at the stream's
   /// position, not from the session's.
   ValueFormat of(SqlType type, CatalogSnapshot catalog) {
-    return Lists.any(
-            type.withMembers(),
-            each -> Types.namesObjects(each.isArray() ? Types.elementOf(each) : each))
+    return Types.containsObjectNames(type)
         ? new ValueFormat(CatalogNames.of(catalog, session), encoding, binary)
         : this;
   }

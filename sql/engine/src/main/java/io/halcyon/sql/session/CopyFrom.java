@@ -17,6 +17,7 @@ import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.text.BinaryFormats;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,11 +32,13 @@ final class CopyFrom {
 
   private final Settings settings;
   private final Client client;
+  private final SessionExecutor executor;
   private final SessionContext context;
   private final CopyFormat format;
   private final RowSink sink;
   private final String table;
   private final List<OutputColumn> columns;
+  private final List<Boolean> namesObjects;
   private final List<@Nullable Object[]> rows = new ArrayList<>();
   private final long[] lines = new long[Batch.ROWS];
   // Applies each column's type modifier. Recreated for each batch, because their memory budget is
@@ -45,18 +48,20 @@ final class CopyFrom {
 
   CopyFrom(
       Settings settings,
-      SessionContext context,
+      SessionExecutor executor,
       Client client,
       CopyFormat format,
       RowSink sink,
       String table) {
     this.settings = settings;
     this.client = client;
-    this.context = context;
+    this.executor = executor;
+    this.context = executor.context();
     this.format = format;
     this.sink = sink;
     this.table = table;
     this.columns = sink.columns();
+    this.namesObjects = Lists.map(columns, each -> Types.containsObjectNames(each.type()));
   }
 
   /// @return how many rows were inserted
@@ -181,7 +186,10 @@ final class CopyFrom {
       Object read;
       if (field instanceof String text) {
         bytes += text.length();
-        read = TextFormats.read(type, column.modifier(), text, context);
+        read =
+            namesObjects.get(index)
+                ? executor.lookUp(names -> TextFormats.read(type, column.modifier(), text, names))
+                : TextFormats.read(type, column.modifier(), text, context);
       } else {
         bytes += ((byte[]) field).length;
         read = BinaryFormats.read(type, (byte[]) field, format.encoding());

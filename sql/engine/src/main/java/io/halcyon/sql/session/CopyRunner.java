@@ -141,7 +141,6 @@ final class CopyRunner {
     RowSink sink = engine.insertInto(name, copy.columns(), context);
     ForceOptions forceOptions = ForceOptions.of(copy.options(), format, true, sink.columns());
     return "COPY "
-        + new CopyFrom(settings, executor.context(), client, format, sink, name.getLast())
-            .run(forceOptions);
+        + new CopyFrom(settings, executor, client, format, sink, name.getLast()).run(forceOptions);
   }
 }

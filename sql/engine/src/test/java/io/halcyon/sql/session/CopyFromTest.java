@@ -128,6 +128,23 @@ class CopyFromTest {
   }
 
   @Test
+  void namesOfObjectsAreResolvedAtAnyDepth() {
+    session.run(
+        """
+        create role clerk; create type link as (tabs regclass[]);
+        create table t (tab regclass, type regtype, owner regrole, links link[])
+        """);
+
+    copy("copy t from stdin", "public.t\tlink\tclerk\t{\"({t})\"}".getBytes(UTF_8), 4096);
+
+    assertThat(session.run("select tab, type, owner, links[1].tabs[1] from t"))
+        .containsExactly("t,link,clerk,t");
+    assertThat(refusal("copy t (tab) from stdin", "t\nabsent".getBytes(UTF_8)))
+        .hasMessage("relation \"absent\" does not exist");
+    assertThat(session.run("select count(*) from t")).containsExactly("1");
+  }
+
+  @Test
   void whatAnEncodingLacksIsRefused() {
     var _ = session.run(TOWNS + "insert into towns values (9, '日本')");
     SqlError read =

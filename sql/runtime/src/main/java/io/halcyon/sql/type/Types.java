@@ -266,6 +266,12 @@ public final class Types {
         element.collation());
   }
 
+  /// Returns whether a type {@linkplain #namesObjects names objects} at any depth.
+  public static boolean containsObjectNames(SqlType type) {
+    return type.withMembers().stream()
+        .anyMatch(each -> namesObjects(each.isArray() ? elementOf(each) : each));
+  }
+
   /// Returns whether values are OIDs that are displayed as names, such as `regclass`.
   public static boolean namesObjects(SqlType type) {
     return isOidLike(type.oid()) && type.name().startsWith("reg");
