@@ -306,7 +306,10 @@ public final class AnalyzeRunner {
       reader.storage().markBulk();
       Sample sample =
           new TableSampler(storage, reader, context, cancelled).sample(table, relation, columns);
-      sampledAt = Math.min(sampledAt, reader.storage().readTimestamp());
+      // A table without partitions is sampled without a read.
+      if (reader.storage().readTimestamp() != 0) {
+        sampledAt = Math.min(sampledAt, reader.storage().readTimestamp());
+      }
       Map<Integer, ColumnStatistics> ofColumns = new HashMap<>();
       for (int i = 0; i < columns.size(); i++) {
         int ordinal = columns.get(i);

@@ -123,6 +123,16 @@ class SqlErasureTest {
   }
 
   @Test
+  void aTableWithoutPartitionsLosesTheStatisticsOfItsLastOne() {
+    sql.run("create table p (v text) partition by list (v); create table q partition of p default");
+    sql.run("insert into p values ('secret'), ('secret'); analyze p; drop table q");
+    assertThat(stored()).contains("secret");
+
+    assertThat(erased()).doesNotContain("secret");
+    sql.run("analyze p");
+  }
+
+  @Test
   void anIndexLosesADroppedAttributeThatAnUpdateHasRemovedFromTheRow() {
     sql.run(
         """
