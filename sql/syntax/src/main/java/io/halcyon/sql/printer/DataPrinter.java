@@ -61,7 +61,9 @@ final class DataPrinter {
 
   private void insert(DataStatement.Insert insert) {
     queries.with(insert.with());
-    out.raw("INSERT INTO ").name(insert.table()).name(" AS ", insert.alias());
+    out.raw("INSERT INTO ")
+        .name(out.spelling().relation(insert.table()))
+        .name(" AS ", insert.alias());
     out.listIn(" (", insert.columns(), this::target);
     overriding(insert.overriding());
     if (insert.source() == null) {

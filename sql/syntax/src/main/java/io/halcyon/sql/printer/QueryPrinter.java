@@ -2,6 +2,7 @@ package io.halcyon.sql.printer;
 
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Persistence;
+import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableRef;
@@ -118,7 +119,7 @@ final class QueryPrinter {
       }
       case Query.Table table -> {
         out.raw("TABLE ");
-        relation(table.relation());
+        source(table.relation());
       }
       case Query.SetOperation operation -> setOperations(operation.chain());
     }
@@ -209,11 +210,9 @@ final class QueryPrinter {
   }
 
   void table(TableRef table) {
-    boolean stored =
-        table instanceof TableRef.Relation named
-            && !(named.name().parts().size() == 1 && common.contains(named.name().last()));
+    boolean stored = table instanceof TableRef.Relation named && !isCommon(named.name());
     switch (stored ? out.spelling().table((TableRef.Relation) table) : table) {
-      case TableRef.Relation relation -> relation(relation);
+      case TableRef.Relation relation -> source(relation);
       case TableRef.Subquery subquery -> {
         out.when(subquery.lateral(), "LATERAL ");
         parenthesized(subquery.query());
@@ -229,8 +228,22 @@ final class QueryPrinter {
     }
   }
 
+  private boolean isCommon(QualifiedName name) {
+    return name.parts().size() == 1 && common.contains(name.last());
+  }
+
+  private void source(TableRef.Relation relation) {
+    QualifiedName name = relation.name();
+    relation(relation, isCommon(name) ? name : out.spelling().relation(name));
+  }
+
+  /// Prints a relation that cannot be a CTE.
   void relation(TableRef.Relation relation) {
-    out.when(relation.only(), "ONLY ").name(relation.name());
+    relation(relation, out.spelling().relation(relation.name()));
+  }
+
+  private void relation(TableRef.Relation relation, QualifiedName name) {
+    out.when(relation.only(), "ONLY ").name(name);
     alias(relation.alias());
     TableRef.Sample sample = relation.sample();
     if (sample != null) {

@@ -46,6 +46,11 @@ public interface Spelling {
     return relation;
   }
 
+  /// Returns the name of a table or view that a statement reads or writes. Not called for CTEs.
+  default QualifiedName relation(QualifiedName name) {
+    return name;
+  }
+
   /// Returns the `AS` label of a select list item, or null for none.
   default @Nullable String label(Query.Item item) {
     return item.label();

@@ -6,7 +6,6 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.FunctionParameter;
 import io.halcyon.sql.ast.RoutineStatement;
-import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
@@ -35,14 +34,13 @@ import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.plpgsql.FunctionBodySummary;
-import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Executes `CREATE FUNCTION` and `CREATE PROCEDURE` (docs/adr/0072).
@@ -86,7 +84,7 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
     FunctionAttributes attributes =
         new FunctionAttributes(editor, create.attributes(), null, create.procedure());
     String body =
-        create.body() == null ? body(attributes) : marked(body(attributes), parameters, old);
+        create.body() == null ? body(attributes) : standard(body(attributes), parameters, old);
     FunctionBodySummary summary = FunctionBodySummary.of(body);
     Result result = result(parameters);
     TypeName returns = create.returns();
@@ -139,34 +137,27 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
               ? "no function body specified"
               : "duplicate function body specified");
     }
-    return switch (create.body()) {
-      case null -> Objects.requireNonNull(attributes.body);
-      case RoutineStatement.ReturnBody(Expression value) -> "SELECT " + Printer.print(value);
-      case RoutineStatement.AtomicBody(List<Statement> statements) ->
-          statements.stream()
-              .map(each ->
-                  each instanceof RoutineStatement.Return(_, Expression value)
-                      ? "SELECT " + Printer.print(value)
-                      : Printer.print(each))
-              .collect(Collectors.joining(";\n"));
-    };
+    return create.body() == null
+        ? Objects.requireNonNull(attributes.body)
+        : StandardBody.text(create.body(), Spelling.AS_WRITTEN);
   }
 
-  /// Marks a SQL-standard body if collations matter to it. An unchanged function of an earlier
-  /// release keeps its behavior while a table stores its results.
-  private String marked(String body, List<Parameter> parameters, @Nullable FunctionDescriptor old) {
+  /// Returns the stored text of a SQL-standard body, with a mark if collations matter to it. An
+  /// unchanged function of an earlier release keeps its behavior while a table stores its results.
+  private String standard(
+      String written, List<Parameter> parameters, @Nullable FunctionDescriptor old) {
     CatalogSnapshot catalog = editor.snapshot();
+    if (old != null
+        && old.body().equals(written)
+        && Lists.any(
+            catalog.ofKind(TableDescriptor.class),
+            table -> new PinnedFunctions(catalog).of(table, Set.of()).contains(old))) {
+      return written;
+    }
+    String body =
+        StandardBody.text(Objects.requireNonNull(create.body()), new StandardBody(editor.view()));
     List<SqlType> types = Lists.map(parameters, each -> catalog.type(each.type()));
-
-    boolean kept =
-        old != null
-            && old.body().equals(body)
-            && Lists.any(
-                catalog.ofKind(TableDescriptor.class),
-                table -> new PinnedFunctions(catalog).of(table, Set.of()).contains(old));
-    return kept
-            || !Lists.any(types, SqlType::collatable)
-            || Lists.any(types, Polymorphism::isPolymorphic)
+    return !Lists.any(types, SqlType::collatable) || Lists.any(types, Polymorphism::isPolymorphic)
         ? body
         : FunctionDescriptor.STANDARD_BODY + body;
   }
