@@ -317,9 +317,12 @@ final class ReadTask {
         ShardScans.join(ranges.join(), ranges.limit(), asked / Math.max(1, ranges.spans().size()));
     int each = (int) Math.min(Integer.MAX_VALUE, (long) ranges.limitEach() + deleted);
     long pieceBytesMax = context.routing().boundsRanges() ? context.config().pieceBytesMax() : 0;
+    // Any shard may have all the leading rows of a range that spans several.
+    boolean spread = asked > ranges.spans().size();
     byShard.forEach((shard, spans) -> {
+      int sharing = spread ? spans.size() : ranges.spans().size();
       for (List<Span> piece : RequestChunker.split(spans, RequestChunker::size, pieceBytesMax)) {
-        long limit = Math.ceilDiv((long) ranges.limit() * piece.size(), ranges.spans().size());
+        long limit = Math.ceilDiv((long) ranges.limit() * piece.size(), sharing);
         unsent.add(new ShardRead(shard, piece, (int) limit, each, ranges.reverse()));
       }
     });

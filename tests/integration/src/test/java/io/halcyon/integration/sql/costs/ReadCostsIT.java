@@ -56,6 +56,8 @@ class ReadCostsIT {
         create index on posts (created);
         create index by_author on posts (author) with (local);
         create index by_state on posts (state, id desc) with (local);
+        create table codes (code char(10) primary key);
+        insert into codes select generate_series(1000, 1300);
         create table tasks (id int primary key, state int);
         create index on tasks (state) with (local)
         """,
@@ -100,6 +102,17 @@ class ReadCostsIT {
         costsOf("select title from posts " + page + " limit 20", titles(first, step, 20))) {
       assertThat(cost.roundTrips()).as("%s", cost).isEqualTo(shards == 1 ? 1 : 2);
       assertThat(cost.rows()).isBetween(20, 25);
+    }
+  }
+
+  @Test
+  void aPageOfPaddedKeysTakesOneRoundTrip() throws Exception {
+    List<String> page = IntStream.range(1234, 1254).mapToObj(String::valueOf).toList();
+    for (Costs.Cost cost :
+        costsOf(
+            "select code::text from codes where code >= '1234' order by codes.code limit 20",
+            page)) {
+      assertThat(cost.roundTrips()).as("%s", cost).isEqualTo(1);
     }
   }
 
