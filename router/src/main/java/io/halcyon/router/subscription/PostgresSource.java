@@ -186,6 +186,11 @@ public final class PostgresSource implements Source {
 
   @Override
   public void copy(Table table, Consumer<byte[]> data) {
+    // Halcyon reads a snapshot with the catalog of its time.
+    if (!halcyon) {
+      String purpose = "lock table \"%s.%s\"".formatted(table.schema(), table.name());
+      new SnapshotCheck(sql -> query(purpose, sql)).lockUnchanged(table);
+    }
     String sql =
         "COPY (SELECT %s FROM %s%s.%s%s) TO STDOUT"
             .formatted(

@@ -82,6 +82,8 @@ public interface Source extends AutoCloseable {
   long beginSnapshot();
 
   /// Passes the published rows of a table to a consumer, in the text format of `COPY`.
+  ///
+  /// @throws SqlError 40001 if DDL has made the table unreadable at the snapshot
   void copy(Table table, Consumer<byte[]> data);
 
   /// Starts reading the transactions whose finish LSN is at least `from`. No other call may follow.

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// What a subscription makes of a real PostgreSQL's changes. The subscriber's storage is in memory;
@@ -273,5 +274,44 @@ class SubscriptionIT {
     target.run("alter subscription %s enable".formatted(name));
     await("state = 'stopped'");
     assertThat(status("error")).contains("has applied only up to");
+  }
+
+  /// The copy of `early` waits for an advisory lock, after the snapshot has been taken.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          V15    | late   | alter table late alter a type bigint
+          NEWEST | late   | alter table late add c float8 default random(); alter table late drop c
+          V15    | late   | create table next (like late); insert into next table late; drop table late; alter table next rename to late
+          V15    | late   | alter table late rename a to c; alter table late rename b to a; alter table late rename c to b
+          V15    | parted | alter table parted alter a type bigint
+          NEWEST | parted | create table next (like low); insert into next table low; drop table low; alter table parted attach partition next default
+          """)
+  void ddlDuringTheCopyLosesNoRow(PrivatePostgres.Version of, String table, String ddl) {
+    version = of;
+    onBothSides(
+        """
+        create table early (id int); create table late (id int, a int, b int);
+        create table parted (id int, a int, b int) partition by range (id);
+        create table low partition of parted default\
+        """);
+    source("insert into early values (1); insert into %s values (1, 2, 3)".formatted(table));
+    target.run(
+        """
+        create function held() returns int language sql as 'select 1 from pg_advisory_xact_lock(1)';
+        alter table early add pad int default public.held(); select pg_advisory_lock(1)\
+        """);
+    subscribe("for all tables with (publish_via_partition_root)", "");
+    Eventually.holds(
+        "the copy has begun",
+        () -> !target.run("select 1 from pg_subscription_rel where srsubstate = 'd'").isEmpty());
+    source(ddl);
+    target.run("select pg_advisory_unlock(1)");
+    await("tables_copied = 3 or state = 'stopped'");
+    assertThat(target.run("select id, a, b from " + table))
+        .hasSize(1)
+        .isEqualTo(server().query(name, "select id, a, b from " + table));
   }
 }
