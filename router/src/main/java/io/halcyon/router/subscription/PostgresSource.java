@@ -41,11 +41,13 @@ public final class PostgresSource implements Source {
   private static final int STATUS_INTERVAL_SECONDS = 10;
 
   /// Values must be printed in full and in forms that do not depend on the reader's settings. A
-  /// policy must fail the copy rather than hide rows, because the stream ignores policies.
+  /// policy must fail the copy rather than hide rows, because the stream ignores policies. The
+  /// stream's warnings must arrive.
   private static final String SETTINGS =
       """
       SET search_path = pg_catalog; SET standard_conforming_strings = on;
       SET IntervalStyle = postgres; SET extra_float_digits = 3; SET row_security = off;
+      SET client_min_messages = warning;
       SET statement_timeout = 0; SET lock_timeout = 0; SET idle_in_transaction_session_timeout = 0\
       """;
 
@@ -233,17 +235,20 @@ public final class PostgresSource implements Source {
                     // The driver would confirm positions that are not stored.
                     .withAutomaticFlush(false)
                     .start());
-    return new SlotChanges(stream, halcyon, from, end);
+    return new SlotChanges(connection(), stream, halcyon, from, end);
   }
 
   /// @param lsnIsTime whether the source is Halcyon, whose LSNs are timestamps
   /// @param end the end of the source's log when the stream began
-  private record SlotChanges(PGReplicationStream stream, boolean lsnIsTime, long from, long end)
+  private record SlotChanges(
+      Connection connection, PGReplicationStream stream, boolean lsnIsTime, long from, long end)
       implements Changes {
     @Override
     public @Nullable ByteBuffer poll() {
       try {
-        return stream.readPending();
+        ByteBuffer message = stream.readPending();
+        StreamWarnings.requireComplete(connection);
+        return message;
       } catch (SQLException e) {
         throw failed("read changes", e);
       }

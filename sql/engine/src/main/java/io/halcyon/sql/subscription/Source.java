@@ -45,6 +45,8 @@ public interface Source extends AutoCloseable {
   /// The output of a slot. Owned by one thread.
   interface Changes {
     /// Returns the next message of `pgoutput`; null if none has arrived.
+    ///
+    /// @throws SqlError 42704 at the position from which a publication is missing
     @Nullable ByteBuffer poll();
 
     /// Between two transactions, returns the LSN below which all commits have been returned.

@@ -63,6 +63,13 @@ class HalcyonSourceIT {
         "delete from swapped where id between 3 and 99");
     assertSame();
 
+    write("alter publication p rename to q", "insert into heap values (7)");
+    Eventually.holds("the stop", () -> status("state = 'stopped'").getBoolean(0));
+    assertThat(status("error").getString(0)).contains("publication \"p\"");
+    target.update("alter subscription %s set publication q".formatted(name));
+    Eventually.holds("the restart", () -> status("state = 'following'").getBoolean(0));
+    assertSame();
+
     target.update("drop subscription " + name);
     assertThat(source.query("select 1 from pg_replication_slots where slot_name = $1", name))
         .isEmpty();

@@ -314,4 +314,22 @@ class SubscriptionIT {
         .hasSize(1)
         .isEqualTo(server().query(name, "select id, a, b from " + table));
   }
+
+  @ParameterizedTest
+  @EnumSource(PrivatePostgres.Version.class)
+  void aDroppedPublicationStopsTheSubscription(PrivatePostgres.Version of) {
+    version = of;
+    onBothSides("create table t (i int)");
+    source("alter database %s set client_min_messages = error".formatted(name));
+    subscribe("for table t", "with (copy_data = false)");
+    source(
+        "insert into t values (1)",
+        "drop publication p",
+        "insert into t values (2)",
+        "create publication p for table t",
+        "insert into t values (3)");
+    await("state = 'stopped' or transactions > 1");
+    assertThat(status("error_code")).isEqualTo("42704");
+    assertThat(target.run("table t")).containsExactly("1");
+  }
 }
