@@ -51,6 +51,7 @@ public final class CatalogSnapshot {
   private final Publications publications;
   // Caches this version's snapshots for other scopes. All of them share the map.
   private final Map<Integer, CatalogSnapshot> scopes;
+  private final @Nullable CatalogSnapshot present;
 
   /// Creates a snapshot of the whole catalog.
   ///
@@ -60,7 +61,13 @@ public final class CatalogSnapshot {
   }
 
   public CatalogSnapshot(long version, Collection<Descriptor> descriptors, long storedBytes) {
-    this(version, storedBytes, CatalogObjects.of(descriptors), CLUSTER, new ConcurrentHashMap<>());
+    this(
+        version,
+        storedBytes,
+        CatalogObjects.of(descriptors),
+        CLUSTER,
+        new ConcurrentHashMap<>(),
+        null);
   }
 
   private CatalogSnapshot(
@@ -68,12 +75,14 @@ public final class CatalogSnapshot {
       long storedBytes,
       CatalogObjects objects,
       int scope,
-      Map<Integer, CatalogSnapshot> scopes) {
+      Map<Integer, CatalogSnapshot> scopes,
+      @Nullable CatalogSnapshot present) {
     this.version = version;
     this.storedBytes = storedBytes;
     this.scope = scope;
     this.objects = objects;
     this.scopes = scopes;
+    this.present = present;
     this.routines = new Routines(this);
     this.partitions = new PartitionTrees(this);
     this.publications = new Publications(this);
@@ -99,7 +108,19 @@ public final class CatalogSnapshot {
     }
     scopes.putIfAbsent(scope, this);
     return scopes.computeIfAbsent(
-        database, _ -> new CatalogSnapshot(version, storedBytes, objects, database, scopes));
+        database,
+        _ -> new CatalogSnapshot(version, storedBytes, objects, database, scopes, present));
+  }
+
+  /// Returns this version for a read of the past, which the privileges of a later one limit too.
+  public CatalogSnapshot asPastOf(CatalogSnapshot later) {
+    return new CatalogSnapshot(
+        version, storedBytes, objects, scope, new ConcurrentHashMap<>(), later);
+  }
+
+  /// Returns the later version of {@link #asPastOf}, in the same scope; null if there is none.
+  public @Nullable CatalogSnapshot present() {
+    return present == null ? null : present.in(scope);
   }
 
   /// Returns this version with the objects of all databases.
@@ -159,7 +180,12 @@ public final class CatalogSnapshot {
   public CatalogSnapshot at(
       long newVersion, long bytes, Collection<Descriptor> written, Collection<Integer> removed) {
     return new CatalogSnapshot(
-        newVersion, bytes, objects.with(written, removed), scope, new ConcurrentHashMap<>());
+        newVersion,
+        bytes,
+        objects.with(written, removed),
+        scope,
+        new ConcurrentHashMap<>(),
+        present);
   }
 
   /// Returns the ids of all objects, in any database, that may differ in another version.

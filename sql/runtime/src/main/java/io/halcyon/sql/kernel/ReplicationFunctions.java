@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The functions of replication slots and of `pg_lsn`.
@@ -133,7 +134,10 @@ final class ReplicationFunctions {
 
   private static ReplicationSlots slots(String name, SessionContext session) {
     SessionServices services = session.services();
-    RoleDescriptor role = catalog(session).role(session.user());
+    // Slots have no past, so a transaction that reads one needs the attribute today.
+    CatalogSnapshot catalog = catalog(session);
+    RoleDescriptor role =
+        Objects.requireNonNullElse(catalog.present(), catalog).role(session.user());
     boolean allowed =
         services.superuser() || (role != null && role.is(RoleDescriptor.Attribute.REPLICATION));
     services.auditHook().onAccess("REPLICATION", "slot " + name, allowed);

@@ -266,10 +266,11 @@ public final class DmlPrivilegeChecker implements Catalog {
   /// @param otherwise the role whose policies apply, unless the table is reached through a view
   @Nullable Policies policies(RelationDescriptor relation, long view, PrivilegeChecker otherwise) {
     if (!(catalog.snapshot().find((int) relation.id()) instanceof TableDescriptor table)
-        || !table.security().enabled()) {
+        || (!table.security().enabled() && catalog.snapshot().present() == null)) {
       return null;
     }
     PrivilegeChecker reader = view == 0 ? otherwise : readerOf(view);
+    reader.requireCurrentPolicies(table);
     if (!reader.isSubjectToPoliciesOf(table)) {
       return null;
     }

@@ -32,22 +32,32 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Checks a user's privileges against one version of the catalog. Immutable.
+/// Checks a user's privileges against one version of the catalog. If that is a {@linkplain
+/// CatalogSnapshot#asPastOf past one}, the user must still have them. Immutable.
 public final class PrivilegeChecker {
   private final CatalogSnapshot catalog;
   private final @Nullable RoleDescriptor role;
   private final boolean superuser;
   private final List<RoleDescriptor> effectiveRoles;
+  private final @Nullable PresentAccess present;
 
+  /// @param later returns the same user's checker for the present catalog
   private PrivilegeChecker(
-      CatalogSnapshot catalog, @Nullable RoleDescriptor role, boolean superuser) {
+      CatalogSnapshot catalog,
+      @Nullable RoleDescriptor role,
+      boolean superuser,
+      Function<CatalogSnapshot, PrivilegeChecker> later) {
     this.catalog = catalog;
     this.role = role;
     this.superuser = superuser;
     this.effectiveRoles = superuser ? List.of() : closure(catalog, role, true);
+    CatalogSnapshot now = catalog.present();
+    this.present = now == null ? null : new PresentAccess(catalog, now, later.apply(now));
   }
 
   /// Returns the checker for a session's current user. Without authentication, a user name that has
@@ -69,7 +79,10 @@ public final class PrivilegeChecker {
     RoleDescriptor role = catalog.role(user);
     boolean trusted = role == null && !authenticated;
     return new PrivilegeChecker(
-        catalog, role, trusted || (role != null && role.is(Attribute.SUPERUSER)));
+        catalog,
+        role,
+        trusted || (role != null && role.is(Attribute.SUPERUSER)),
+        now -> of(now, user, authenticated));
   }
 
   /// Returns the checker for a named role, or for `PUBLIC` if no role has that name.
@@ -81,7 +94,11 @@ public final class PrivilegeChecker {
   public static PrivilegeChecker ofOwner(CatalogSnapshot catalog, int object) {
     RoleDescriptor owner = catalog.owner(object);
     boolean first = owner.id() == RoleDescriptor.FIRST.id();
-    return new PrivilegeChecker(catalog, owner, first || owner.is(Attribute.SUPERUSER));
+    return new PrivilegeChecker(
+        catalog,
+        owner,
+        first || owner.is(Attribute.SUPERUSER),
+        now -> now.find(object) == null && !first ? of(now, owner.name()) : ofOwner(now, object));
   }
 
   /// Returns a role, all roles that it is transitively a member of, and `PUBLIC`.
@@ -113,7 +130,7 @@ public final class PrivilegeChecker {
   }
 
   public boolean isSuperuser() {
-    return superuser;
+    return superuser && (present == null || present.user().isSuperuser());
   }
 
   /// Returns whether the user is a superuser, or can act as one by `SET ROLE`.
@@ -134,12 +151,17 @@ public final class PrivilegeChecker {
 
   /// Returns whether the user is the given role or inherits its privileges.
   public boolean hasPrivilegesOf(RoleDescriptor other) {
-    return superuser || effectiveRoles.stream().anyMatch(each -> each.id() == other.id());
+    return hasPrivilegesOf(other.id());
   }
 
   /// Returns whether the user is a superuser or inherits the privileges of a predefined role.
   public boolean hasPrivilegesOf(PredefinedRole predefined) {
-    return superuser || Lists.any(effectiveRoles, each -> each.id() == predefined.id);
+    return hasPrivilegesOf(predefined.id);
+  }
+
+  private boolean hasPrivilegesOf(int roleId) {
+    return (superuser || Lists.any(effectiveRoles, each -> each.id() == roleId))
+        && (present == null || present.user().hasPrivilegesOf(roleId));
   }
 
   /// Returns whether the user, or a role that it may act as, has the admin option on a group.
@@ -166,7 +188,8 @@ public final class PrivilegeChecker {
 
   /// Returns whether the user may act as a role.
   public boolean isMemberOf(RoleDescriptor other) {
-    return superuser || Lists.any(closure(catalog, role, false), each -> each.id() == other.id());
+    return (superuser || Lists.any(closure(catalog, role, false), each -> each.id() == other.id()))
+        && (present == null || present.user().isMemberOf(other));
   }
 
   /// Returns whether the table's row-level security policies apply to the user.
@@ -174,7 +197,18 @@ public final class PrivilegeChecker {
     return table.security().enabled()
         && !superuser
         && !(role != null && role.is(Attribute.BYPASS_ROW_SECURITY))
-        && (table.security().forced() || !owns(table.id()));
+        && (table.security().forced() || !isOwner(table.id()));
+  }
+
+  /// @throws SqlError 42501 if the catalog is a past one, and the table's policies have since
+  ///   become stricter for the user
+  public void requireCurrentPolicies(TableDescriptor table) {
+    if (present != null && present.hidesMore(table, this)) {
+      throw new SqlError(
+              SqlState.INSUFFICIENT_PRIVILEGE,
+              "permission denied for table %s as of an earlier time".formatted(table.name()))
+          .withDetail("Its row-level security has changed since then.");
+    }
   }
 
   /// Returns false if `row_security` is off, so that a statement must fail instead of being
@@ -185,7 +219,11 @@ public final class PrivilegeChecker {
 
   /// Returns whether a policy for the given roles applies to the user.
   public boolean hasAnyRole(List<Integer> roles) {
-    return Lists.any(effectiveRoles, each -> roles.contains(each.id()));
+    return hasAnyRole(roles::contains);
+  }
+
+  boolean hasAnyRole(IntPredicate wanted) {
+    return Lists.any(effectiveRoles, each -> wanted.test(each.id()));
   }
 
   public boolean mayCreateRoles() {
@@ -202,11 +240,21 @@ public final class PrivilegeChecker {
   }
 
   public boolean owns(int object) {
+    return isOwner(object) && (present == null || present.owns(object));
+  }
+
+  private boolean isOwner(int object) {
     return superuser
         || Lists.any(effectiveRoles, each -> catalog.grantee(each, object).owns().contains(object));
   }
 
   public boolean hasPrivilege(Privilege privilege, int object) {
+    return isGranted(privilege, object)
+        && (present == null
+            || present.allows(privilege, object, now -> now.hasPrivilege(privilege, object)));
+  }
+
+  private boolean isGranted(Privilege privilege, int object) {
     return superuser
         || object == SchemaDescriptor.TEMPORARY.id()
         || Lists.any(effectiveRoles, each -> catalog.grantee(each, object).has(privilege, object))
@@ -230,9 +278,11 @@ public final class PrivilegeChecker {
 
   /// Returns whether the user may call a built-in function, or use a built-in type.
   public boolean hasPrivilege(BuiltInObject object) {
-    return superuser
-        || object.open()
-        || hasEntry(catalog.database().id(), each -> each.covers(object.privilege(), object.oid()));
+    return (superuser
+            || object.open()
+            || hasEntry(
+                catalog.database().id(), each -> each.covers(object.privilege(), object.oid())))
+        && (present == null || present.user().hasPrivilege(object));
   }
 
   /// Returns whether the user may define objects with a type. No role lacks that on a built-in one.
@@ -256,13 +306,19 @@ public final class PrivilegeChecker {
 
   /// @param column the column's `attnum`
   public boolean hasColumnPrivilege(Privilege privilege, int relation, int column) {
-    return hasPrivilege(privilege, relation)
-        || hasEntry(relation, each -> each.covers(privilege, column));
+    return (isGranted(privilege, relation)
+            || hasEntry(relation, each -> each.covers(privilege, column)))
+        && (present == null
+            || present.allows(
+                privilege, relation, now -> now.hasColumnPrivilege(privilege, relation, column)));
   }
 
   public boolean hasAnyColumnPrivilege(Privilege privilege, int relation) {
-    return hasPrivilege(privilege, relation)
-        || hasEntry(relation, each -> each.privilege() == privilege);
+    return (isGranted(privilege, relation)
+            || hasEntry(relation, each -> each.privilege() == privilege))
+        && (present == null
+            || present.allows(
+                privilege, relation, now -> now.hasAnyColumnPrivilege(privilege, relation)));
   }
 
   /// Returns whether the user has the grant option on a column, or on a {@linkplain AclEntry#WHOLE
@@ -328,7 +384,7 @@ public final class PrivilegeChecker {
 
   /// @throws SqlError 42501 if the user lacks `USAGE` on the relation's schema
   public void requireSchemaOf(int relation) {
-    if (!superuser && catalog.find(relation) instanceof Relation found) {
+    if (!isSuperuser() && catalog.find(relation) instanceof Relation found) {
       require(Privilege.USAGE, found.schema());
     }
   }

@@ -77,6 +77,8 @@ public final class EngineTransaction implements DdlTransaction {
 
   private final ExclusiveMetadataLocks exclusiveLocks;
   private final CatalogVersionCheck catalogCheck;
+  // Null unless the transaction reads the past.
+  private final @Nullable PastCatalog past;
   // This field and the next three are created lazily; a query needs none.
   private @Nullable DdlSerializer ddlSerializer;
   private @Nullable SequenceLocks sequenceLocks;
@@ -123,6 +125,7 @@ public final class EngineTransaction implements DdlTransaction {
     this.timeout = timeout;
     this.begunNanos = clock.monotonicNanos();
     this.mode = mode;
+    this.past = mode.readAt() == null ? null : new PastCatalog(catalogs);
     this.temporary = temporary;
     this.stored = storage.latest().snapshot();
     this.committed = temporary.overlay(storage.latest());
@@ -273,6 +276,9 @@ public final class EngineTransaction implements DdlTransaction {
 
   /// Starts a statement, which uses the newest catalog known at its snapshot.
   public void beginStatement() {
+    if (past != null && statementStack().isEmpty()) {
+      past.refresh();
+    }
     if (hasSnapshotPerStatement()) {
       storage.newSnapshot();
     }
@@ -687,15 +693,13 @@ public final class EngineTransaction implements DdlTransaction {
 
   @Override
   public CatalogSnapshot snapshot() {
-    return edit.snapshot();
+    return past == null ? edit.snapshot() : past.link(edit.snapshot());
   }
 
   @Override
   public CatalogView view(SessionContext context) {
     return new CatalogView(
-        edit.snapshot(),
-        PrivilegeChecker.searchPath(edit.snapshot(), context),
-        SystemTables.byName());
+        snapshot(), PrivilegeChecker.searchPath(snapshot(), context), SystemTables.byName());
   }
 
   @Override

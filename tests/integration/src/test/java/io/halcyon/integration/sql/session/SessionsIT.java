@@ -15,6 +15,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -24,6 +25,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What two sessions have to do with each other.
 class SessionsIT {
@@ -396,6 +399,82 @@ class SessionsIT {
       fails(one, "select query from pg_stat_activity" + past, "0A000");
       run(one, "begin" + past);
       fails(one, "cancel job 1", "0A000");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          1 | select n from t | revoke select on t from $r | 42501
+          2 | select n from t | revoke select on t from $r; grant select (id) on t to $r | 42501
+          3 | select id from t | revoke select on t from $r; grant select (id) on t to $r | 1
+          4 | select n from $r.t | revoke usage on schema $r from $r | 42501
+          5 | select n from t | alter table t enable row level security | 42501
+          6 | select n from secured | alter policy p on secured using (n > 1) | 42501
+          7 | select n from secured | create policy q on secured as restrictive using (false) | 42501
+          8 | select n from secured | create policy q on secured using (n > 1) | 1
+          9 | select n from v | create or replace view v as select n from t where n > 1 | 42501
+          10 | select f() | revoke execute on function f from public | 42501
+          11 | select n from t | drop table t cascade | 42501
+          12 | select n from t | alter table t rename to u; alter table u add c int; update u set n = 2 | 1
+          13 | select n from owned | drop table owned | 1
+          14 | select n from owned | alter table owned owner to halcyon | 42501
+          """)
+  void aReadOfThePastNeedsTodaysPrivilegesToo(int n, String query, String change, String expected)
+      throws Exception {
+    String role = "past" + n;
+    try (Connection admin = Jdbc.connect(cluster);
+        Connection reader = Jdbc.connect(cluster)) {
+      run(
+          admin,
+          """
+          create role $r; create schema $r; grant usage on schema $r to $r; set search_path = $r;
+          create table t (id int, n int); insert into t values (1, 1); create view v as select n from t;
+          create table secured as table t; alter table secured enable row level security;
+          create policy p on secured using (true); grant select on t, v, secured to $r;
+          create table owned as table t; alter table owned owner to $r;
+          create function f() returns int security definer language sql as 'select n from $r.t'\
+          """
+              .replace("$r", role));
+      run(admin, "begin isolation level repeatable read");
+      String take =
+          "begin; set transaction snapshot '%s'"
+              .formatted(ask(admin, "select pg_export_snapshot()"));
+      run(admin, "commit");
+      String read = query.replace("$r", role);
+      run(
+          reader,
+          "set search_path = %1$s; set role %1$s".formatted(role),
+          "prepare q as " + read,
+          take);
+      assertThat(ask(reader, "execute q")).isEqualTo("1");
+
+      run(admin, change.replace("$r", role));
+      for (String each : List.of("execute q", read)) {
+        if (expected.equals("1")) {
+          assertThat(ask(reader, each)).isEqualTo("1");
+        } else {
+          fails(reader, each, expected);
+        }
+        run(reader, "rollback", take);
+      }
+    }
+  }
+
+  @Test
+  void aFormerSuperuserGainsNothingFromThePast() throws Exception {
+    try (Connection one = Jdbc.connect(cluster)) {
+      run(one, "create role demoted superuser replication", "create table kept (v text)");
+      String past =
+          " as of system time '" + momentThatShows(one, "select count(*) from kept", "0") + "'";
+      run(one, "alter role demoted nosuperuser noreplication", "set role demoted");
+
+      fails(one, "select v from kept" + past, "42501");
+      fails(one, "select rolpassword from pg_authid" + past, "42501");
+      run(one, "begin" + past);
+      fails(one, "select pg_drop_replication_slot('none')", "42501");
     }
   }
 }

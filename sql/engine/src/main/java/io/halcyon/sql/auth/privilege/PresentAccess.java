@@ -1,0 +1,93 @@
+package io.halcyon.sql.auth.privilege;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bound.Policies.Command;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Policy;
+import io.halcyon.sql.catalog.PredefinedRole;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// What a user who reads the past may do today. Such a read needs the privileges of both times,
+/// because a snapshot can stay readable for days after a revocation. Immutable.
+///
+/// @param user the user's privileges in the present catalog
+record PresentAccess(CatalogSnapshot past, CatalogSnapshot present, PrivilegeChecker user) {
+  /// Returns whether the user still has a privilege on an object of the past. If that has been
+  /// dropped or redefined, no grant shows who may use it, so only its owner and the predefined
+  /// roles may.
+  ///
+  /// @param granted tests the privilege on the present object
+  boolean allows(Privilege privilege, int object, Predicate<PrivilegeChecker> granted) {
+    Descriptor then = past.find(object);
+    if (then == null) {
+      return granted.test(user);
+    }
+    if (isTemporary(object)) {
+      return true;
+    }
+    Descriptor now = present.find(object);
+    if (now != null && !isRedefined(then, now)) {
+      return granted.test(user);
+    }
+    return owns(object) || user.hasAnyRole(role -> PredefinedRole.implies(role, privilege, then));
+  }
+
+  boolean owns(int object) {
+    return isTemporary(object)
+        || (present.find(object) == null
+            ? user.hasPrivilegesOf(past.owner(object))
+            : user.owns(object));
+  }
+
+  private boolean isTemporary(int object) {
+    return object == SchemaDescriptor.TEMPORARY.id() || past.temporarySchemaOf(object) != null;
+  }
+
+  /// The old definition of a view or function may reveal what the new one hides.
+  private static boolean isRedefined(Descriptor then, Descriptor now) {
+    if (then instanceof ViewDescriptor old && now instanceof ViewDescriptor view) {
+      return !old.query().equals(view.query()) || !old.options().equals(view.options());
+    }
+    return then instanceof FunctionDescriptor old
+        && now instanceof FunctionDescriptor function
+        && (!old.body().equals(function.body())
+            || old.definer() != function.definer()
+            || !old.settings().equals(function.settings()));
+  }
+
+  /// Returns whether today's policies of a table may hide a row that those of the past show. They
+  /// cannot be applied instead, because they may use columns and functions that did not exist.
+  ///
+  /// @param before the user's privileges in the past
+  boolean hidesMore(TableDescriptor table, PrivilegeChecker before) {
+    if (!(present.find(table.id()) instanceof TableDescriptor now)
+        || !user.isSubjectToPoliciesOf(now)) {
+      return false;
+    }
+    return !before.isSubjectToPoliciesOf(table)
+        || !filters(now, user, true).containsAll(filters(table, before, true))
+        || !filters(table, before, false).containsAll(filters(now, user, false));
+  }
+
+  /// Returns the predicates of the permissive or of the restrictive policies for a user's queries.
+  private static List<Policy.@Nullable Condition> filters(
+      TableDescriptor table, PrivilegeChecker reader, boolean permissive) {
+    return Lists.filter(
+            table.security().policies(),
+            each ->
+                each.permissive() == permissive
+                    && (each.command() == Command.ALL || each.command() == Command.SELECT)
+                    && reader.hasAnyRole(each.roles()))
+        .stream()
+        .<Policy.@Nullable Condition>map(Policy::using)
+        .toList();
+  }
+}
