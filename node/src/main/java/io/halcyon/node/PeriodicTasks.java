@@ -187,9 +187,10 @@ final class PeriodicTasks implements AutoCloseable {
             node.replicas().all().stream()
                 .filter(Replica::isLeading)
                 .forEach(replica -> replica.expirer().run(resources.background())));
-    nonOverlapping(
-        Collections.min(List.of(GC_PERIOD, resources.config().replica().gcWindow())),
-        this::collectGarbage);
+    Duration gcPeriod =
+        Collections.min(List.of(GC_PERIOD, resources.config().replica().gcWindow()));
+    nonOverlapping(gcPeriod, this::collectGarbage);
+    nonOverlapping(gcPeriod, new SlotHistoryLimit(node, resources)::enforce);
     nonOverlapping(GC_PERIOD, this::leadsSystem, this::expireProtectedTimestamps);
     nonOverlapping(
         SWEEP_PERIOD,

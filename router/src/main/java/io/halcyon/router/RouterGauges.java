@@ -11,7 +11,6 @@ import io.halcyon.router.history.HistoryGauges;
 import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.metrics.RouterMetrics;
-import io.halcyon.router.replication.SlotProtections;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.txn.Transactions;
@@ -19,6 +18,7 @@ import io.halcyon.router.txn.kv.TransactionSessions;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.state.Placements;
+import io.halcyon.rpc.state.Protections;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
@@ -137,7 +137,7 @@ final class RouterGauges {
   private static boolean usesReplication(DistributedSqlEngine engine, ClusterView view) {
     CatalogSnapshot catalog = engine.cachedCatalog().whole();
     return view.current().state().getHistory().getProtectionsList().stream()
-            .anyMatch(SlotProtections::isOfSlot)
+            .anyMatch(Protections::isOfSlot)
         || !catalog.ofKind(PublicationDescriptor.class).isEmpty()
         || !catalog.ofKind(SubscriptionDescriptor.class).isEmpty();
   }

@@ -7,6 +7,7 @@ import io.halcyon.proto.internal.v1.HashReplicaRequest;
 import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
+import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.internal.v1.IntroduceRequest;
 import io.halcyon.proto.internal.v1.IntroduceResponse;
 import io.halcyon.proto.internal.v1.LeaveRequest;
@@ -38,6 +39,9 @@ public interface Peers {
   RenewLeaseResponse renewLease(String address, RenewLeaseRequest request);
 
   LeaveResponse leave(String address, LeaveRequest request);
+
+  /// Changes the history protections, at the system shard's leader.
+  ClusterState changeHistory(String address, HistoryChange change);
 
   /// Requests one step of replacing or moving a replica.
   void replaceReplica(String address, ReplaceReplicaRequest request);

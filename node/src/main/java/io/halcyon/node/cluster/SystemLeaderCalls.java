@@ -6,12 +6,14 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.internal.v1.ActivateRequest;
 import io.halcyon.proto.internal.v1.ActivateResponse;
+import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.internal.v1.LeaveRequest;
 import io.halcyon.proto.internal.v1.LeaveResponse;
 import io.halcyon.proto.internal.v1.RegisterRequest;
 import io.halcyon.proto.internal.v1.RegisterResponse;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import java.util.ArrayList;
@@ -59,6 +61,10 @@ public final class SystemLeaderCalls {
 
   public LeaveResponse leave(LeaveRequest request) {
     return call(peers::leave, request);
+  }
+
+  public ClusterState changeHistory(HistoryChange change) {
+    return call(peers::changeHistory, change);
   }
 
   /// Records a new leader, which later calls try first.

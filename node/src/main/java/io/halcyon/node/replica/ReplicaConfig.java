@@ -16,6 +16,8 @@ import java.time.Duration;
 /// @param gcWindow how long old MVCC versions stay readable before garbage collection
 /// @param protectionMax how far back backup schedules and change feeds can protect MVCC versions
 ///   from garbage collection
+/// @param slotBytesMax bytes of old MVCC versions that a replication slot may keep on this node,
+///   beyond the GC window, before it is lost; 0 for a quarter of the data volume
 public record ReplicaConfig(
     int entriesInFlightMax,
     Duration gatheringMax,
@@ -25,7 +27,8 @@ public record ReplicaConfig(
     int queuedBytesMax,
     Duration retryWindow,
     Duration gcWindow,
-    Duration protectionMax) {
+    Duration protectionMax,
+    long slotBytesMax) {
   private static final Duration PROTECTION_MAX = Duration.ofDays(3);
 
   public static final ReplicaConfig DEFAULT =
@@ -60,9 +63,13 @@ public record ReplicaConfig(
       throw new IllegalArgumentException(
           "node.replica.protection-max must be from 1s to 365 days: " + protectionMax);
     }
+    if (slotBytesMax < 0) {
+      throw new IllegalArgumentException(
+          "node.replica.slot-bytes-max must not be negative: " + slotBytesMax);
+    }
   }
 
-  /// Creates settings with the default of `protectionMax`.
+  /// Creates settings with the defaults of `protectionMax` and `slotBytesMax`.
   public ReplicaConfig(
       int entriesInFlightMax,
       Duration gatheringMax,
@@ -82,6 +89,30 @@ public record ReplicaConfig(
         retryWindow,
         gcWindow,
         PROTECTION_MAX);
+  }
+
+  /// Creates settings with the default of `slotBytesMax`.
+  public ReplicaConfig(
+      int entriesInFlightMax,
+      Duration gatheringMax,
+      int entryOpsMax,
+      int entryBytesMax,
+      int queuedOpsMax,
+      int queuedBytesMax,
+      Duration retryWindow,
+      Duration gcWindow,
+      Duration protectionMax) {
+    this(
+        entriesInFlightMax,
+        gatheringMax,
+        entryOpsMax,
+        entryBytesMax,
+        queuedOpsMax,
+        queuedBytesMax,
+        retryWindow,
+        gcWindow,
+        protectionMax,
+        0);
   }
 
   private static void positive(String name, int value) {

@@ -17,6 +17,7 @@ import io.halcyon.proto.internal.v1.HashReplicaRequest;
 import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
+import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.internal.v1.IntroduceRequest;
 import io.halcyon.proto.internal.v1.IntroduceResponse;
 import io.halcyon.proto.internal.v1.LeaveRequest;
@@ -24,6 +25,7 @@ import io.halcyon.proto.internal.v1.LeaveResponse;
 import io.halcyon.proto.internal.v1.MembershipGrpc;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
 import io.halcyon.proto.internal.v1.MoveTokensResponse;
+import io.halcyon.proto.internal.v1.NodeHistoryGrpc;
 import io.halcyon.proto.internal.v1.RegisterRequest;
 import io.halcyon.proto.internal.v1.RegisterResponse;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
@@ -127,6 +129,14 @@ public final class GrpcPeers implements Peers, AutoCloseable {
   @Override
   public LeaveResponse leave(String address, LeaveRequest request) {
     return call(() -> membership(address).leave(request));
+  }
+
+  @Override
+  public ClusterState changeHistory(String address, HistoryChange change) {
+    return call(() ->
+        NodeHistoryGrpc.newBlockingStub(channel(address))
+            .withDeadlineAfter(stretched(DEADLINE_MILLIS))
+            .changeHistory(change));
   }
 
   @Override

@@ -544,6 +544,12 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     return guarded(() -> byToken.touched(tracker, limitBytes));
   }
 
+  /// Estimates the size of the versions that a GC horizon keeps by staying at `fromTs` instead of
+  /// rising to `horizonTs`.
+  public long historyBytes(long fromTs, long horizonTs) {
+    return guarded(() -> garbage.historyBytes(fromTs, horizonTs));
+  }
+
   /// Raises the GC horizon, below which reads are refused. The next flush makes it durable.
   public void raiseHorizon(long horizonTs) {
     garbageLock.lock();

@@ -5,6 +5,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.proto.v1.HistoryState;
+import io.halcyon.rpc.state.Protections;
 import io.halcyon.sql.catalog.store.StoredSlot;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -24,25 +25,19 @@ public record SlotProtections(
     Supplier<HistoryState> cached,
     Function<HistoryChange, HistoryState> cluster,
     PhysicalClock clock) {
-  private static final String PREFIX = "slot ";
-
   /// Every change of a protection is sent to all processes, so it trails its slot by up to this.
   private static final long TRAIL_MILLIS_MAX = Duration.ofMinutes(1).toMillis();
 
   private static final int STEPS_PER_LIFETIME_MIN = 10;
 
-  public static boolean isOfSlot(HistoryProtection protection) {
-    return protection.hasFeedRole() && protection.getName().startsWith(PREFIX);
-  }
-
   static String nameOf(StoredSlot slot) {
-    return "%s%s %016x".formatted(PREFIX, slot.name(), slot.id());
+    return "%s%s %016x".formatted(Protections.SLOT_PREFIX, slot.name(), slot.id());
   }
 
   /// Returns the names of the protections of all slots, without blocking.
   List<String> names() {
     return cached.get().getProtectionsList().stream()
-        .filter(SlotProtections::isOfSlot)
+        .filter(Protections::isOfSlot)
         .map(HistoryProtection::getName)
         .toList();
   }
@@ -96,8 +91,8 @@ public record SlotProtections(
             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
             "cannot read from logical replication slot \"%s\"".formatted(slot))
         .withDetail(
-            "The slot is lost: its position became older than node.replica.protection-max, or its"
-                + " history protection was released.")
+            "The slot is lost: its position became older than node.replica.protection-max, its"
+                + " history exceeded node.replica.slot-bytes-max, or its history protection was released.")
         .withHint("Drop the slot, create it again, and copy the tables again.");
   }
 }

@@ -58,7 +58,7 @@ public record ProcessResources(Path directory) {
     return volume().getUsableSpace();
   }
 
-  long diskCapacityBytes() {
+  public long diskCapacityBytes() {
     return volume().getTotalSpace();
   }
 

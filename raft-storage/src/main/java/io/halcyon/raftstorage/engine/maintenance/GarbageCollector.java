@@ -9,7 +9,10 @@ import io.halcyon.raftstorage.engine.rocks.BoundedIterator;
 import io.halcyon.raftstorage.engine.rocks.Database;
 import java.util.List;
 import java.util.Map;
+import org.rocksdb.Range;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
 
 /// Drops whole buckets of `history`, `outcomes` and `remembered`. SST files within the buckets are
 /// deleted without being read, and one range deletion removes the rest.
@@ -33,6 +36,25 @@ public final class GarbageCollector {
   /// flush between {@link #raise} and {@link #dropHistory}.
   public boolean hasHistoryBelow(long horizonTs) {
     return hasBelow(ColumnFamily.HISTORY, Layout.bucket(horizonTs));
+  }
+
+  /// Estimates the size of the buckets of history from that of `fromTs` to the last that is
+  /// entirely below `horizonTs`. Any thread may call this.
+  public long historyBytes(long fromTs, long horizonTs) {
+    int first = Layout.bucket(fromTs);
+    int end = Layout.bucket(horizonTs);
+    if (first >= end) {
+      return 0;
+    }
+    try (Slice start = new Slice(Layout.bucketKey(first));
+        Slice behind = new Slice(Layout.bucketKey(end))) {
+      return database.rocks()
+          .getApproximateSizes(
+              database.handle(ColumnFamily.HISTORY),
+              List.of(new Range(start, behind)),
+              SizeApproximationFlag.INCLUDE_FILES,
+              SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
+    }
   }
 
   /// Raises the horizon in memory and, not yet durably, in the store.

@@ -3,6 +3,7 @@ package io.halcyon.integration.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.node.ForcedClusterVersion;
 import io.halcyon.rpc.version.ClusterVersions;
@@ -54,6 +55,32 @@ class SlotLifetimeIT {
       readAndConfirm(cluster, List.of(List.of("I t N(2)")));
       assertThatThrownBy(() -> new SlotReader(url(cluster), "unread", "p"))
           .hasMessageContaining("The slot is lost");
+    }
+  }
+
+  @Test
+  void aSlotIsLostWhenItsHistoryExceedsTheBoundInBytes() throws Exception {
+    String settings = "node: {replica: {gc-window: 5s, slot-bytes-max: 200000}}";
+    try (EmbeddedCluster cluster =
+        Halcyon.cluster(1)
+            .shards(1)
+            .nodeSettings(
+                config -> ConfigLoader.of("node", config).file("test", settings).load().value())
+            .start()) {
+      try (PublisherSession sql = PublisherSession.open(url(cluster))) {
+        sql.run(
+            CREATE.formatted("behind"),
+            "create table unpublished as select string_agg(md5(random()::text), '') v"
+                + " from generate_series(1, 64000) i group by i % 1000",
+            "update unpublished set v = ''");
+      }
+      restartAfter(cluster, Duration.ofMinutes(5));
+      try (PublisherSession sql = PublisherSession.open(url(cluster))) {
+        Eventually.holds("the slot is lost", () -> sql.run(STATUS).equals(List.of("behind,lost")));
+        assertThatThrownBy(
+                () -> sql.run("select pg_replication_slot_advance('behind', pg_current_wal_lsn())"))
+            .hasMessageContaining("slot-bytes-max");
+      }
     }
   }
 
