@@ -1,6 +1,7 @@
 package io.halcyon.integration.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
@@ -62,6 +63,9 @@ class HalcyonSourceIT {
         "insert into swapped select i, -i from generate_series(3, 4200) i",
         "delete from swapped where id between 3 and 99");
     assertSame();
+
+    assertThatThrownBy(() -> target.update("drop database " + CLUSTER.database() + " with (force)"))
+        .hasMessageContaining("is used by an active logical replication slot");
 
     write("alter publication p rename to q", "insert into heap values (7)");
     Eventually.holds("the stop", () -> status("state = 'stopped'").getBoolean(0));

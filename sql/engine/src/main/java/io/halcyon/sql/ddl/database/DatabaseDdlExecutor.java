@@ -126,6 +126,7 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
           .withHint("DROP SCHEMA … CASCADE empties it.");
     }
     SubscriptionDdlExecutor.requireNoneIn(editor.snapshot().in(database.id()));
+    awaitInactiveSlots(database);
     awaitUnused(database, drop.force());
     CatalogSnapshot inside = editor.snapshot().in(database.id());
     List<Integer> dropped = new ArrayList<>(List.of(database.id()));
@@ -139,6 +140,32 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
     }
     edit().removeAll(dropped);
     return "DROP DATABASE";
+  }
+
+  /// Waits until no slot of the database is being read, even with `FORCE`. A reader that has just
+  /// disconnected needs a moment to release its slot.
+  private void awaitInactiveSlots(DatabaseDescriptor database) {
+    SessionServices services = editor.session().services();
+    for (int polls = 1; ; polls++) {
+      long active =
+          services.sessions().replicationSlots().list().stream()
+              .filter(slot -> slot.databaseId() == database.id() && slot.reader() != null)
+              .count();
+      if (active == 0) {
+        return;
+      }
+      if (polls == POLLS_MAX) {
+        throw new SqlError(
+                SqlState.OBJECT_IN_USE,
+                "database \"%s\" is used by an active logical replication slot"
+                    .formatted(database.name()))
+            .withDetail(
+                active == 1
+                    ? "There is 1 active slot."
+                    : "There are %d active slots.".formatted(active));
+      }
+      services.sleep(PAUSE_SECONDS);
+    }
   }
 
   /// Waits until no other session uses the database. This only guards against mistakes. A session
