@@ -332,4 +332,22 @@ class SubscriptionIT {
     assertThat(status("error_code")).isEqualTo("42704");
     assertThat(target.run("table t")).containsExactly("1");
   }
+
+  @Test
+  void aFullIdentityFindsEqualRowsAndPrefersIdenticalOnes() {
+    onBothSides("create table t (n numeric, d interval, f float8, a numeric[], j jsonb)");
+    source(
+        "alter table t replica identity full",
+        "insert into t values (1.0, '1 day', 0, '{1.0}', '[1.0]'), (2.0, null, null, null, null)",
+        "insert into t (n) values (3.0), (3.00), (3.000)");
+    target.run(
+        """
+        insert into t values (1.00, '24 hours', '-0', '{1.00}', '[1.00]');
+        insert into t (n) values (2), (3.0), (3.00), (3.000)\
+        """);
+    subscribe("for table t", "with (copy_data = false)");
+    source("delete from t where n::text in ('1.0', '3.00'); update t set n = 4 where n = 2");
+    assertSame("select n from t");
+    assertThat(status("missing_rows")).isEqualTo("0");
+  }
 }

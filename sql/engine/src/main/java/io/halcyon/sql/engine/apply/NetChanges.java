@@ -8,6 +8,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.GroupKey;
 import io.halcyon.sql.subscription.StreamMessage;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.dml.TableModifier;
@@ -20,6 +21,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +41,8 @@ final class NetChanges {
 
   // The rows that exist after the changes so far, by key.
   private final Map<Bytes, Deque<ChangedRow>> live = new HashMap<>();
+  // Without a unique key: the keys of `live` whose values are equal in SQL.
+  private final Map<GroupKey, Set<Bytes>> equalKeys = new HashMap<>();
   private final List<ChangedRow> touched = new ArrayList<>();
   private long missingRows;
 
@@ -134,8 +138,30 @@ final class NetChanges {
     finder.find(
         searches,
         (key, row) ->
-            live.computeIfAbsent(key, _ -> new ArrayDeque<>())
+            liveRows(key, row)
                 .add(new ChangedRow(row, Arrays.copyOf(row, table.columns().size()))));
+  }
+
+  private Deque<ChangedRow> liveRows(Bytes key, @Nullable Object[] row) {
+    if (!finder.isUnique()) {
+      equalKeys.computeIfAbsent(finder.equalityKeyOf(row), _ -> new LinkedHashSet<>()).add(key);
+    }
+    return live.computeIfAbsent(key, _ -> new ArrayDeque<>());
+  }
+
+  /// Removes a live row that is identical to the source's, or else one that is equal to it.
+  private @Nullable ChangedRow take(@Nullable Object[] oldRow) {
+    Deque<ChangedRow> identical = live.get(finder.keyOf(oldRow));
+    if (identical != null && !identical.isEmpty()) {
+      return identical.remove();
+    }
+    for (Bytes key : equalKeys.getOrDefault(finder.equalityKeyOf(oldRow), Set.of())) {
+      ChangedRow equal = Objects.requireNonNull(live.get(key)).poll();
+      if (equal != null) {
+        return equal;
+      }
+    }
+    return null;
   }
 
   private ChangedRow inserted(Parsed change) {
@@ -153,8 +179,7 @@ final class NetChanges {
 
   /// Updates or deletes one of the rows that have a key. Returns null if there is none.
   private @Nullable ChangedRow changed(@Nullable Object[] oldRow, Parsed change) {
-    Deque<ChangedRow> equal = live.get(finder.keyOf(oldRow));
-    ChangedRow row = equal == null ? null : equal.poll();
+    ChangedRow row = take(oldRow);
     if (row == null) {
       missingRows++;
       return null;
@@ -188,7 +213,7 @@ final class NetChanges {
     if (after == null) {
       return;
     }
-    Deque<ChangedRow> equal = live.computeIfAbsent(finder.keyOf(after), _ -> new ArrayDeque<>());
+    Deque<ChangedRow> equal = liveRows(finder.keyOf(after), after);
     if (finder.isUnique() && !equal.isEmpty()) {
       throw new SqlError(SqlState.UNIQUE_VIOLATION, "duplicate key value");
     }

@@ -14,10 +14,12 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.GroupKey;
 import io.halcyon.sql.subscription.StreamMessage;
 import io.halcyon.sql.table.ColumnMapping;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.EntrySource;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Bytes;
@@ -44,6 +46,7 @@ final class RowFinder {
 
   // The ordinals of the columns that identify a row, and whether the table keeps them unique.
   private final List<Integer> keyColumns;
+  private final List<SqlType> keyTypes;
   private final boolean unique;
 
   /// A search for the rows that have a key.
@@ -66,6 +69,7 @@ final class RowFinder {
     IndexDescriptor index = uniqueIndexAmong(table, identity, source.fullIdentity());
     this.unique = index != null;
     this.keyColumns = index == null ? identity : Lists.map(index.columns(), table::ordinal);
+    this.keyTypes = Lists.map(keyColumns, ordinal -> table.columns().get(ordinal).sqlType());
   }
 
   /// A `FULL` identity may contain NULLs, which a unique index does not tell apart.
@@ -108,8 +112,19 @@ final class RowFinder {
     return new Bytes(key.toBytes());
   }
 
+  /// Returns a value that is equal for rows whose key columns are equal in SQL, as 1.0 and 1.00
+  /// are.
+  GroupKey equalityKeyOf(@Nullable Object[] row) {
+    @Nullable Object[] values = new @Nullable Object[keyColumns.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = row[keyColumns.get(i)];
+    }
+    return GroupKey.of(keyTypes, values);
+  }
+
   /// Passes each row that is found, followed by its stored value, to a consumer with its search's
-  /// key. A row that several searches find belongs to the first.
+  /// key. A row that several searches find belongs to the first. A scan also passes rows that are
+  /// only equal to a search's, with their own keys.
   ///
   /// @param searches by their {@linkplain #keyOf keys}, in the order of the source's changes
   void find(Map<Bytes, Search> searches, BiConsumer<Bytes, @Nullable Object[]> found) {
@@ -225,7 +240,12 @@ final class RowFinder {
       Map<Bytes, Search> searches,
       BiConsumer<Bytes, @Nullable Object[]> found) {
     Map<Bytes, Integer> needed = new HashMap<>();
-    searches.forEach((key, search) -> needed.put(key, search.countMax()));
+    // An identical row is preferred, but may not exist.
+    Map<GroupKey, Integer> substitutes = new HashMap<>();
+    searches.forEach((key, search) -> {
+      needed.put(key, search.countMax());
+      substitutes.merge(equalityKeyOf(search.row()), search.countMax(), Integer::sum);
+    });
     TableLayout layout = transaction.layout(leaf.id());
     var entries =
         new EntrySource(
@@ -240,15 +260,20 @@ final class RowFinder {
         for (int i = 0; i < ofTable.size(); i++) {
           @Nullable Object[] row = ofTable.row(i);
           Bytes key = keyOf(row);
-          Integer left = needed.remove(key);
-          if (left != null) {
+          if (take(needed, key) || take(substitutes, equalityKeyOf(row))) {
             found.accept(key, row);
-          }
-          if (left != null && left > 1) {
-            needed.put(key, left - 1);
           }
         }
       }
     }
+  }
+
+  /// Lowers a key's count, and returns whether it had one.
+  private static <K> boolean take(Map<K, Integer> counts, K key) {
+    Integer left = counts.remove(key);
+    if (left != null && left > 1) {
+      counts.put(key, left - 1);
+    }
+    return left != null;
   }
 }
