@@ -95,8 +95,8 @@ public record ClusterVersions(int oldest, int newest) {
   /// extensions and objects that came with them.
   public static final int LOGICAL_REPLICATION = 17;
 
-  /// The catalog may have members of predefined roles, admin options, and privileges on types and
-  /// built-in functions.
+  /// The catalog may have members of predefined roles, admin options, privileges on types and
+  /// built-in functions, and unlogged tables.
   public static final int PREDEFINED_ROLES = 18;
 
   /// The cluster versions that this build supports.

@@ -75,6 +75,9 @@ public final class CatalogVersionGate {
   /// The first cluster version with `ctid` in stored SQL, and `suppress_redundant_updates_trigger`.
   public static final int ROW_IDENTIFIERS = 18;
 
+  /// The first cluster version in which a table can be marked as unlogged.
+  public static final int UNLOGGED_TABLES = 18;
+
   private static final int RANGES = 9;
   private static final int VIEW_TRIGGERS = 8;
   private static final int DEFERRALS = 7;
@@ -183,6 +186,7 @@ public final class CatalogVersionGate {
     return switch (object) {
       case Descriptor _ when PrivilegeUse.in(object) -> PREDEFINED_ROLES;
       case Relation relation when suppressesUpdates(relation) -> ROW_IDENTIFIERS;
+      case TableDescriptor table when table.replication().unlogged() -> UNLOGGED_TABLES;
       case PublicationDescriptor _, SubscriptionDescriptor _ -> LOGICAL_REPLICATION;
       case RoleDescriptor role when role.is(RoleDescriptor.Attribute.REPLICATION) ->
           LOGICAL_REPLICATION;

@@ -74,7 +74,8 @@ public final class Publications {
   public static boolean isPublishable(@Nullable Descriptor object) {
     return object instanceof TableDescriptor table
         && table.materialized() == null
-        && !table.temporary();
+        && !table.temporary()
+        && !table.replication().unlogged();
   }
 
   /// Returns the tables that a publication lists, by id.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.runtime.Lists;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
@@ -11,9 +12,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param index the id of the index of {@link ReplicaIdentity#INDEX}, which may have been dropped;
 ///   otherwise 0
-public record TableReplication(ReplicaIdentity identity, int index, List<Membership> memberships) {
+/// @param unlogged whether the table is `UNLOGGED`, which only keeps it out of publications
+public record TableReplication(
+    ReplicaIdentity identity,
+    int index,
+    List<Membership> memberships,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unlogged) {
   public static final TableReplication DEFAULT =
-      new TableReplication(ReplicaIdentity.DEFAULT, 0, List.of());
+      new TableReplication(ReplicaIdentity.DEFAULT, 0, List.of(), false);
 
   /// A row of `pg_publication_rel`.
   ///
@@ -62,20 +68,24 @@ public record TableReplication(ReplicaIdentity identity, int index, List<Members
     Stream<Membership> others =
         memberships.stream().filter(each -> each.publication() != publication);
     return new TableReplication(
-        identity, index, Stream.concat(others, Stream.ofNullable(now)).toList());
+        identity, index, Stream.concat(others, Stream.ofNullable(now)).toList(), unlogged);
   }
 
   public TableReplication identifiedBy(ReplicaIdentity newIdentity, int newIndex) {
-    return new TableReplication(newIdentity, newIndex, memberships);
+    return new TableReplication(newIdentity, newIndex, memberships, unlogged);
+  }
+
+  public TableReplication withUnlogged(boolean now) {
+    return new TableReplication(identity, index, memberships, now);
   }
 
   public TableReplication withoutMemberships() {
-    return new TableReplication(identity, index, List.of());
+    return new TableReplication(identity, index, List.of(), unlogged);
   }
 
   TableReplication respelled(UnaryOperator<String> respelled) {
     return new TableReplication(
-        identity, index, Lists.map(memberships, each -> each.respelled(respelled)));
+        identity, index, Lists.map(memberships, each -> each.respelled(respelled)), unlogged);
   }
 
   /// Returns a copy with other ids for its index, its entries and their publications.
@@ -94,7 +104,8 @@ public record TableReplication(ReplicaIdentity identity, int index, List<Members
                         ids.applyAsInt(each.publication()),
                         each.columns(),
                         each.filter(),
-                        each.filterColumns())))
+                        each.filterColumns())),
+            unlogged)
         .respelled(text -> Dependencies.withRelations(text, ids));
   }
 

@@ -24,6 +24,7 @@ import io.halcyon.sql.ddl.expression.ReferencedColumnFinder;
 import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.index.IndexHints;
 import io.halcyon.sql.ddl.publication.ReplicaIdentityChanger;
+import io.halcyon.sql.ddl.publication.UnloggedTables;
 import io.halcyon.sql.ddl.relation.ConstraintBuilder;
 import io.halcyon.sql.ddl.relation.CreateTableExecutor;
 import io.halcyon.sql.ddl.relation.CreateViewExecutor;
@@ -127,6 +128,8 @@ public final class AlterTableExecutor {
       case AlterAction.Simple simple
           when simple.action().startsWith(ReplicaIdentityChanger.ACTION) ->
           new ReplicaIdentityChanger(editor, table).change(simple);
+      case AlterAction.Simple simple when simple.action().matches("SET (UN)?LOGGED") ->
+          new UnloggedTables(editor).set(table, simple.action().equals("SET UNLOGGED"));
       case AlterAction.Simple simple when simple.action().equals("SET WITHOUT OIDS") -> {
         // No table has OIDs.
       }

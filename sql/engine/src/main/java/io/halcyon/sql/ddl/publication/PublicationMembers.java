@@ -129,6 +129,9 @@ record PublicationMembers(CatalogEditor editor, PublicationDescriptor publicatio
     if (found instanceof TableDescriptor table && Publications.isPublishable(table)) {
       return table;
     }
+    if (found instanceof TableDescriptor table && table.replication().unlogged()) {
+      throw unpublishable(name, "unlogged table");
+    }
     throw unpublishable(
         name,
         found.statedAs() == ObjectKind.TABLE

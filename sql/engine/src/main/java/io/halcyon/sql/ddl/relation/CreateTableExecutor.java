@@ -29,6 +29,7 @@ import io.halcyon.sql.ddl.expression.ImmutableExpressions;
 import io.halcyon.sql.ddl.expression.ReferencedColumnFinder;
 import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.ddl.expression.StoredSql;
+import io.halcyon.sql.ddl.publication.UnloggedTables;
 import io.halcyon.sql.ddl.storage.StorageHints;
 import io.halcyon.sql.ddl.storage.TablePlacement;
 import io.halcyon.sql.error.Position;
@@ -110,6 +111,7 @@ public final class CreateTableExecutor {
             create.parameters().onCommit(),
             create.parameters().tablespace(),
             partition == null ? null : partition.parent());
+    table = new UnloggedTables(editor).declared(table, create.persistence());
 
     List<String> distribution = likeClauses.distribution(create.parameters().distributeBy());
     if (partition != null && partition.parent().hasPrimaryKey()) {

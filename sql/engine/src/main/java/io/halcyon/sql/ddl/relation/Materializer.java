@@ -29,6 +29,7 @@ import io.halcyon.sql.ddl.expression.ResolvedLiterals;
 import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.ddl.expression.ViewQuery;
 import io.halcyon.sql.ddl.publication.ReplicaIdentityChanger;
+import io.halcyon.sql.ddl.publication.UnloggedTables;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -95,6 +96,7 @@ public final class Materializer {
                 stored(columns, create.columns()),
                 create.parameters(),
                 create.materializedView() ? view(create) : null);
+    table = new UnloggedTables(editor).declared(table, create.persistence());
     CatalogSnapshot before = transaction.snapshot();
     transaction.edit().put(table);
     DdlPrivilegeChecker.checkAndAssignOwners(session, create, before, transaction.edit());

@@ -22,7 +22,6 @@ public record StorageHints(CatalogEditor editor) {
   public static boolean isHint(AlterAction action) {
     return switch (action) {
       case AlterAction.Options _ -> true;
-      case AlterAction.Simple simple -> simple.action().matches("SET (UN)?LOGGED");
       case AlterAction.ColumnChange change ->
           change.action().matches("RESET|SET( STATISTICS| STORAGE| COMPRESSION)?");
       default -> false;
@@ -37,8 +36,6 @@ public record StorageHints(CatalogEditor editor) {
       case AlterAction.ColumnChange change ->
           validateColumnOption(
               change, Objects.requireNonNull(table.column(change.column())).sqlType());
-      case AlterAction.Simple simple ->
-          editor.notice(simple.action() + " has no effect: all tables are durable");
       default -> throw new IllegalArgumentException("no hint: " + action);
     }
   }

@@ -98,6 +98,9 @@ final class PgRelations {
           relation(rows, sequence.id(), sequence.name(), sequence.schema(), "S", 3);
           setOwnerAndAcl(rows, sequence.id(), "s", catalog, session);
           var _ = rows.set("reltuples", 1.0);
+          if (catalog.find(sequence.ownerTable()) instanceof TableDescriptor owner) {
+            markUnlogged(rows, owner);
+          }
         }
         case CompositeDescriptor type -> {
           relation(
@@ -144,6 +147,7 @@ final class PgRelations {
             .set("relhasindex", !DdlDeparser.visibleIndexes(table).isEmpty())
             // psql looks for foreign keys only if this is set.
             .set("relhastriggers", keys || !table.triggers().isEmpty());
+    markUnlogged(rows, table);
     PgPartitions.ofTable(rows, table, catalog, session);
     for (IndexDescriptor index : DdlDeparser.visibleIndexes(table)) {
       int parts = index.parts().size() + index.include().size();
@@ -157,7 +161,15 @@ final class PgRelations {
               .set("relreplident", "n")
               .set("reloptions", DatabaseRows.config(DdlDeparser.parameters(index)))
               .set("relowner", catalog.owner(table.id()).id());
+      markUnlogged(rows, table);
       PgPartitions.ofIndex(rows, table, index, catalog);
+    }
+  }
+
+  /// Indexes and owned sequences have their table's persistence.
+  private static void markUnlogged(SystemRows rows, TableDescriptor table) {
+    if (table.replication().unlogged()) {
+      var _ = rows.set("relpersistence", "u");
     }
   }
 

@@ -172,4 +172,27 @@ class PublicationsTest {
                     transaction, sql.storage.level, restore.inspect(sql.storage, storageIds)))
             .hasSize(1));
   }
+
+  @Test
+  void anUnloggedTableIsInNoPublication() {
+    sql.run(
+        """
+        create unlogged table cache (id serial unique); create unlogged table made as select 1 n;
+        create table kept (i int); create table copied (like cache);
+        create publication everything for all tables; create publication listed for table kept\
+        """);
+    String published = "select tablename from pg_publication_tables where pubname = 'everything'";
+    assertThat(sql.run(published)).containsExactlyInAnyOrder("kept", "copied");
+    assertThat(sql.run("select relname from pg_class where relpersistence = 'u'"))
+        .containsExactlyInAnyOrder("cache", "cache_id_key", "cache_id_seq", "made");
+    assertThat(resolve("cache", "everything")).isNull();
+    assertThat(sql.run("update made set n = 2 returning n")).containsExactly("2");
+    assertThatThrownBy(() -> sql.run("alter publication listed add table cache"))
+        .hasMessageContaining("cannot add relation");
+    assertThatThrownBy(() -> sql.run("alter table kept set unlogged"))
+        .hasMessageContaining("part of a publication");
+
+    sql.run("alter table cache set logged; alter table copied set unlogged");
+    assertThat(sql.run(published)).containsExactlyInAnyOrder("kept", "cache");
+  }
 }

@@ -1,0 +1,46 @@
+package io.halcyon.sql.ddl.publication;
+
+import io.halcyon.sql.ast.Persistence;
+import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+
+/// Marks tables as `UNLOGGED`. Such a table is as durable as any other, but no publication has it.
+public record UnloggedTables(CatalogEditor editor) {
+  /// Returns a new table with its declared persistence.
+  public TableDescriptor declared(TableDescriptor table, Persistence persistence) {
+    return persistence == Persistence.UNLOGGED ? marked(table, true) : table;
+  }
+
+  /// Executes `SET LOGGED` or `SET UNLOGGED`. As in PostgreSQL 15, they leave a partitioned table
+  /// and its partitions as they are.
+  public void set(TableDescriptor table, boolean unlogged) {
+    if (table.replication().unlogged() == unlogged) {
+      return;
+    }
+    if (unlogged && !table.replication().memberships().isEmpty()) {
+      throw new SqlError(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "cannot change table \"%s\" to unlogged because it is part of a publication"
+                  .formatted(table.name()))
+          .withDetail("Unlogged relations cannot be replicated.");
+    }
+    if (!table.partitioned()) {
+      editor.put(marked(table, unlogged));
+    }
+  }
+
+  private TableDescriptor marked(TableDescriptor table, boolean unlogged) {
+    if (table.temporary() || table.materialized() != null) {
+      return table;
+    }
+    // Earlier releases accept the keyword, so it must not fail during an upgrade.
+    if (unlogged && editor.storage().clusterVersion() < CatalogVersionGate.UNLOGGED_TABLES) {
+      editor.notice("UNLOGGED has no effect until the upgrade is finalized");
+      return table;
+    }
+    return table.withReplication(table.replication().withUnlogged(unlogged));
+  }
+}
