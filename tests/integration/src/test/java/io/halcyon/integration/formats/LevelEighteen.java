@@ -33,6 +33,7 @@ final class LevelEighteen {
   private static final List<String> USES =
       List.of(
           "GRANT crew TO painter GRANTED BY chief",
+          "CREATE UNLOGGED TABLE scratch (n int)",
           "CREATE SEQUENCE tickets; COMMENT ON SEQUENCE tickets IS 'has gaps'");
 
   private LevelEighteen() {}
@@ -69,6 +70,9 @@ final class LevelEighteen {
             "has gaps");
     assertThat(sql.query("SELECT n FROM queue, places WHERE queue.ctid = place")).hasSize(1);
     assertThat(sql.query("UPDATE quiet SET n = 1 RETURNING n")).isEmpty();
+    assertThat(
+            sql.query("SELECT 1 FROM pg_class WHERE relname = 'scratch' AND relpersistence = 'u'"))
+        .hasSize(1);
     sql.update("SET LOCAL ROLE chief; GRANT crew TO reporter");
     assertThatThrownBy(() -> sql.update("SET LOCAL ROLE painter; GRANT crew TO resetter"))
         .hasMessageContaining("must have admin option");
