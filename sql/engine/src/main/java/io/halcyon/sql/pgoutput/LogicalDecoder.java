@@ -88,10 +88,12 @@ public final class LogicalDecoder implements AutoCloseable {
     TableEncoder encoder = catalog.encoder(table);
     StoredRows rows = encoder.rows();
     if (value != null && replaced != null) {
-      encoder.update(
-          rows.decode(key, replaced, timestamp - 1),
-          rows.decode(key, value, timestamp),
-          transaction);
+      if (!rows.isMaintenance(key, value, replaced, timestamp)) {
+        encoder.update(
+            rows.decode(key, replaced, timestamp - 1),
+            rows.decode(key, value, timestamp),
+            transaction);
+      }
     } else if (value != null) {
       encoder.insert(rows.decode(key, value, timestamp), transaction);
     } else if (replaced != null) {

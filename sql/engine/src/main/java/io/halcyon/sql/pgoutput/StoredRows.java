@@ -4,10 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.TableLayout;
@@ -50,6 +52,20 @@ record StoredRows(TableLayout layout, Storage storage) {
       row[i] = cells[i].build(1).get(0);
     }
     return row;
+  }
+
+  /// Returns whether a write at a timestamp has only stored a row again, as an erasure does. Any
+  /// statement would have given the row a new version.
+  boolean isMaintenance(byte[] key, byte[] value, byte[] replaced, long at) {
+    if (!RowVersions.sameVersion(value, replaced)) {
+      return false;
+    }
+    // Two routers can draw the same version.
+    @Nullable Object[] before = decode(key, replaced, at - 1);
+    @Nullable Object[] after = decode(key, value, at);
+    List<ColumnDescriptor> columns = layout.table().columns();
+    return IntStream.range(0, columns.size())
+        .allMatch(i -> ValueCodec.identical(columns.get(i).sqlType(), before[i], after[i]));
   }
 
   boolean isEmpty(long at) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.engine.catalog.CatalogCache;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -121,6 +123,25 @@ class LogicalDecoderTest {
 
     assertThat(transactions)
         .containsExactly("I k N(public.later,(public.mood))", "I k N(public.renamed,)");
+  }
+
+  @Test
+  void anErasurePublishesNothing() {
+    commit(
+        """
+        create type pair as (kept int, gone text); create table k (id int primary key, p pair);
+        create table clicks (page int, address text);
+        insert into clicks values (1, 'a'); insert into k values (1, (1, 'b'))
+        """);
+    publish("all tables");
+    commit("alter table clicks drop address; alter type pair drop attribute gone");
+    NavigableMap<byte[], byte[]> before = storage.committed();
+    storage.passTime(1);
+    new EngineRunner(storage).engine.erasure(Supplier::get).deleteCopies(storage.now);
+    decode(before, storage.committed(), requireNonNull(decoder));
+    commit("update k set p = p");
+
+    assertThat(transactions).containsExactly("U k N(1,(1))");
   }
 
   @Test

@@ -69,6 +69,11 @@ public final class RowVersions {
     return field(stored, FIELD, table.storage() & Integer.MAX_VALUE);
   }
 
+  /// Returns whether two stored rows have the same version, or both have none.
+  public static boolean sameVersion(byte[] one, byte[] other) {
+    return field(new Bytes(one), FIELD, NONE) == field(new Bytes(other), FIELD, NONE);
+  }
+
   public static long xmax(Bytes stored) {
     return field(stored, FIELD + 1, 0);
   }
