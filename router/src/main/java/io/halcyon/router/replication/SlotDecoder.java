@@ -97,7 +97,9 @@ final class SlotDecoder implements AutoCloseable {
         return;
       }
     }
-    decoder.resolve(message.getResolvedTimestamp());
+    if (decoder.resolve(message.getResolvedTimestamp())) {
+      changes.follow(decoder.prefixes(), Cursor.after(message.getResolvedTimestamp()));
+    }
     resolved = resolved.max(Lsn.after(message.getResolvedTimestamp()));
   }
 

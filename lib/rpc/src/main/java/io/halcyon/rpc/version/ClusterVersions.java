@@ -99,8 +99,12 @@ public record ClusterVersions(int oldest, int newest) {
   /// built-in functions, and unlogged tables.
   public static final int PREDEFINED_ROLES = 18;
 
+  /// Transactions record their changes of published tables, which an earlier router would not
+  /// decode.
+  public static final int CHANGE_RECORDS = 19;
+
   /// The cluster versions that this build supports.
-  public static final ClusterVersions BUILD = new ClusterVersions(1, PREDEFINED_ROLES);
+  public static final ClusterVersions BUILD = new ClusterVersions(1, CHANGE_RECORDS);
 
   public ClusterVersions {
     if (oldest < 1 || newest < oldest) {

@@ -6,6 +6,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.table.write.ChangeRecords;
 import io.halcyon.sql.value.Bytes;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -18,9 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// Turns the changes of stored keys into the transactions of `pgoutput`. The caller watches the
 /// {@link #prefixes}, and passes their changes in the order of timestamp and key.
 ///
-/// The catalog's version sorts before all rows, so a transaction's rows are decoded with the tables
-/// and publications that it commits. All changes of one timestamp form one transaction. Owned by
-/// one thread.
+/// The catalog's version sorts before all change records and rows. All changes of one timestamp
+/// form one transaction. Owned by one thread.
 public final class LogicalDecoder implements AutoCloseable {
   private static final byte[] VERSION = ChangefeedSchema.versionKey();
 
@@ -37,10 +37,11 @@ public final class LogicalDecoder implements AutoCloseable {
   private final DecoderOutput output;
   private final Map<Integer, RelationMessages> described = new HashMap<>();
   private PublishedCatalog catalog;
-  private @Nullable PendingTransaction pending;
+  private Set<Bytes> prefixes;
+  private @Nullable CommitDecoder pending;
 
-  /// The tables whose rows the pending transaction has read from new storage.
-  private Set<Integer> scanned = Set.of();
+  /// Whether the prefixes include placement groups that only the last catalog change needed.
+  private boolean watchesFormerGroups;
 
   /// @param after the timestamp above which changes will be passed
   public LogicalDecoder(
@@ -50,6 +51,7 @@ public final class LogicalDecoder implements AutoCloseable {
     this.memory = memory;
     this.output = output;
     this.catalog = catalogAt(after);
+    this.prefixes = catalog.prefixes(Set.of());
   }
 
   private PublishedCatalog catalogAt(long timestamp) {
@@ -64,7 +66,7 @@ public final class LogicalDecoder implements AutoCloseable {
 
   /// Returns the prefixes of the keys to watch.
   public List<byte[]> prefixes() {
-    return catalog.prefixes().stream().map(Bytes::array).toList();
+    return prefixes.stream().map(Bytes::array).toList();
   }
 
   /// Takes the next change.
@@ -74,37 +76,28 @@ public final class LogicalDecoder implements AutoCloseable {
   /// @return whether the {@link #prefixes} have changed; they apply to the rest of this timestamp
   public boolean change(
       long timestamp, byte[] key, byte @Nullable [] value, byte @Nullable [] replaced) {
-    resolve(timestamp - 1);
-    PendingTransaction transaction =
-        pending == null ? new PendingTransaction(timestamp, memory.space()) : pending;
-    pending = transaction;
+    sendUpTo(timestamp - 1);
+    boolean isRecord = ChangeRecords.isKey(key, catalog.snapshot().database().id());
+    if (isRecord && value == null) {
+      return false; // it has expired
+    }
+    CommitDecoder commit =
+        pending == null ? new CommitDecoder(timestamp, catalog, format, memory, output) : pending;
+    pending = commit;
     if (Arrays.equals(key, VERSION)) {
-      return changeCatalog(transaction);
+      return changeCatalog(commit);
     }
-    Integer table = catalog.tableOf(key);
-    if (table == null || scanned.contains(table)) {
-      return false;
-    }
-    TableEncoder encoder = catalog.encoder(table);
-    StoredRows rows = encoder.rows();
-    if (value != null && replaced != null) {
-      if (!rows.isMaintenance(key, value, replaced, timestamp)) {
-        encoder.update(
-            rows.decode(key, replaced, timestamp - 1),
-            rows.decode(key, value, timestamp),
-            transaction);
-      }
-    } else if (value != null) {
-      encoder.insert(rows.decode(key, value, timestamp), transaction);
-    } else if (replaced != null) {
-      encoder.delete(rows.decode(key, replaced, timestamp - 1), transaction);
+    if (isRecord && value != null) {
+      commit.onRecord(key, value);
+    } else {
+      commit.onKey(key, value, replaced);
     }
     return false;
   }
 
-  private boolean changeCatalog(PendingTransaction transaction) {
+  private boolean changeCatalog(CommitDecoder commit) {
     PublishedCatalog before = catalog;
-    catalog = catalogAt(transaction.timestamp());
+    catalog = catalogAt(commit.timestamp());
     for (String name : catalog.missing()) {
       if (!before.missing().contains(name)) {
         output.warn(
@@ -115,15 +108,34 @@ public final class LogicalDecoder implements AutoCloseable {
       }
     }
     described.keySet().removeIf(id -> catalog.snapshot().find(id) == null);
-    scanned = new StorageChanges(before, catalog, transaction, format, memory, output).decode();
-    return !catalog.prefixes().equals(before.prefixes());
+    commit.onCatalog(catalog);
+    // The transaction may have written a table before it dropped or moved it.
+    watchesFormerGroups = !catalog.groups().containsAll(before.groups());
+    return watch(catalog.prefixes(before.groups()));
+  }
+
+  private boolean watch(Set<Bytes> wanted) {
+    boolean differs = !wanted.equals(prefixes);
+    prefixes = wanted;
+    return differs;
   }
 
   /// Declares that all changes at or below a timestamp have been passed, and sends them.
-  public void resolve(long timestamp) {
-    PendingTransaction transaction = pending;
-    if (transaction != null && transaction.timestamp() <= timestamp) {
-      transaction.send(output, described);
+  ///
+  /// @return whether the {@link #prefixes} have changed; they apply above the timestamp
+  public boolean resolve(long timestamp) {
+    sendUpTo(timestamp);
+    if (!watchesFormerGroups || pending != null) {
+      return false;
+    }
+    watchesFormerGroups = false;
+    return watch(catalog.prefixes(Set.of()));
+  }
+
+  private void sendUpTo(long timestamp) {
+    CommitDecoder commit = pending;
+    if (commit != null && commit.timestamp() <= timestamp) {
+      commit.send(described);
       close();
     }
   }
@@ -131,11 +143,10 @@ public final class LogicalDecoder implements AutoCloseable {
   /// Discards the pending transaction.
   @Override
   public void close() {
-    PendingTransaction transaction = pending;
+    CommitDecoder commit = pending;
     pending = null;
-    scanned = Set.of();
-    if (transaction != null) {
-      transaction.close();
+    if (commit != null) {
+      commit.close();
     }
   }
 }

@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.table.write.ChangeRecords;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,14 +21,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The tables that some publications publish in one version of the catalog. Not thread-safe.
 final class PublishedCatalog {
-  /// A shard watches 1,000 prefixes for a feed, and one is the catalog's.
-  private static final int PREFIXES_MAX = 999;
+  /// A shard watches this many prefixes for a feed.
+  private static final int PREFIXES_MAX = 1_000;
 
   private final LayoutCache layouts;
+  private final List<String> names;
   private final Storage storage;
   private final ValueFormat format;
   private final List<PublicationDescriptor> publications = new ArrayList<>();
@@ -40,7 +43,18 @@ final class PublishedCatalog {
 
   /// @param layouts as seen from the publications' database
   PublishedCatalog(LayoutCache layouts, List<String> names, Storage storage, ValueFormat format) {
+    this(layouts, names, storage, format, layouts.snapshot().all());
+  }
+
+  /// @param listed the objects that {@link #tables} and {@link #tableOf} consider
+  private PublishedCatalog(
+      LayoutCache layouts,
+      List<String> names,
+      Storage storage,
+      ValueFormat format,
+      Iterable<Descriptor> listed) {
     this.layouts = layouts;
+    this.names = names;
     this.storage = storage;
     this.format = format;
     for (String name : names) {
@@ -51,7 +65,7 @@ final class PublishedCatalog {
         publications.add(found);
       }
     }
-    for (Descriptor object : layouts.snapshot().all()) {
+    for (Descriptor object : listed) {
       if (object instanceof TableDescriptor table && !table.partitioned()) {
         add(table);
       }
@@ -64,6 +78,22 @@ final class PublishedCatalog {
       tables.put(table.id(), published);
       byPrefix.put(StoredRows.prefix(table), table.id());
     }
+  }
+
+  /// Returns the catalog after a transaction's edits, for its change records. It lists no tables,
+  /// so that a step costs only what it changes.
+  PublishedCatalog with(List<Descriptor> written, List<Integer> removed) {
+    return new PublishedCatalog(
+        layouts.editedAs(snapshot().with(written, removed)), names, storage, format, List.of());
+  }
+
+  /// Returns whether a table that stores rows is published.
+  boolean publishes(int table) {
+    return encoders.containsKey(table) || resolve(snapshot().table(table)) != null;
+  }
+
+  RelationMessages describe(PublishedTable published) {
+    return RelationMessages.of(published, snapshot(), format.encoding());
   }
 
   CatalogSnapshot snapshot() {
@@ -99,21 +129,38 @@ final class PublishedCatalog {
   TableEncoder encoder(int table) {
     return encoders.computeIfAbsent(
         table,
-        _ -> new TableEncoder(rows(table), requireNonNull(tables.get(table)), snapshot(), format));
+        _ ->
+            new TableEncoder(
+                rows(table), requireNonNull(resolve(snapshot().table(table))), snapshot(), format));
   }
 
-  /// Returns disjoint key prefixes that cover the catalog's version and all published rows. For
-  /// very many tables they are shortened, and then cover other keys too.
-  Set<Bytes> prefixes() {
+  /// Returns the placement groups of the published tables.
+  Set<Integer> groups() {
+    return tables.keySet().stream()
+        .map(id -> snapshot().table(id).group())
+        .collect(Collectors.toSet());
+  }
+
+  /// Returns disjoint key prefixes that cover the catalog's version, the change records and all
+  /// published rows. For very many tables they are shortened, and then cover other keys too.
+  ///
+  /// @param otherGroups placement groups whose change records are needed too
+  Set<Bytes> prefixes(Set<Integer> otherGroups) {
+    Set<Integer> groups = new TreeSet<>(groups());
+    groups.addAll(otherGroups);
+    groups.add(0);
+    List<byte[]> others = new ArrayList<>(List.of(ChangefeedSchema.versionKey()));
+    groups.forEach(group -> others.add(ChangeRecords.prefix(group, snapshot().database().id())));
     for (int length = StoredKey.SQL_PREFIX_BYTES; ; length--) {
       Set<Bytes> prefixes = new TreeSet<>();
       for (Bytes prefix : byPrefix.keySet()) {
         prefixes.add(new Bytes(Arrays.copyOf(prefix.array(), length)));
       }
-      if (prefixes.size() <= PREFIXES_MAX) {
-        byte[] version = ChangefeedSchema.versionKey();
-        if (!prefixes.contains(new Bytes(Arrays.copyOf(version, length)))) {
-          prefixes.add(new Bytes(version));
+      if (prefixes.size() + others.size() <= PREFIXES_MAX) {
+        for (byte[] other : others) {
+          if (!prefixes.contains(new Bytes(Arrays.copyOf(other, length)))) {
+            prefixes.add(new Bytes(other));
+          }
         }
         return prefixes;
       }

@@ -117,7 +117,7 @@ final class RewriteDiff {
   }
 
   /// Adds the differences, without the updates and deletes if old rows cannot be identified.
-  void addTo(PendingTransaction transaction) {
+  void addTo(ChangeSink transaction) {
     boolean identified = identifiesOldRows();
     compare((before, after) -> {
       if (before == null && after != null) {

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes the tables that a catalog change gives new storage. Their rows may have been loaded
-/// before the commit, so they are read as of its timestamp.
+/// Decodes the tables that a catalog change gives new storage, if the commit has no change records:
+/// it is a restore, or from below cluster version 19. Their rows may have been loaded before the
+/// commit, so they are read as of its timestamp.
 ///
 /// | The transaction has | Messages |
 /// |---|---|
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 record StorageChanges(
     PublishedCatalog before,
     PublishedCatalog after,
-    PendingTransaction transaction,
+    long timestamp,
+    UnorderedChanges transaction,
     ValueFormat format,
     ProcessMemory memory,
     DecoderOutput output) {
@@ -43,7 +45,7 @@ record StorageChanges(
       } else if (!StoredRows.prefix(old).equals(StoredRows.prefix(table))) {
         replaced.add(id);
         if (causes == null) {
-          causes = after.storage().readSnapshotAt(transaction.timestamp(), ReplacedStorage::read);
+          causes = after.storage().readSnapshotAt(timestamp, ReplacedStorage::read);
         }
         decode(table, causes);
       }
@@ -80,12 +82,11 @@ record StorageChanges(
 
   private void decodeWrites(TableDescriptor table, TableEncoder encoder) {
     StoredRows oldRows = before.rows(table.id());
-    if (oldRows.isEmpty(transaction.timestamp() - 1)) {
+    if (oldRows.isEmpty(timestamp - 1)) {
       insertAll(encoder);
       return;
     }
-    RewriteDiff diff =
-        new RewriteDiff(oldRows, encoder, transaction.timestamp(), format, memory, output);
+    RewriteDiff diff = new RewriteDiff(oldRows, encoder, timestamp, format, memory, output);
     if (!diff.losesOldRows()) {
       diff.addTo(transaction);
     } else if (canResend(table, encoder)) {
@@ -115,12 +116,7 @@ record StorageChanges(
   }
 
   private void insertAll(TableEncoder encoder) {
-    if (encoder.publishes(Operation.INSERT)) {
-      StoredRows rows = encoder.rows();
-      long at = transaction.timestamp();
-      rows.forEach(
-          at, output, (key, value) -> encoder.insert(rows.decode(key, value, at), transaction));
-    }
+    encoder.insertAll(timestamp, output, transaction);
   }
 
   private @Nullable TableDescriptor old(TableDescriptor table) {

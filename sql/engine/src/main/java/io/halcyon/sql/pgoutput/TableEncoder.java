@@ -31,6 +31,7 @@ final class TableEncoder {
   private final List<ValueFormat> columnFormats;
   private final RelationMessages description;
   private final UniqueKeys uniqueKeys;
+  private final UniqueKeys immediateKeys;
   private final Map<Operation, RowExpression> filters = new HashMap<>();
 
   // For each column of the relation, and for each published one, its ordinal in the table.
@@ -51,7 +52,8 @@ final class TableEncoder {
     this.format = format;
     this.columnFormats = Lists.map(published.columns(), each -> format.of(each.sqlType(), catalog));
     this.description = RelationMessages.of(published, catalog, format.encoding());
-    this.uniqueKeys = new UniqueKeys(rows.layout());
+    this.uniqueKeys = new UniqueKeys(rows.layout(), index -> !index.primary());
+    this.immediateKeys = new UniqueKeys(rows.layout(), index -> !index.deferrable());
     this.relationOrdinals = ordinals(relation.columns(), table);
     this.ordinals = ordinals(published.columns(), table);
     TableDescriptor identified = relation.identityColumns().isEmpty() ? table : relation;
@@ -99,6 +101,11 @@ final class TableEncoder {
     return description;
   }
 
+  /// Returns the keys that a subscriber checks after each row.
+  UniqueKeys immediateKeys() {
+    return immediateKeys;
+  }
+
   boolean publishes(Operation operation) {
     return published.operations().contains(operation);
   }
@@ -121,24 +128,40 @@ final class TableEncoder {
         .toList();
   }
 
-  void insert(@Nullable Object[] row, PendingTransaction transaction) {
+  void insert(@Nullable Object[] row, ChangeSink transaction) {
     if (passes(Operation.INSERT, row)) {
       transaction.insert(description, insertMessage(row));
     }
   }
 
-  void delete(@Nullable Object[] row, PendingTransaction transaction) {
+  /// Inserts the rows that the table's storage has at a timestamp.
+  void insertAll(long at, DecoderOutput output, ChangeSink transaction) {
+    if (publishes(Operation.INSERT)) {
+      rows.forEach(at, output, (key, value) -> insert(rows.decode(key, value, at), transaction));
+    }
+  }
+
+  void delete(@Nullable Object[] row, ChangeSink transaction) {
     if (passes(Operation.DELETE, row)) {
       transaction.delete(description, deleteMessage(row));
     }
   }
 
+  /// Encodes the net change of a row.
+  void update(@Nullable Object[] before, @Nullable Object[] after, ChangeSink transaction) {
+    update(before, after, uniqueKeys.of(before, after), transaction);
+  }
+
   /// An update becomes an insert or a delete if the row enters or leaves the row filter.
-  void update(@Nullable Object[] before, @Nullable Object[] after, PendingTransaction transaction) {
+  void update(
+      @Nullable Object[] before,
+      @Nullable Object[] after,
+      UniqueKeys.Moved moved,
+      ChangeSink transaction) {
     boolean was = passes(Operation.UPDATE, before);
     boolean is = passes(Operation.UPDATE, after);
     if (was && is) {
-      addUpdate(before, after, transaction);
+      addUpdate(before, after, moved, transaction);
     } else if (was) {
       transaction.delete(description, deleteMessage(before));
     } else if (is) {
@@ -147,13 +170,15 @@ final class TableEncoder {
   }
 
   private void addUpdate(
-      @Nullable Object[] before, @Nullable Object[] after, PendingTransaction transaction) {
+      @Nullable Object[] before,
+      @Nullable Object[] after,
+      UniqueKeys.Moved moved,
+      ChangeSink transaction) {
     MessageBuilder message = begin('U');
     if (sendsWholeRow || changesIdentity(before, after)) {
       tuple(before, true, message.int8(oldRowKind()));
     }
     byte[] update = tuple(after, false, message.int8('N'));
-    UniqueKeys.Moved moved = uniqueKeys.of(before, after);
     if (moved.isEmpty()) {
       transaction.update(description, update);
     } else if (canReplaceRows()) {

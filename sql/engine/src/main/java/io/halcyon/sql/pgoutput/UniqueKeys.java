@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class UniqueKeys {
   /// The keys of one update. Both arrays are empty if it changes no index entry.
   record Moved(long[] released, long[] taken) {
+    static final Moved NONE = new Moved(new long[0], new long[0]);
+
     boolean isEmpty() {
       return released.length == 0 && taken.length == 0;
     }
@@ -47,10 +50,10 @@ final class UniqueKeys {
   private final List<Index> indexes = new ArrayList<>();
   private final MessageDigest digest = EntryDigest.sha256();
 
-  UniqueKeys(TableLayout layout) {
+  UniqueKeys(TableLayout layout, Predicate<IndexDescriptor> considered) {
     for (IndexLayout each : layout.indexes()) {
       IndexDescriptor index = each.index();
-      if (!index.primary() && (index.unique() || index.excludes())) {
+      if (considered.test(index) && (index.unique() || index.excludes())) {
         indexes.add(prepare(each, layout.table()));
       }
     }

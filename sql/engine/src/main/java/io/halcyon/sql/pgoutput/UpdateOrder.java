@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/// Orders the updates of a transaction that change unique keys, because a subscriber checks its
-/// indexes after each row. An update *waits* for the one that releases a key that it takes.
+/// Orders simultaneous updates that change unique keys, because a subscriber checks its indexes
+/// after each row. An update *waits* for the one that releases a key that it takes.
 ///
 /// A Bloom filter of the released keys finds the updates that wait for none; they go first. The
 /// others are sorted topologically. An update is replaced by a delete and an insert if it closes a
@@ -53,6 +53,18 @@ final class UpdateOrder {
     this.keep = keep;
     this.replace = replace;
     this.onProgress = onProgress;
+  }
+
+  /// Returns whether no update takes a key that a later one releases.
+  static boolean isSafe(List<UniqueKeys.Moved> updates) {
+    Set<Long> taken = new HashSet<>();
+    for (UniqueKeys.Moved update : updates) {
+      if (Arrays.stream(update.released()).anyMatch(taken::contains)) {
+        return false;
+      }
+      Arrays.stream(update.taken()).forEach(taken::add);
+    }
+    return true;
   }
 
   void sort(MessageSpool updates) {

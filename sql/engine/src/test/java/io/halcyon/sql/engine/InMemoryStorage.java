@@ -245,6 +245,8 @@ public final class InMemoryStorage implements Storage {
       @Override
       public void put(byte[] key, byte[] value) {
         loading.accept(key);
+        // A load lies below the commit that makes it visible.
+        history.computeIfPresent(now - 1, (_, past) -> past.plus(key, value));
         store(key, value);
       }
 

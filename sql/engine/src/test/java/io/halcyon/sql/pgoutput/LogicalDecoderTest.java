@@ -1,188 +1,96 @@
 package io.halcyon.sql.pgoutput;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.catalog.DatabaseDescriptor;
-import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.engine.EngineRunner;
-import io.halcyon.sql.engine.InMemoryStorage;
-import io.halcyon.sql.engine.SessionRunner;
-import io.halcyon.sql.engine.catalog.CatalogCache;
-import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.memory.ProcessMemory;
-import io.halcyon.sql.memory.SpillSpace;
-import io.halcyon.sql.text.scalar.Encoding;
-import io.halcyon.sql.value.Lsn;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.NavigableMap;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LogicalDecoderTest {
-  private final SessionRunner sql = new SessionRunner();
-  private final InMemoryStorage storage = sql.storage;
-  private final CatalogCache catalogs = new CatalogCache(storage);
-  private final SpillSpace space = new SpillSpace(SpillSpace.systemDirectory(), 1L << 30);
-  private final MessageText text = new MessageText();
-  private final List<String> transactions = new ArrayList<>();
-  private final List<String> warnings = new ArrayList<>();
-  private @Nullable LogicalDecoder decoder;
+  private final DecodedDatabase db = new DecodedDatabase();
 
-  private final class Output implements DecoderOutput {
-    private final List<String> changes = new ArrayList<>();
-
-    @Override
-    public void message(Lsn position, byte[] message) {
-      Stream.ofNullable(text.of(ByteBuffer.wrap(message))).forEach(changes::add);
-    }
-
-    @Override
-    public void commit(Lsn end, byte[] message) {
-      transactions.add(String.join("; ", changes));
-      changes.clear();
-    }
-
-    @Override
-    public void warn(SqlError warning) {
-      warnings.add(warning.message());
-    }
-
-    @Override
-    public void onProgress() {}
-  }
-
-  private void publish(String tables) {
-    commit("create publication p for " + tables);
-    decoder =
-        new LogicalDecoder(
-            new LogicalDecoder.Source(
-                storage,
-                at -> catalogs.schemaAt(at).layouts().inDatabase(DatabaseDescriptor.FIRST_ID),
-                List.of("p")),
-            storage.now,
-            new ValueFormat(SessionContext.FOR_TEXTS, Encoding.UTF8, false),
-            new ProcessMemory(64 << 20, 8 << 20, space),
-            new Output());
-  }
-
-  /// Runs each text at a timestamp of its own, and passes the watched changes to the decoder.
-  private void commit(String... texts) {
-    for (String each : texts) {
-      NavigableMap<byte[], byte[]> before = storage.committed();
-      storage.passTime(1);
-      var _ = sql.run(each);
-      if (decoder != null) {
-        decode(before, storage.committed(), decoder);
-      }
-    }
-  }
-
-  private void decode(
-      NavigableMap<byte[], byte[]> before, NavigableMap<byte[], byte[]> after, LogicalDecoder to) {
-    Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
-    keys.addAll(before.keySet());
-    keys.addAll(after.keySet());
-    List<byte[]> prefixes = to.prefixes();
-    for (byte[] key : keys) {
-      if (!Arrays.equals(before.get(key), after.get(key))
-          && Lists.any(prefixes, prefix -> isPrefix(prefix, key))
-          && to.change(storage.now, key, after.get(key), before.get(key))) {
-        prefixes = to.prefixes();
-      }
-    }
-    to.resolve(storage.now);
-  }
-
-  private static boolean isPrefix(byte[] prefix, byte[] key) {
-    return Arrays.equals(prefix, Arrays.copyOf(key, prefix.length));
+  /// Transactions are then decoded from their net changes.
+  private void withoutChangeRecords() {
+    db.storage.level = CatalogVersionGate.CHANGE_RECORDS - 1;
   }
 
   @Test
   void objectsHaveTheNamesOfTheCatalogAtTheChange() {
-    commit("create type holder as (t regtype); create table k (r regclass, h holder)");
-    publish("table k");
-    commit(
+    db.commit("create type holder as (t regtype); create table k (r regclass, h holder)");
+    db.publish("table k");
+    db.commit(
         "create table later (); create type mood as enum ()",
         "insert into k values ('later', row('mood'))",
         "alter table later rename to renamed",
         "insert into k values ('renamed', null)");
 
-    assertThat(transactions)
+    assertThat(db.transactions)
         .containsExactly("I k N(public.later,(public.mood))", "I k N(public.renamed,)");
   }
 
   @Test
   void anErasurePublishesNothing() {
-    commit(
+    db.commit(
         """
         create type pair as (kept int, gone text); create table k (id int primary key, p pair);
         create table clicks (page int, address text);
         insert into clicks values (1, 'a'); insert into k values (1, (1, 'b'))
         """);
-    publish("all tables");
-    commit("alter table clicks drop address; alter type pair drop attribute gone");
-    NavigableMap<byte[], byte[]> before = storage.committed();
-    storage.passTime(1);
-    new EngineRunner(storage).engine.erasure(Supplier::get).deleteCopies(storage.now);
-    decode(before, storage.committed(), requireNonNull(decoder));
-    commit("update k set p = p");
+    db.publish("all tables");
+    db.commit("alter table clicks drop address; alter type pair drop attribute gone");
+    db.atOneTimestamp(() ->
+        new EngineRunner(db.storage).engine.erasure(Supplier::get).deleteCopies(db.storage.now));
+    db.commit("update k set p = p");
 
-    assertThat(transactions).containsExactly("U k N(1,(1))");
+    assertThat(db.transactions).containsExactly("U k N(1,(1))");
   }
 
   @Test
   void oldRowsFollowTheReplicaIdentity() {
-    commit(
+    db.commit(
         """
         create table k (id int primary key, v text);
         create table f (a int, b text); alter table f replica identity full;
         create table i (code text not null unique, v int);
         alter table i replica identity using index i_code_key
         """);
-    publish("all tables");
-    commit(
+    db.publish("all tables");
+    db.commit(
         "insert into k values (1, 'a'); insert into f values (1, null); insert into i values ('x', 1)",
         "update k set v = 'b'; update f set b = 'c'; update i set code = 'y'",
         "update k set id = 2",
         "begin; insert into k values (9, 'never'); rollback",
         "delete from k; delete from f; delete from i");
 
-    assertThat(transactions)
+    assertThat(db.transactions)
         .containsExactly(
             "I k N(1,a); I f N(1,); I i N(x,1)",
             "U k N(1,b); U f O(1,) N(1,c); U i K(x,) N(y,1)",
-            "D k K(1,); I k N(2,b)",
+            "U k K(1,) N(2,b)",
             "D k K(2,); D f O(1,c); D i K(y,)");
   }
 
   @Test
   void configurationsAreSentByName() {
-    commit("create table t (id int primary key, c regconfig)");
-    publish("table t");
-    commit(
+    db.commit("create table t (id int primary key, c regconfig)");
+    db.publish("table t");
+    db.commit(
         "create text search configuration own (copy = simple)",
         "insert into t values (1, 'own'), (2, 'french')");
 
-    assertThat(transactions).containsExactly("I t N(1,public.own); I t N(2,french)");
+    assertThat(db.transactions).containsExactly("I t N(1,public.own); I t N(2,french)");
   }
 
   @Test
   void uniqueValuesAreReleasedBeforeTheyAreTaken() {
-    commit(
+    withoutChangeRecords();
+    db.commit(
         """
         create table u (id int primary key, n int unique);
         insert into u values (1, 1), (2, 2), (3, 3);
@@ -190,14 +98,14 @@ class LogicalDecoderTest {
         create unique index on p (lower(who)) where active;
         insert into p values (1, 'A', false), (2, 'a', true)
         """);
-    publish("all tables");
-    commit(
+    db.publish("all tables");
+    db.commit(
         "update u set n = 4 where id = 3; update u set n = 3 where id = 2; update u set n = 2 where id = 1",
         "update u set n = 0 where id = 1; update u set n = 2 where id = 2; update u set n = 3 where id = 1",
         "delete from u where id = 3; insert into u values (0, 4)",
         "update p set active = false where id = 2; update p set active = true where id = 1");
 
-    assertThat(transactions)
+    assertThat(db.transactions)
         .containsExactly(
             "U u N(3,4); U u N(2,3); U u N(1,2)",
             "D u K(1,); U u N(2,2); I u N(1,3)",
@@ -207,31 +115,31 @@ class LogicalDecoderTest {
 
   @Test
   void rowFiltersAndColumnListsApplyToBothVersionsOfARow() {
-    commit(
+    db.commit(
         """
         create table t (id int primary key, zone text not null, v int, secret text);
         create unique index zoned on t (id, zone); alter table t replica identity using index zoned
         """);
-    publish("table t (id, zone, v) where (zone = 'eu')");
-    commit(
+    db.publish("table t (id, zone, v) where (zone = 'eu')");
+    db.commit(
         "insert into t values (1, 'eu', 0, 's'), (2, 'us', 0, 's')",
         "update t set v = 1",
         "update t set zone = case zone when 'eu' then 'us' else 'eu' end",
         "delete from t where id = 1");
 
-    assertThat(transactions)
+    assertThat(db.transactions)
         .containsExactly("I t N(1,eu,0)", "U t N(1,eu,1)", "D t K(1,eu,); I t N(2,eu,1)");
   }
 
   @Test
   void onlyATruncateStatementSendsATruncate() {
-    commit(
+    db.commit(
         """
         create table parent (id int primary key, v int); insert into parent values (1, 1), (2, 2);
         create table child (id int primary key, parent int references parent)
         """);
-    publish("all tables");
-    commit(
+    db.publish("all tables");
+    db.commit(
         "alter table parent alter v type bigint",
         "reindex table child",
         "reindex table parent",
@@ -244,7 +152,7 @@ class LogicalDecoderTest {
         "alter publication p set (publish = 'insert')",
         "truncate parent, child; insert into parent values (5, 5)");
 
-    assertThat(transactions)
+    assertThat(db.transactions)
         .containsExactly(
             "U parent N(2,7)",
             "T child parent",
@@ -255,13 +163,13 @@ class LogicalDecoderTest {
 
   @Test
   void partitionsArePublishedAsTheirRootOnRequest() {
-    commit(
+    db.commit(
         """
         create table r (id int primary key, v text) partition by range (id);
         create table r1 partition of r for values from (0) to (10)
         """);
-    publish("table r with (publish_via_partition_root)");
-    commit(
+    db.publish("table r with (publish_via_partition_root)");
+    db.commit(
         "insert into r values (1, 'a')",
         "create table r2 (v text, id int primary key)",
         "alter table r attach partition r2 for values from (10) to (20)",
@@ -270,45 +178,45 @@ class LogicalDecoderTest {
         "drop table r1",
         "truncate r");
 
-    assertThat(transactions).containsExactly("I r N(1,a)", "D r K(1,); I r N(11,a)", "T r");
+    assertThat(db.transactions).containsExactly("I r N(1,a)", "D r K(1,); I r N(11,a)", "T r");
   }
 
   @Test
   void transactionsThatShareATimestampAreSentAsOne() {
-    commit("create table t (id int primary key)");
-    publish("all tables");
-    commit("begin; insert into t values (2); commit; begin; insert into t values (1); commit");
+    db.commit("create table t (id int primary key)");
+    db.publish("all tables");
+    db.commit("begin; insert into t values (2); commit; begin; insert into t values (1); commit");
 
-    assertThat(transactions).containsExactly("I t N(1); I t N(2)");
+    assertThat(db.transactions).containsExactly("I t N(1); I t N(2)");
   }
 
   @Test
   void userTypesAreDescribedAndGeneratedColumnsLeftOut() {
-    commit(
+    db.commit(
         """
         create type mood as enum ('ok'); create domain positive as int check (value > 0);
         create table t (id positive primary key, m mood, twice int generated always as (id * 2) stored)
         """);
-    publish("all tables");
-    commit("insert into t values (1, 'ok')", "alter type mood add value 'no'");
-    commit("insert into t values (2, 'no')");
+    db.publish("all tables");
+    db.commit("insert into t values (1, 'ok')", "alter type mood add value 'no'");
+    db.commit("insert into t values (2, 'no')");
 
-    assertThat(transactions).containsExactly("I t N(1,ok)", "I t N(2,no)");
-    assertThat(text.descriptions()).startsWith("type .int4", "type public.mood", "t d *id m");
+    assertThat(db.transactions).containsExactly("I t N(1,ok)", "I t N(2,no)");
+    assertThat(db.text.descriptions()).startsWith("type .int4", "type public.mood", "t d *id m");
   }
 
   @Test
   void aRewriteByItselfSendsNothing() {
-    commit("create table a (v int); create table b (v int); create table log (v int)");
-    commit("insert into a values (5); insert into b select generate_series(1, 6000)");
-    publish("all tables");
-    commit(
+    db.commit("create table a (v int); create table b (v int); create table log (v int)");
+    db.commit("insert into a values (5); insert into b select generate_series(1, 6000)");
+    db.publish("all tables");
+    db.commit(
         "alter table a add primary key (v)",
         "alter table a alter v type text using 'x' || v; insert into log values (1)",
         "alter table b add id serial primary key",
         "insert into a values ('y')");
 
-    assertThat(transactions).containsExactly("I log N(1)", "I a N(y)");
+    assertThat(db.transactions).containsExactly("I log N(1)", "I a N(y)");
   }
 
   @ParameterizedTest
@@ -322,91 +230,97 @@ class LogicalDecoderTest {
           delete, truncate       | D t K(1,)
           """)
   void theWritesBesideARewriteAreSent(String operations, String expected) {
-    commit("create table t (id int primary key, v int unique)");
-    commit("insert into t values (1, 1), (2, 2), (3, 3)");
-    publish("table t with (publish = '%s')".formatted(operations));
-    commit(
+    withoutChangeRecords();
+    db.commit("create table t (id int primary key, v int unique)");
+    db.commit("insert into t values (1, 1), (2, 2), (3, 3)");
+    db.publish("table t with (publish = '%s')".formatted(operations));
+    db.commit(
         """
         delete from t where id = 1; alter table t alter id type text, alter v type numeric;
         update t set v = 20 where id = '2'; insert into t values (4, 4)
         """);
 
-    assertThat(transactions).containsExactly(expected);
-    assertThat(warnings).isEmpty();
+    assertThat(db.transactions).containsExactly(expected);
+    assertThat(db.warnings).isEmpty();
   }
 
   @Test
   void rowsWithoutAKeyAreMatchedByTheColumnsThatARewriteKeeps() {
-    commit("create table log (v int); create table f (v int); alter table f replica identity full");
-    commit("insert into log values (1), (1), (2); insert into f values (1), (1), (2)");
-    publish("all tables");
-    commit(
+    withoutChangeRecords();
+    db.commit(
+        "create table log (v int); create table f (v int); alter table f replica identity full");
+    db.commit("insert into log values (1), (1), (2); insert into f values (1), (1), (2)");
+    db.publish("all tables");
+    db.commit(
         "alter table log add n serial; insert into log values (1, 4)",
         "alter table f alter v type bigint; update f set v = 3 where v = 2; insert into f values (1)");
 
-    assertThat(transactions.getFirst()).matches("I log N\\(1,[124]\\)");
-    assertThat(transactions.getLast().split("; ", -1))
+    assertThat(db.transactions.getFirst()).matches("I log N\\(1,[124]\\)");
+    assertThat(db.transactions.getLast().split("; ", -1))
         .containsExactlyInAnyOrder("D f O(2)", "I f N(3)", "I f N(1)");
   }
 
   @Test
   void aTableIsSentAgainIfARewriteAndWritesLeaveItsOldRowsUnidentified() {
-    commit("create table t (id text primary key); insert into t values ('a')");
-    publish("all tables");
-    commit(
+    withoutChangeRecords();
+    db.commit("create table t (id text primary key); insert into t values ('a')");
+    db.publish("all tables");
+    db.commit(
         "alter table t alter id type int using length(id); insert into t values (2)",
         "alter publication p set (publish = 'insert')",
         "delete from t where id = 1; alter table t alter id type uuid using md5(id::text)::uuid");
 
-    assertThat(transactions).hasSize(2).startsWith("T t; I t N(1); I t N(2)");
-    assertThat(transactions.getLast()).startsWith("I t N(c81e728d");
-    assertThat(warnings).singleElement().asString().contains("\"t\"", "published as inserts");
+    assertThat(db.transactions).hasSize(2).startsWith("T t; I t N(1); I t N(2)");
+    assertThat(db.transactions.getLast()).startsWith("I t N(c81e728d");
+    assertThat(db.warnings).singleElement().asString().contains("\"t\"", "published as inserts");
   }
 
   @Test
   void anIndexThatFailsOnAnOldRowDoesNotStopTheDecoding() {
-    commit("create table t (id int primary key, v int); insert into t values (1, 0)");
-    publish("all tables");
-    commit("update t set v = 1; create unique index on t ((1 / v))");
+    withoutChangeRecords();
+    db.commit("create table t (id int primary key, v int); insert into t values (1, 0)");
+    db.publish("all tables");
+    db.commit("update t set v = 1; create unique index on t ((1 / v))");
 
-    assertThat(transactions).containsExactly("U t N(1,1)");
+    assertThat(db.transactions).containsExactly("U t N(1,1)");
   }
 
   @Test
   void updatesOfAnExclusionConstraintAreReplacedIfThereAreSeveral() {
-    commit("create table t (id int primary key, r int4range, exclude using gist (r with &&))");
-    commit("insert into t values (1, '[1,2)'), (2, '[2,3)')");
-    publish("all tables");
-    commit(
+    withoutChangeRecords();
+    db.commit("create table t (id int primary key, r int4range, exclude using gist (r with &&))");
+    db.commit("insert into t values (1, '[1,2)'), (2, '[2,3)')");
+    db.publish("all tables");
+    db.commit(
         "update t set r = '[2,4)' where id = 2",
         "update t set r = '[5,6)' where id = 2; update t set r = '[3,4)' where id = 1");
 
-    assertThat(transactions)
+    assertThat(db.transactions)
         .containsExactly("U t N(2,[2,4))", "D t K(1,); D t K(2,); I t N(1,[3,4)); I t N(2,[5,6))");
   }
 
   @Test
   void aLargeTransactionIsSpilledAndItsSpaceReleased() {
-    commit("create table t (id int primary key, v text)");
-    publish("all tables");
-    commit("insert into t select i, repeat('x', 10000) from generate_series(1, 100) i");
+    db.commit("create table t (id int primary key, v text)");
+    db.publish("all tables");
+    db.commit("insert into t select i, repeat('x', 10000) from generate_series(1, 100) i");
 
-    assertThat(transactions.getFirst().split("; ", -1)).hasSize(100);
-    assertThat(space.written()).isGreaterThan(1_000_000);
-    assertThat(space.bytes()).isZero();
+    assertThat(db.transactions.getFirst().split("; ", -1)).hasSize(100);
+    assertThat(db.space.written()).isGreaterThan(1_000_000);
+    assertThat(db.space.bytes()).isZero();
   }
 
   @Test
   @Tag("slow")
   void moreTablesThanAShardWatchesAreFollowed() {
-    commit(
+    db.commit(
         IntStream.range(0, 1_001)
             .mapToObj("create table t%d (id int primary key, v int unique)"::formatted)
             .collect(Collectors.joining(";")));
-    publish("all tables");
-    commit("insert into t0 values (1, 1); insert into t1000 values (2, 2)");
+    db.publish("all tables");
+    db.commit("insert into t0 values (1, 1); insert into t1000 values (2, 2)");
 
-    assertThat(requireNonNull(decoder).prefixes()).hasSizeLessThanOrEqualTo(1_000);
-    assertThat(transactions).containsExactly("I t0 N(1,1); I t1000 N(2,2)");
+    assertThat(db.prefixes()).hasSizeLessThanOrEqualTo(1_000);
+    assertThat(db.transactions).containsExactly("I t0 N(1,1); I t1000 N(2,2)");
   }
 }

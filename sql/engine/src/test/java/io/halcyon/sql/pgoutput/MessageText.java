@@ -14,8 +14,21 @@ import org.jspecify.annotations.Nullable;
 
 /// Renders the messages of one stream of `pgoutput` as text, such as `U t K(1,) N(2,a)`.
 public final class MessageText {
+  private static final int FIRST_USER_TYPE = 10_000;
+
   private final Map<Integer, String> relations = new HashMap<>();
   private final List<String> descriptions = new ArrayList<>();
+
+  private final boolean detailed;
+
+  public MessageText() {
+    this(false);
+  }
+
+  /// @param detailed whether a change shows the whole description of its relations, and its options
+  public MessageText(boolean detailed) {
+    this.detailed = detailed;
+  }
 
   /// Returns the text of a change; null for any other message.
   public @Nullable String of(ByteBuffer in) {
@@ -40,23 +53,30 @@ public final class MessageText {
 
   private void relation(ByteBuffer in) {
     int id = in.getInt();
-    var _ = name(in);
+    String schema = name(in);
     relations.put(id, name(in));
     StringBuilder text = new StringBuilder(relations.get(id) + " " + (char) in.get());
     for (int columns = in.getShort(); columns > 0; columns--) {
       text.append(in.get() == 1 ? " *" : " ").append(name(in));
-      var _ = in.getLong(); // type and modifier
+      int type = in.getInt();
+      int modifier = in.getInt();
+      if (detailed && type < FIRST_USER_TYPE) {
+        text.append(':').append(type).append(':').append(modifier);
+      }
+    }
+    if (detailed) {
+      relations.put(id, "[" + schema + "." + text + "]");
     }
     descriptions.add(text.toString());
   }
 
   private String truncate(ByteBuffer in) {
     int count = in.getInt();
-    var _ = in.get();
+    byte options = in.get();
     return IntStream.range(0, count)
         .mapToObj(_ -> relations.get(in.getInt()))
         .sorted()
-        .collect(Collectors.joining(" ", "T ", ""));
+        .collect(Collectors.joining(" ", "T ", detailed ? " " + options : ""));
   }
 
   private String change(char type, ByteBuffer in) {

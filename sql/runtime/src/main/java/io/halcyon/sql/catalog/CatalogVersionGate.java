@@ -20,6 +20,9 @@ public final class CatalogVersionGate {
   /// The newest cluster version that added anything to descriptors.
   static final int NEWEST = 18;
 
+  /// The first cluster version whose transactions record their changes of published tables.
+  public static final int CHANGE_RECORDS = 19;
+
   /// The first cluster version with predefined roles, admin options, and privileges on types and
   /// built-in functions.
   public static final int PREDEFINED_ROLES = 18;

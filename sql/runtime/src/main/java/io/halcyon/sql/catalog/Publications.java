@@ -23,6 +23,8 @@ public final class Publications {
   private volatile @Nullable List<PublicationDescriptor> all;
   // The tables that have passed `requireIdentity`: their ids for updates, negated for deletes.
   private final Set<Integer> identified = ConcurrentHashMap.newKeySet();
+  // The results of `includes`, by table id.
+  private final Map<Integer, Boolean> included = new ConcurrentHashMap<>();
 
   /// A publication that publishes a table's changes.
   ///
@@ -76,6 +78,16 @@ public final class Publications {
         && table.materialized() == null
         && !table.temporary()
         && !table.replication().unlogged();
+  }
+
+  /// Returns whether any publication has a table or one of its partitions, for any operation.
+  public boolean includes(TableDescriptor table) {
+    return !all().isEmpty()
+        && included.computeIfAbsent(
+            table.id(),
+            _ ->
+                Lists.any(
+                    catalog.partitions().subtree(table), each -> !routes(all(), each).isEmpty()));
   }
 
   /// Returns the tables that a publication lists, by id.

@@ -168,7 +168,8 @@ class RecordedFormatIT {
         ClusterVersions.SPLITS,
         ClusterVersions.PARTITIONS,
         ClusterVersions.INTENT_BATCHES,
-        ClusterVersions.PREDEFINED_ROLES);
+        ClusterVersions.PREDEFINED_ROLES,
+        ClusterVersions.CHANGE_RECORDS);
   }
 
   @Tag("slow")
@@ -296,6 +297,9 @@ class RecordedFormatIT {
           }
           return level >= version || completes;
         };
+    if (has.test(ClusterVersions.CHANGE_RECORDS, () -> LevelNineteen.write(sql))) {
+      LevelNineteen.read(sql);
+    }
     if (has.test(ClusterVersions.PREDEFINED_ROLES, () -> LevelEighteen.write(sql))) {
       LevelEighteen.read(sql);
     }
@@ -637,6 +641,7 @@ class RecordedFormatIT {
     LevelFifteen.write(cluster);
     LevelSeventeen.write(sql);
     LevelEighteen.write(sql);
+    LevelNineteen.write(sql);
     LevelSixteen.write(sql);
   }
 

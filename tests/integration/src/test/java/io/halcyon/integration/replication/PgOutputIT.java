@@ -90,6 +90,31 @@ class PgOutputIT {
     }
   }
 
+  /// The reader starts late, so it reads the expired change records from the history.
+  @Test
+  void aLargeTransactionKeepsItsOrderAndItsLoadedRows() throws SQLException {
+    sql.run("create table t (id int primary key, v text)");
+    publishSchema();
+    sql.run(
+        """
+        insert into t select -i, repeat('x', 2000) from generate_series(1, 3000) i;
+        create table loaded as select i from generate_series(1, 5000) i;
+        alter table loaded add primary key (i); delete from loaded where i = 1; drop table loaded;
+        delete from t where id = -1
+        """,
+        "truncate t");
+
+    try (SlotReader reader = reader()) {
+      List<String> changes = reader.next().changes();
+      assertThat(changes).hasSize(8_002).endsWith("D loaded K(1)", "D t K(-1,)");
+      assertThat(changes.subList(0, 3_000).stream().map(change -> -idOf(change))).isSorted();
+      assertThat(changes.subList(3_000, 8_000))
+          .doesNotHaveDuplicates()
+          .allMatch(change -> change.startsWith("I loaded"));
+      assertThat(reader.next().changes()).containsExactly("T t");
+    }
+  }
+
   @Test
   void valuesFollowTheRequestedFormat() throws SQLException {
     sql.run("create table t (id int primary key, v text)");

@@ -84,6 +84,16 @@ public final class CatalogEdit {
     return state.catalog();
   }
 
+  /// Returns the committed version that the edits are based on.
+  public CatalogSnapshot base() {
+    return base;
+  }
+
+  /// Returns whether a persistent object has been written or removed.
+  public boolean hasChanged(int id) {
+    return state.shared().contains(id);
+  }
+
   /// Returns whether any persistent object has changed.
   public boolean hasChanges() {
     return !state.shared().isEmpty();

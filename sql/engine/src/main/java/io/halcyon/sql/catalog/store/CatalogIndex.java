@@ -49,6 +49,8 @@ public enum CatalogIndex {
   SLOTS(30),
   /// See {@link ReplacedStorage}.
   REPLACED_STORAGE(34),
+  /// See `sql.table.write.ChangeRecords`.
+  CHANGE_RECORDS(35),
   /// See {@link ReadVersions}.
   READ_VERSIONS(22);
 

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /// Records why a commit has given tables new storage, which logical decoding cannot tell from the
 /// catalogs before and after it. Each such commit overwrites the record, so readers use its
-/// history. It is written only while the cluster has publications.
+/// history. It is written only while the cluster has publications, and below cluster version 19.
 ///
 /// Key: `table 1 | index 34`. Value, for each table: `new storage id (4) | T or R (1)`. Stateless.
 public final class ReplacedStorage {

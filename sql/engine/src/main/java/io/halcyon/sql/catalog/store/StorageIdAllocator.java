@@ -180,12 +180,17 @@ public final class StorageIdAllocator {
   /// Records that the transaction's catalog references a shadow id. If the id has been abandoned,
   /// the transaction fails, now or at commit.
   public static void publish(StorageTransaction transaction, int storageId) {
+    requireKept(transaction, storageId);
+    transaction.delete(key(storageId, 0));
+  }
+
+  /// Makes the transaction fail, now or at commit, if a shadow id has been abandoned.
+  public static void requireKept(StorageTransaction transaction, int storageId) {
     // Checks the abandonment marker, because the shadow id's own record may be newer than the
     // transaction's snapshot.
     if (isAbandoned(transaction, storageId)) {
       throw SchemaConflicts.changedMeanwhile();
     }
-    transaction.delete(key(storageId, 0));
   }
 
   /// Returns whether a key belongs to a temporary table, whose storage id is negative.

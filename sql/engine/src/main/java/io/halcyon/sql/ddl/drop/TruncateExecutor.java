@@ -56,6 +56,11 @@ public record TruncateExecutor(CatalogEditor editor) {
     Lists.filter(tables, table -> !chosen.contains(table.parent()))
         .forEach(table -> editor.privilegeChecker().requireOn(Privilege.TRUNCATE, table.id()));
     tables.forEach(editor.transaction().tableModifier().triggers()::fireBeforeTruncate);
+    editor
+        .transaction()
+        .tableModifier()
+        .changes()
+        .onTruncate(tables, truncate.cascade(), truncate.restartIdentity());
     for (TableDescriptor table : tables) {
       if (truncate.restartIdentity()) {
         restartSequences(table);

@@ -71,7 +71,7 @@ public record MaterializeRunner(
     transaction.ddlSerializer().lockLatestEdits();
     long count = 0;
     try (RowLoad load =
-        RowLoad.rewriting(transaction, transaction.engineStorage(), table, evaluation)) {
+        RowLoad.materializing(transaction, transaction.engineStorage(), table, evaluation)) {
       for (Batch batch = batches.get(); batch != null; batch = batches.get()) {
         load.add(batch);
         count += batch.size();

@@ -39,8 +39,9 @@ final class PartitionedUpsert {
   /// See {@link Upsert#insert}.
   void insert(Batch rows, Consumer<Batch> changed) {
     PartitionRouter router = transaction.tables().router();
-    for (PartitionRouter.Slice slice :
-        router.route(table, rows, insert.returning().given(), context)) {
+    boolean inOrder =
+        insert.returning().given() || transaction.tableModifier().changes().records(table);
+    for (PartitionRouter.Slice slice : router.route(table, rows, inOrder, context)) {
       byLeaf
           .computeIfAbsent(slice.leaf().id(), _ -> upsert(slice.mapping()))
           .insert(

@@ -54,6 +54,7 @@ public final class RowLoad implements AutoCloseable {
     INSERT,
     REPLACE,
     REWRITE,
+    MATERIALIZE,
     FILL_INDEX
   }
 
@@ -156,6 +157,13 @@ public final class RowLoad implements AutoCloseable {
         transaction, storage, table, IndexDescriptor.PRIMARY, context, Purpose.REWRITE);
   }
 
+  /// Like {@link #rewriting}, for the rows of a query. They are published as inserts.
+  static RowLoad materializing(
+      EngineTransaction transaction, Storage storage, int table, EvaluationContext context) {
+    return new RowLoad(
+        transaction, storage, table, IndexDescriptor.PRIMARY, context, Purpose.MATERIALIZE);
+  }
+
   /// Returns a load that writes the entries of an empty index.
   public static RowLoad filling(
       EngineTransaction transaction,
@@ -233,6 +241,10 @@ public final class RowLoad implements AutoCloseable {
     switch (purpose) {
       case INSERT, REPLACE -> transaction.tableModifier().insert(current, rows);
       case REWRITE -> transaction.tableModifier().rewrite(current, rows);
+      case MATERIALIZE -> {
+        transaction.tableModifier().rewrite(current, rows);
+        transaction.tableModifier().changes().onRows(transaction.layout(table), null, rows);
+      }
       case FILL_INDEX -> transaction.tableModifier().fillIndex(current, index, rows, context);
     }
   }
@@ -248,7 +260,7 @@ public final class RowLoad implements AutoCloseable {
 
   private void write(Batch rows, IndexLoad to) {
     to.add(rows);
-    if (purpose == Purpose.REWRITE) {
+    if (purpose != Purpose.FILL_INDEX) {
       transaction.tableModifier().recordRewrite(transaction.snapshot().table(table), rows.size());
     }
     if (to.isFull()) {
@@ -300,7 +312,7 @@ public final class RowLoad implements AutoCloseable {
               storage, layout, schema, context, memory, transaction.timeout()::requireUncancelled);
     } else {
       List<Integer> numbers =
-          purpose == Purpose.REWRITE
+          purpose != Purpose.FILL_INDEX
               ? Lists.map(after.indexes(), IndexDescriptor::number)
               : List.of(index);
       var loaded = new IndexLoad.Indexes(layout, schema, numbers, Set.of());
@@ -322,6 +334,9 @@ public final class RowLoad implements AutoCloseable {
       return;
     }
     transaction.advanceSnapshot();
+    if (inserts != null || purpose == Purpose.MATERIALIZE) {
+      transaction.tableModifier().changes().onLoad(transaction.snapshot().table(table));
+    }
   }
 
   @Override

@@ -196,12 +196,13 @@ public final class TableSink implements RowSink {
       return;
     }
     PartitionRouter router = transaction.tables().router();
+    boolean inOrder = transaction.tableModifier().changes().records(layout.table());
     for (PartitionRouter.Slice slice :
         locating(
             layout.table(),
             rows,
             places,
-            () -> router.route(layout.table(), rows, false, context))) {
+            () -> router.route(layout.table(), rows, inOrder, context))) {
       write(
           slice.leaf(),
           router.newRows(slice, rows, context),

@@ -48,6 +48,7 @@ import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.dml.TableModifier;
 import io.halcyon.sql.table.scan.TableCounts;
 import io.halcyon.sql.table.scan.TableReader;
+import io.halcyon.sql.table.write.ChangeRecorder;
 import io.halcyon.sql.table.write.DeferredConstraints;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -250,6 +251,7 @@ public final class EngineTransaction implements DdlTransaction {
   }
 
   public void savepoint(String name) {
+    tableModifier().changes().savepoint(name);
     storage.savepoint(name);
     edit.savepoint(name);
     ddlSerializer().savepoint(name);
@@ -260,6 +262,7 @@ public final class EngineTransaction implements DdlTransaction {
     edit.requireSavepoint(name);
     storage.rollbackTo(name);
     edit.rollbackTo(name);
+    tableModifier().changes().rollbackTo(name);
     ddlSerializer().rollbackTo(name);
     tableModifier().deferredConstraints().rollbackTo(name);
     tableModifier().prefetches().onRollbackToSavepoint();
@@ -270,6 +273,7 @@ public final class EngineTransaction implements DdlTransaction {
     edit.requireSavepoint(name);
     storage.release(name);
     edit.release(name);
+    tableModifier().changes().release(name);
     ddlSerializer().release(name);
     tableModifier().deferredConstraints().release(name);
   }
@@ -324,7 +328,11 @@ public final class EngineTransaction implements DdlTransaction {
       return false;
     }
     LayoutCache latest = temporary.overlay(storage.latest());
+    CatalogSnapshot previous = snapshot();
     edit.rebase(latest.snapshot());
+    if (tableModifier != null) {
+      tableModifier.changes().onRebase(previous);
+    }
     ids.discardPreallocated();
     stored = storage.latest().snapshot();
     committed = latest;
@@ -485,6 +493,9 @@ public final class EngineTransaction implements DdlTransaction {
   /// @param notAfter the highest allowed commit timestamp
   public long commit(long notAfter) {
     if (!edit.hasChanges()) {
+      if (tableModifier != null) {
+        tableModifier.changes().finish();
+      }
       if (!exclusiveLocks.isHeldForRetry()) {
         exclusiveLocks.close();
       }
@@ -511,7 +522,10 @@ public final class EngineTransaction implements DdlTransaction {
       throw SchemaConflicts.changedMeanwhile();
     }
     edit.write(storage, level, table -> exclusiveLocks.holds(List.of(table)));
-    edit.writeReplacedStorage(storage, tableModifier().modifiedRows()::hasWrites);
+    tableModifier().changes().finish();
+    if (!tableModifier().changes().isEnabled()) {
+      edit.writeReplacedStorage(storage, tableModifier().modifiedRows()::hasWrites);
+    }
     long createdMillis = clock.millis();
     long at = exclusiveLocks.barrier().commit(storage, notAfter);
     TableCounts.indexesCreated(committed.snapshot(), snapshot(), counters, createdMillis);
@@ -729,7 +743,8 @@ public final class EngineTransaction implements DdlTransaction {
               tables,
               mode.isolation(),
               new DeferredConstraints(() -> memory.statement(() -> false)),
-              this::rowVersion);
+              this::rowVersion,
+              new ChangeRecorder(storage, edit, cluster.clusterVersion()));
     }
     return tableModifier;
   }

@@ -3,6 +3,7 @@ package io.halcyon.sql.table.backfill;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.evaluate.Batches;
@@ -17,6 +18,7 @@ import io.halcyon.sql.table.dml.ForeignKeyTypes;
 import io.halcyon.sql.table.dml.TableModifier;
 import io.halcyon.sql.table.scan.RowSource;
 import io.halcyon.sql.table.scan.TableReader;
+import io.halcyon.sql.table.write.ChangeRecorder;
 import io.halcyon.sql.table.write.DeferredConstraints;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -55,7 +57,8 @@ record ForeignKeyValidator(
             tables,
             TransactionMode.Isolation.SERIALIZABLE,
             new DeferredConstraints(() -> MemoryBudget.alone(0)),
-            () -> RowVersions.NONE);
+            () -> RowVersions.NONE,
+            new ChangeRecorder(snapshot, new CatalogEdit(catalog), 0));
     checks.beginStatement(context);
     checks.scheduleForeignKeyCheck(child, key, rows);
     checks.endStatement();

@@ -49,7 +49,8 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
 
   Batch insert(Batch rows, Consumer<Batch> rowCheck) {
     RowOrderRestorer all = new RowOrderRestorer();
-    for (Slice slice : router().route(table, rows, false, tableModifier.context())) {
+    boolean inOrder = tableModifier.changes().records(table);
+    for (Slice slice : router().route(table, rows, inOrder, tableModifier.context())) {
       Batch inserted =
           triggers()
               .insert(

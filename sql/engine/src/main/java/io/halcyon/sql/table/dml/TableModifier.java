@@ -29,6 +29,7 @@ import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.MovedRows;
 import io.halcyon.sql.table.scan.TableReader;
 import io.halcyon.sql.table.write.BlindWrites;
+import io.halcyon.sql.table.write.ChangeRecorder;
 import io.halcyon.sql.table.write.DeferredConstraints;
 import io.halcyon.sql.table.write.DeferredUniqueEntries;
 import io.halcyon.sql.table.write.Prefetches;
@@ -73,6 +74,7 @@ public final class TableModifier {
   private final ForeignKeys foreignKeys = new ForeignKeys(this);
   private final ExclusionConstraints exclusions;
   private final MovedRows moved;
+  private final ChangeRecorder changes;
   private final Triggers triggers = new Triggers(this);
   // The statements that are suspended until a function returns, the innermost first.
   private final Deque<DmlStatementState> suspended = new ArrayDeque<>();
@@ -95,7 +97,9 @@ public final class TableModifier {
       TableReader tables,
       Isolation isolation,
       DeferredConstraints deferredConstraints,
-      IntSupplier rowVersion) {
+      IntSupplier rowVersion,
+      ChangeRecorder changes) {
+    this.changes = changes;
     this.transaction = transaction;
     this.prefetches = new Prefetches(transaction, tables.locks(), isolation);
     this.writes = new StatementWriteBuffer(transaction, tables, prefetches, rowVersion);
@@ -369,6 +373,10 @@ public final class TableModifier {
     return prefetches;
   }
 
+  public ChangeRecorder changes() {
+    return changes;
+  }
+
   public BlindWrites blindWrites() {
     return writes.blindWrites();
   }
@@ -451,6 +459,7 @@ public final class TableModifier {
       beforeWrite(table, null);
       prefetches.withParents(
           () -> foreignKeys.parentRows(table, rows), () -> writer(table).insert(rows));
+      changes.onRows(layout(table.id()), null, rows);
       count(table, Counter.INSERTED, rows);
       exclusions.onRowsWritten(table, null, rows);
       foreignKeys.onChildrenWritten(table, null, rows);
@@ -531,6 +540,7 @@ public final class TableModifier {
       tables.router().requireAccepted(table, after, context());
       beforeWrite(table, before);
       writer(table).update(before, after, () -> onKeysChanging(table, before, after));
+      changes.onRows(layout(table.id()), before, after);
       count(table, Counter.UPDATED, before);
       exclusions.onRowsWritten(table, before, after);
       foreignKeys.onChildrenWritten(table, before, after);
@@ -602,6 +612,7 @@ public final class TableModifier {
     beforeWrite(table, rows);
     transaction.upgradeLocks(layout(table.id()).primaryKeys(rows));
     writer(table).delete(rows);
+    changes.onRows(layout(table.id()), rows, null);
     count(table, Counter.DELETED, rows);
   }
 
