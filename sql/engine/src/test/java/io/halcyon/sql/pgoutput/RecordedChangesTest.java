@@ -32,6 +32,7 @@ class RecordedChangesTest {
           """
           insert into t values (9, 9), (3, 3); delete from t where id = 9 | I t N(9,9); I t N(3,3); D t K(9,)
           update t set v = 5 where id = 1; update t set v = 6 where id = 1 | U t N(1,5); U t N(1,6)
+          insert into t values (2, 5), (4, 4), (1, 6), (3, 3) on conflict (id) do update set v = excluded.v | U t N(2,5); I t N(4,4); U t N(1,6); I t N(3,3)
           update t set id = 7 where id = 1 | U t K(1,) N(7,1)
           update t set id = id + 1 | U t K(2,) N(3,2); U t K(1,) N(2,1)
           update t set v = v + 1 | U t N(2,3); U t N(1,2)

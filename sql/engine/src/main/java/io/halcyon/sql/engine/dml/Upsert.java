@@ -182,13 +182,32 @@ final class Upsert {
     List<byte @Nullable []> entries = found == null ? lookup.entries(allKeys) : found.entries();
     lookup.requireNoCollision(arbiters, rows, allKeys, entries);
     findConflicts(rows, arbiterKeys, entries.iterator(), conflicts, keyOf);
-    int[] inserted = IntStream.range(0, rows.size()).filter(row -> !conflicts[row]).toArray();
+    // A published table writes its inserts and updates in the order of the proposed rows.
+    boolean inOrder = update != null && transaction.tableModifier().changes().records(table);
+    int from = 0;
+    for (int row = 1; row <= rows.size(); row++) {
+      if (row == rows.size() || (inOrder && conflicts[row - 1] && !conflicts[row])) {
+        int[] inserted = IntStream.range(from, row).filter(each -> !conflicts[each]).toArray();
+        int[] conflicting = IntStream.range(from, row).filter(keyOf::containsKey).toArray();
+        write(rows, inserted, conflicting, keyOf, found, changed);
+        from = row;
+      }
+    }
+  }
+
+  /// Inserts some of the proposed rows, and then updates the rows that others conflict with.
+  private void write(
+      Batch rows,
+      int[] inserted,
+      int[] conflicting,
+      Map<Integer, byte[]> keyOf,
+      UniqueKeyLookup.@Nullable Found found,
+      Consumer<Batch> changed) {
     Batch fresh = rows.select(inserted, inserted.length);
     if (fresh.size() > 0) {
       triggers().insertProposed(table, fresh);
       listener.accept(null, fresh);
     }
-    int[] conflicting = IntStream.range(0, rows.size()).filter(keyOf::containsKey).toArray();
     Batch all = transaction.tableModifier().withVersions(fresh, false);
     if (update != null && found != null && conflicting.length > 0) {
       List<byte[]> keys =
