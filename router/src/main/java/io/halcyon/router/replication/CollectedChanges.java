@@ -24,12 +24,15 @@ final class CollectedChanges implements DecoderOutput {
   private static final int COMMIT_POSITION = 1;
   private static final int TRANSACTION_ID = 17;
 
+  private static final int MESSAGE_FLAGS = 1;
+
   /// Unwinds the decoder when a limit is reached.
   private static final class Complete extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
   private final Read read;
+  private final PgOutputOptions options;
   private final SessionContext session;
   private final MemoryBudget budget;
   private final List<Message> messages = new ArrayList<>();
@@ -39,6 +42,7 @@ final class CollectedChanges implements DecoderOutput {
   /// @param end the position after the last commit that is wanted
   CollectedChanges(Read read, Lsn end, SessionContext session, MemoryBudget budget) {
     this.read = read;
+    this.options = PgOutputOptions.parse(read.options());
     this.end = end;
     this.session = session;
     this.budget = budget;
@@ -46,7 +50,6 @@ final class CollectedChanges implements DecoderOutput {
 
   /// Collects the messages, and returns the position below which they are complete.
   Lsn collect(SlotDecoder.Sources sources, HeldSlot slot) {
-    PgOutputOptions options = PgOutputOptions.parse(read.options());
     String encoding = Objects.requireNonNull(session.services().setting("client_encoding"));
     ValueFormat format =
         new ValueFormat(session, Objects.requireNonNull(Encoding.find(encoding)), options.binary());
@@ -89,8 +92,20 @@ final class CollectedChanges implements DecoderOutput {
   }
 
   private void add(Lsn position, byte[] message) {
+    if (message[0] == 'M' && message[MESSAGE_FLAGS] == 0) {
+      // It belongs to no transaction.
+      if (position.compareTo(end) > 0) {
+        throw new Complete();
+      }
+      transactionId = 0;
+    }
     var _ = budget.reserve((long) message.length + MESSAGE_OVERHEAD_BYTES);
     messages.add(new Message(position, transactionId, new Bytes(message)));
+  }
+
+  @Override
+  public boolean wantsMessages() {
+    return options.messages();
   }
 
   @Override

@@ -208,6 +208,11 @@ public final class WalSender {
     }
 
     @Override
+    public boolean wantsMessages() {
+      return start.options().messages();
+    }
+
+    @Override
     public void warn(SqlError warning) {
       client.warn(warning);
     }

@@ -46,7 +46,7 @@ class ReplicationCommandParserTest {
             new ReplicationCommand.Start(
                 "s",
                 Lsn.parse("1A/2B"),
-                new PgOutputOptions(List.of("it's, Mine", "other"), true)));
+                new PgOutputOptions(List.of("it's, Mine", "other"), true, false)));
   }
 
   @ParameterizedTest

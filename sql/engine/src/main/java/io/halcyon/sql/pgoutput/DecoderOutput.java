@@ -6,11 +6,14 @@ import io.halcyon.sql.value.Lsn;
 /// Receives what a {@link LogicalDecoder} produces. Calls may block, and may throw to end the
 /// decoding.
 public interface DecoderOutput {
-  /// Takes a message of a transaction, other than its commit.
+  /// Takes any message but the last of its timestamp.
   void message(Lsn position, byte[] message);
 
-  /// Takes the last message of a transaction.
+  /// Takes the last message of a timestamp: a commit, or else a non-transactional message.
   void commit(Lsn end, byte[] message);
+
+  /// Returns whether the client has asked for the messages of `pg_logical_emit_message`.
+  boolean wantsMessages();
 
   void warn(SqlError warning);
 

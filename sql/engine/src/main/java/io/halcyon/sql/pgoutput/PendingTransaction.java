@@ -2,7 +2,9 @@ package io.halcyon.sql.pgoutput;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.sql.memory.SpillSpace;
+import io.halcyon.sql.table.write.ChangeRecords;
 import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.value.Lsn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,8 +21,14 @@ final class PendingTransaction implements ChangeSink, AutoCloseable {
   /// In the spool, the type of an entry that holds an index into `descriptions`.
   private static final char DESCRIPTION = 'R';
 
+  private static final char MESSAGE = 'M';
+
+  /// The offset of a `Message`'s position, which is filled in when it is sent.
+  private static final int MESSAGE_POSITION = 2;
+
   private final long timestamp;
   private final MessageSpool messages;
+  private final MessageSpool nonTransactional;
   private final List<RelationMessages> descriptions = new ArrayList<>();
 
   /// The latest of the descriptions for each relation.
@@ -32,6 +40,7 @@ final class PendingTransaction implements ChangeSink, AutoCloseable {
   PendingTransaction(long timestamp, SpillSpace space) {
     this.timestamp = timestamp;
     this.messages = new MessageSpool(space);
+    this.nonTransactional = new MessageSpool(space);
   }
 
   /// Adds one message for all relations, unless there are none.
@@ -72,6 +81,17 @@ final class PendingTransaction implements ChangeSink, AutoCloseable {
     messages.add(message);
   }
 
+  void message(ChangeRecords.Message message, Encoding encoding) {
+    (message.transactional() ? messages : nonTransactional)
+        .add(
+            new MessageBuilder(MESSAGE)
+                .int8(message.transactional() ? 1 : 0)
+                .int64(0)
+                .name(message.prefix(), encoding)
+                .counted(message.content().array())
+                .build());
+  }
+
   private void addDescription(RelationMessages relation) {
     if (!relation.equals(relations.put(relation.id(), relation))) {
       messages.add(new MessageBuilder(DESCRIPTION).int32(descriptions.size()).build());
@@ -79,14 +99,23 @@ final class PendingTransaction implements ChangeSink, AutoCloseable {
     }
   }
 
-  /// Sends the transaction, unless it is empty.
+  /// Sends the non-transactional messages, and then the transaction unless it is empty.
   ///
   /// @param described the relations as the client knows them, by id; updated
   void send(DecoderOutput output, Map<Integer, RelationMessages> described) {
-    if (messages.count() == 0) {
+    long inTransaction = messages.count() == 0 ? 0 : 1 + messages.count() - descriptions.size();
+    unsent = nonTransactional.count() + inTransaction;
+    nonTransactional.forEach((message, _) -> {
+      if (unsent > 1) {
+        emit(message, output);
+      } else {
+        // A client that confirms this position must not get the message again.
+        output.commit(Lsn.after(timestamp), positioned(message, Lsn.after(timestamp)));
+      }
+    });
+    if (inTransaction == 0) {
       return;
     }
-    unsent = 1 + messages.count() - descriptions.size();
     long commit = Lsn.ofCommit(timestamp).position();
     long micros = Calendar.ofUnixMillis(HlcTimestamp.millisOf(timestamp));
     emit(new MessageBuilder('B').int64(commit).int64(micros).int32(id()).build(), output);
@@ -112,7 +141,15 @@ final class PendingTransaction implements ChangeSink, AutoCloseable {
 
   private void emit(byte[] message, DecoderOutput output) {
     output.onProgress();
-    output.message(Lsn.ofMessage(timestamp, --unsent), message);
+    Lsn position = Lsn.ofMessage(timestamp, --unsent);
+    output.message(position, positioned(message, position));
+  }
+
+  private static byte[] positioned(byte[] message, Lsn position) {
+    if (message[0] == MESSAGE) {
+      ByteBuffer.wrap(message).putLong(MESSAGE_POSITION, position.position());
+    }
+    return message;
   }
 
   /// Descriptions have no position, as in PostgreSQL, since each connection gets them again.
@@ -125,6 +162,8 @@ final class PendingTransaction implements ChangeSink, AutoCloseable {
 
   @Override
   public void close() {
-    messages.close();
+    try (nonTransactional) {
+      messages.close();
+    }
   }
 }

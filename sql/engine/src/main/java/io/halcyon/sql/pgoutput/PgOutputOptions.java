@@ -13,7 +13,8 @@ import java.util.Map;
 /// Halcyon decodes only committed ones, so all versions get the same messages.
 ///
 /// @param binary whether values are sent in binary format
-public record PgOutputOptions(List<String> publications, boolean binary) {
+/// @param messages whether those of `pg_logical_emit_message` are sent
+public record PgOutputOptions(List<String> publications, boolean binary, boolean messages) {
   private static final int VERSION_MAX = 4;
 
   public PgOutputOptions {
@@ -25,13 +26,14 @@ public record PgOutputOptions(List<String> publications, boolean binary) {
   public static PgOutputOptions parse(Map<String, String> options) {
     int version = version(options.getOrDefault("proto_version", "0"));
     boolean binary = false;
+    boolean messages = false;
     for (Map.Entry<String, String> option : options.entrySet()) {
       String name = option.getKey();
       String value = option.getValue();
       switch (name) {
         case "proto_version", "publication_names" -> {}
         case "binary" -> binary = isOn(name, value);
-        case "messages" -> requireVersion(name, isOn(name, value) ? 1 : 0, version);
+        case "messages" -> messages = isOn(name, value);
         case "streaming" ->
             requireVersion(
                 name, value.equalsIgnoreCase("parallel") ? 4 : isOn(name, value) ? 2 : 0, version);
@@ -44,7 +46,7 @@ public record PgOutputOptions(List<String> publications, boolean binary) {
     if (publications.contains("")) {
       throw invalid("publication_names parameter missing");
     }
-    return new PgOutputOptions(publications, binary);
+    return new PgOutputOptions(publications, binary, messages);
   }
 
   /// Parses a Boolean option of a replication command.

@@ -12,6 +12,7 @@ import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.write.ChangeRecords;
+import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -94,6 +95,10 @@ final class PublishedCatalog {
 
   RelationMessages describe(PublishedTable published) {
     return RelationMessages.of(published, snapshot(), format.encoding());
+  }
+
+  Encoding encoding() {
+    return format.encoding();
   }
 
   CatalogSnapshot snapshot() {

@@ -58,6 +58,11 @@ final class RecordedChanges {
           catalog = catalog.with(written, removed);
       case ChangeRecords.Rows rows -> decodeRows(rows);
       case ChangeRecords.Truncate(var tables, int options) -> truncate(tables, options);
+      case ChangeRecords.Message message -> {
+        if (output.wantsMessages()) {
+          transaction.message(message, catalog.encoding());
+        }
+      }
       case ChangeRecords.Load(int table) -> {
         if (catalog.publishes(table)) {
           catalog.encoder(table).insertAll(timestamp - 1, output, transaction);

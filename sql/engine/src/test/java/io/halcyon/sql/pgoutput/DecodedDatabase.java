@@ -44,8 +44,14 @@ final class DecodedDatabase {
 
     @Override
     public void commit(Lsn end, byte[] message) {
+      message(end, message);
       transactions.add(String.join("; ", changes));
       changes.clear();
+    }
+
+    @Override
+    public boolean wantsMessages() {
+      return true;
     }
 
     @Override

@@ -41,6 +41,7 @@ public final class MessageText {
     }
     return switch (type) {
       case 'T' -> truncate(in);
+      case 'M' -> message(in);
       case 'I', 'U', 'D' -> change(type, in);
       default -> null;
     };
@@ -68,6 +69,15 @@ public final class MessageText {
       relations.put(id, "[" + schema + "." + text + "]");
     }
     descriptions.add(text.toString());
+  }
+
+  private static String message(ByteBuffer in) {
+    String kind = in.get() == 1 ? "M " : "non-transactional M ";
+    var _ = in.getLong();
+    String prefix = name(in);
+    byte[] content = new byte[in.getInt()];
+    in.get(content);
+    return kind + prefix + " " + new String(content, StandardCharsets.UTF_8);
   }
 
   private String truncate(ByteBuffer in) {

@@ -528,6 +528,11 @@ public interface SessionServices {
     return null;
   }
 
+  /// Implements `pg_logical_emit_message`.
+  default Lsn emitMessage(boolean transactional, String prefix, Bytes content) {
+    throw SqlError.unsupported("a logical decoding message outside of a transaction");
+  }
+
   /// Returns a position above all acknowledged commits, whatever the transaction's snapshot.
   default Lsn currentLsn() {
     return sessions().replicationSlots().current();

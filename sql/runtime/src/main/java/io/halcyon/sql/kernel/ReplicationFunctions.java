@@ -11,10 +11,12 @@ import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Lsn;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,11 +41,24 @@ final class ReplicationFunctions {
       table.any(name, (_, session) -> session.services().currentLsn());
     }
 
+    table.any("pg_logical_emit_message_text", ReplicationFunctions::emit);
+    table.any("pg_logical_emit_message_bytea", ReplicationFunctions::emit);
     table.any("pg_create_logical_replication_slot", ReplicationFunctions::create);
     table.oneIn("pg_drop_replication_slot", ReplicationFunctions::drop);
     table.twoIn("pg_replication_slot_advance", ReplicationFunctions::advance);
     table.rows("pg_logical_slot_get_binary_changes", (a, session) -> changes(a, true, session));
     table.rows("pg_logical_slot_peek_binary_changes", (a, session) -> changes(a, false, session));
+  }
+
+  private static Lsn emit(@Nullable Object[] arguments, SessionContext session) {
+    Bytes content =
+        arguments[2] instanceof String text
+            ? new Bytes(text.getBytes(StandardCharsets.UTF_8))
+            : (Bytes) requireNonNull(arguments[2]);
+    return session
+        .services()
+        .emitMessage(
+            Boolean.TRUE.equals(arguments[0]), (String) requireNonNull(arguments[1]), content);
   }
 
   private static Row create(@Nullable Object[] arguments, SessionContext session) {

@@ -365,4 +365,22 @@ class ReplicationSlotsIT {
       assertThatThrownBy(reader::next).hasMessageContaining("replication role");
     }
   }
+
+  @Test
+  void messagesReachOnlyTheClientsThatAskForThem() {
+    create("told");
+    String position = sql.one("select pg_logical_emit_message(false, 'beat', 'a')");
+    sql.run(
+        "select pg_logical_emit_message(true, 'outbox', 'b')",
+        "begin; select pg_logical_emit_message(true, 'outbox', 'lost'); rollback");
+    String read =
+        "select chr(get_byte(data, 0)), xid::text = '0', lsn = '%s' from pg_logical_slot_%s_binary_changes("
+            + "'told', null, %s, 'proto_version', '1', 'publication_names', 'p', 'messages', '%s')";
+
+    assertThat(sql.run(read.formatted(position, "peek", null, false))).isEmpty();
+    assertThat(sql.run(read.formatted(position, "get", 1, true))).containsExactly("M,t,t");
+    assertThat(sql.run(read.formatted(position, "get", null, true)))
+        .containsExactly("B,f,f", "M,f,f", "C,f,f");
+    sql.run("select pg_drop_replication_slot('told')");
+  }
 }

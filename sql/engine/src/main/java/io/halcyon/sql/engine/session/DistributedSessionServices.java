@@ -63,6 +63,7 @@ import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.settings.PlpgsqlSettings;
 import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.table.write.ChangeRecords;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Bytes;
@@ -287,6 +288,16 @@ public final class DistributedSessionServices extends CatalogServices
     if (cancelled.getAsBoolean()) {
       throw SqlError.cancelled();
     }
+  }
+
+  @Override
+  public Lsn emitMessage(boolean transactional, String prefix, Bytes content) {
+    if (currentTransaction == null) {
+      return super.emitMessage(transactional, prefix, content);
+    }
+    var messages = new LogicalMessages(currentTransaction, inputs());
+    var message = new ChangeRecords.Message(transactional, prefix, content);
+    return transactional ? messages.emitInTransaction(message) : messages.emitNow(message);
   }
 
   @Override

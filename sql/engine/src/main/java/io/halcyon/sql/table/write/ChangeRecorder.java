@@ -188,6 +188,18 @@ public final class ChangeRecorder {
     }
   }
 
+  /// Records a message. It conflicts with nothing, so nothing else would order it after the commits
+  /// that its session has seen.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 55000 if the cluster version has no change records
+  public void onMessage(ChangeRecords.Message message) {
+    if (!enabled) {
+      throw CatalogVersionGate.versionTooLow();
+    }
+    transaction.commitAfterPresent();
+    add(message, 0, CATALOG_SHARD);
+  }
+
   /// Adds the transaction's catalog edits since its last change.
   private void describeCatalog() {
     CatalogSnapshot now = edit.snapshot();

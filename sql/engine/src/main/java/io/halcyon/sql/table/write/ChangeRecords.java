@@ -8,7 +8,9 @@ import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.store.CatalogIndex;
+import io.halcyon.sql.value.Bytes;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -27,6 +29,7 @@ import java.util.function.Supplier;
 /// |---|---|
 /// | {@link Rows} | `R`, table, lists of the old and the new rows, each as key and value |
 /// | {@link Truncate} | `T`, list of tables, options |
+/// | {@link Message} | `M`, 1 if it is transactional, prefix, content |
 /// | {@link Load} | `L`, table |
 /// | {@link CatalogStep} | `C`, list of descriptors, list of removed ids |
 ///
@@ -80,6 +83,10 @@ public final class ChangeRecords {
 
   /// The table's storage was filled by a bulk load, which is complete below the commit timestamp.
   public record Load(int table) implements Change {}
+
+  /// A message of `pg_logical_emit_message`. One that is not transactional is the only change of a
+  /// transaction of its own.
+  public record Message(boolean transactional, String prefix, Bytes content) implements Change {}
 
   /// The transaction's catalog edits since its previous step.
   public record CatalogStep(List<Descriptor> written, List<Integer> removed) implements Change {}
@@ -159,6 +166,12 @@ public final class ChangeRecords {
         writeIds(tables, out);
         out.unsigned(options);
       }
+      case Message(boolean transactional, String prefix, Bytes content) -> {
+        out.octet('M');
+        out.octet(transactional ? 1 : 0);
+        writeCounted(prefix.getBytes(StandardCharsets.UTF_8), out);
+        writeCounted(content.array(), out);
+      }
       case Load(int table) -> {
         out.octet('L');
         out.unsigned(table);
@@ -182,6 +195,11 @@ public final class ChangeRecords {
           switch (in.octet()) {
             case 'R' -> new Rows((int) in.unsigned(), rows(in), rows(in));
             case 'T' -> new Truncate(ids(in), (int) in.unsigned());
+            case 'M' ->
+                new Message(
+                    in.octet() == 1,
+                    new String(counted(in), StandardCharsets.UTF_8),
+                    new Bytes(counted(in)));
             case 'L' -> new Load((int) in.unsigned());
             case 'C' ->
                 new CatalogStep(list(in, () -> DescriptorCodec.parse(counted(in))), ids(in));
