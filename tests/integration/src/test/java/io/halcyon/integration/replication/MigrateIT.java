@@ -115,13 +115,14 @@ class MigrateIT {
     execute(
         Side.SOURCE,
         "create table public.late as select 1 as id; alter table public.late add primary key (id)");
-    assertThat(migrate("cutover").err()).contains("relation public.late was created");
+    assertThat(migrate("cutover").err()).contains("relation public.late is missing in Halcyon");
     execute(Side.TARGET, "create table public.late (id int primary key)");
     succeed("start", "--accept-schema-changes");
 
     execute(Side.SOURCE, "begin; " + ORDER + "; prepare transaction 'undecided'");
     assertThat(migrate("cutover").err()).contains("'undecided'", "still takes the writes");
     execute(Side.SOURCE, "commit prepared 'undecided'");
+    succeed("verify");
     try (Database idle = open(Side.SOURCE);
         Database writing = open(Side.SOURCE)) {
       writing.execute("begin; " + ORDER);
@@ -240,7 +241,7 @@ class MigrateIT {
     Address source = address(Side.SOURCE);
     Address target = address(Side.TARGET);
     try (Migration migration = Migration.lock(new Addresses(source, target, source, target))) {
-      assertThatThrownBy(new Switchover(migration, to, Duration.ofMinutes(1), killer)::run)
+      assertThatThrownBy(new Switchover(migration, to, Duration.ofMinutes(1), null, killer)::run)
           .hasMessage("killed");
     }
   }

@@ -11,6 +11,10 @@ import io.halcyon.cli.migrate.schema.SchemaPlan;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
@@ -33,6 +37,21 @@ final class StartCommand implements Callable<Integer> {
       description = "Go on after DDL that you have run on both sides, and copy the new tables.")
   private boolean acceptChanges;
 
+  @Option(
+      names = "--accept-difference",
+      paramLabel = "NAME",
+      description =
+          "Let a definition differ between the sides until it changes again. Name it as status does, as in 'role backup'. May be repeated.")
+  private List<String> acceptedDifferences = new ArrayList<>();
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      defaultValue = "1m",
+      description =
+          "How long to wait for a heartbeat if the copy is complete already (${DEFAULT-VALUE}).")
+  private Duration timeout = Duration.ZERO;
+
   StartCommand(Terminal terminal) {
     this.terminal = terminal;
   }
@@ -52,8 +71,11 @@ final class StartCommand implements Callable<Integer> {
             }
             return check.plan();
           };
-      InitialCopy copy = new InitialCopy(addresses, report);
-      Phase phase = report.resuming(() -> copy.run(choices.excluded(), checkedPlan, acceptChanges));
+      InitialCopy copy = new InitialCopy(addresses, timeout, report);
+      Phase phase =
+          report.resuming(() ->
+              copy.run(
+                  choices.excluded(), checkedPlan, acceptChanges, Set.copyOf(acceptedDifferences)));
       Side writer = phase.publisher();
       printer.single(
           Row.of("phase", phase.key()),

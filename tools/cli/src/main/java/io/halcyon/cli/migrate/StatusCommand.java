@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
     header = "Shows the phase of a migration, its progress and its lag.",
     description =
         "The lag is the time that a heartbeat takes to the other side. Exit code 1 if the stream has"
-            + " a problem, the heartbeat does not arrive, or the schema has changed.")
+            + " a problem, the heartbeat does not arrive, the sides differ, or not exactly one of them takes writes.")
 final class StatusCommand implements Callable<Integer> {
   @Mixin private final MigrationOptions options = new MigrationOptions();
   private final Terminal terminal;
@@ -71,6 +71,14 @@ final class StatusCommand implements Callable<Integer> {
     String writer = writer(migration, phase);
     row.with("writable", writer);
     lines.add("writable:  " + writer);
+    if (phase.isSwitching()) {
+      problems.add("the %s is not complete".formatted(phase.command()));
+    }
+    if (writer.equals("neither")) {
+      problems.add("neither side takes writes");
+    } else if (phase.isSteady() || phase.isSwitching()) {
+      problems.addAll(migration.writerProblems(phase));
+    }
     ChangeStream stream = migration.streamFrom(phase.publisher());
     if (phase == Phase.COPYING) {
       Subscription.Copy copy = stream.subscription().copy();
@@ -106,7 +114,7 @@ final class StatusCommand implements Callable<Integer> {
   private boolean addLag(ChangeStream stream, Row row, List<String> lines, List<String> problems) {
     // The time to connect is not lag.
     stream.migration().database(Side.TARGET);
-    long beat = stream.beat();
+    ChangeStream.Beat beat = stream.beat();
     Deadline deadline = Deadline.after(timeout);
     boolean arrived = stream.await(beat, deadline);
     long millis = deadline.elapsed().toMillis();

@@ -4,10 +4,11 @@ import io.halcyon.cli.migrate.database.Addresses;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.replication.Migration;
 import io.halcyon.cli.migrate.replication.Switchover;
+import io.halcyon.cli.migrate.verify.Verification;
+import io.halcyon.cli.output.ControlCharacters;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,6 +16,8 @@ import picocli.CommandLine.Option;
 
 /// The commands that move the writes to the other side.
 final class SwitchCommands {
+  private static final int ROWS_NAMED_MAX = 5;
+
   private SwitchCommands() {}
 
   /// The options and the work of both commands.
@@ -30,36 +33,64 @@ final class SwitchCommands {
                 + " takes writes again (${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
+    @Option(
+        names = "--skip-verify",
+        description =
+            "Do not compare the rows of tables that were not verified since their last schema change.")
+    private boolean skipVerify;
+
     int run(Side to, Terminal terminal) {
       Addresses addresses = options.addresses();
       try (StepReport report = new StepReport(terminal)) {
-        Optional<Duration> outage =
+        Switchover.Outcome outcome =
             report.resuming(() -> {
               try (Migration migration = Migration.lock(addresses)) {
-                return new Switchover(migration, to, timeout, report).run();
+                return new Switchover(
+                        migration,
+                        to,
+                        timeout,
+                        skipVerify ? null : verifier(migration, report),
+                        report)
+                    .run();
               }
             });
-        long millis = outage.orElse(Duration.ZERO).toMillis();
+        long millis = outcome.outage().orElse(Duration.ZERO).toMillis();
         options
             .printer(terminal)
             .single(
-                Row.of("writable", to.key()).with("writes_stopped_millis", millis),
-                "%s takes the writes, and %s follows.%s"
+                Row.of("writable", to.key())
+                    .with("writes_stopped_millis", millis)
+                    .with("followed", outcome.followed()),
+                "%s takes the writes, and %s %s.%s"
                     .formatted(
                         to.product(),
                         to.other().product(),
-                        outage.isEmpty()
+                        outcome.followed() ? "follows" : "was not reached",
+                        outcome.outage().isEmpty()
                             ? ""
                             : " Writes were stopped for %,d ms.".formatted(millis)));
         return 0;
       }
+    }
+
+    private Switchover.RowVerifier verifier(Migration migration, StepReport report) {
+      return labels ->
+          new Verification(migration, timeout, ROWS_NAMED_MAX, report)
+              .run(labels::contains).differences().stream()
+                  .limit(ROWS_NAMED_MAX)
+                  .map(row ->
+                      ControlCharacters.oneLine(
+                          "%s %s: %s".formatted(row.table(), row.row(), row.problem())))
+                  .toList();
     }
   }
 
   @Command(
       name = "cutover",
       header = "Stops the writes to PostgreSQL, opens Halcyon, and starts the stream back.",
-      description = "Sessions whose writing transaction stays open for 2 s are ended.")
+      description =
+          "It refuses unless the schemas, roles, settings and rows of both sides are equal."
+              + " Sessions whose writing transaction stays open for 2 s are ended.")
   static final class Cutover implements Callable<Integer> {
     @Mixin private final Switch work = new Switch();
     private final Terminal terminal;

@@ -6,7 +6,6 @@ import io.halcyon.cli.migrate.database.Deadline;
 import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Side;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /// Ends a migration on one side, and leaves no subscription, slot or publication. The other side
 /// stays fenced, so that a forgotten client cannot write to it. Stateless.
@@ -23,34 +22,47 @@ public final class Ending {
           ? new MigrationException("cannot finish before halcyon migrate cutover")
           : phase.refusal("finish");
     }
+    Database source = migration.database(Side.SOURCE);
+    Pairing.requireOriginal(source, migration.name());
     if (phase == Phase.CUT_OVER) {
-      // Refuses a wrong --target while the way back is intact.
-      migration.database(Side.TARGET);
+      migration.requireWriters(phase);
+      migration.streamFrom(Side.TARGET).requireOwnEnds();
       migration.setPhase(Phase.FINISHING);
     }
-    removeStream(migration.database(Side.SOURCE), migration.name());
-    finishTarget(migration.addresses().target(), migration.name());
-    migration.setPhase(Phase.FINISHED);
+    try (Database target = Database.open(migration.addresses().target())) {
+      StoredState state = new StoredState(target);
+      boolean own = state.exists() && state.name().equals(migration.name());
+      // Release 0.3.0, which stored no pairing, dropped the target's state before the last phase.
+      if (phase == Phase.FINISHING
+          && (own || !migration.state(Side.SOURCE).list(StoredState.PAIRING).isEmpty())) {
+        migration.requireWriters(phase);
+      }
+      removeStream(source, migration.name());
+      if (own) {
+        removeStream(target, migration.name());
+      }
+      migration.setPhase(Phase.FINISHED);
+      if (own) {
+        target.execute("drop schema halcyon_migration cascade");
+      }
+    }
   }
 
   /// Keeps Halcyon when the source is lost.
-  public static void finishWithoutSource(Address target) {
-    finishTarget(target, null);
-  }
-
-  private static void finishTarget(Address address, @Nullable String name) {
+  public static void finishWithoutSource(Address address) {
     try (Database target = Database.open(address)) {
       StoredState state = new StoredState(target);
-      if (state.exists() && (name == null || name.equals(state.name()))) {
-        removeStream(target, state.name());
-        if (!state.isWritable()) {
-          throw new MigrationException(
-              address
-                  + " was not cut over, and may lack transactions and sequence values. To use it"
-                  + " anyway, run DROP SCHEMA halcyon_migration CASCADE there");
-        }
-        target.execute("drop schema halcyon_migration cascade");
+      if (!state.exists()) {
+        throw new MigrationException(address + " has no migration, or it is finished already");
       }
+      if (!state.isWritable()) {
+        throw new MigrationException(
+            ("%s was not cut over, and may lack transactions and sequence values. To use it anyway,"
+                    + " drop its subscription %s and run DROP SCHEMA halcyon_migration CASCADE there")
+                .formatted(address, state.name()));
+      }
+      removeStream(target, state.name());
+      target.execute("drop schema halcyon_migration cascade");
     }
   }
 
@@ -65,8 +77,20 @@ public final class Ending {
           "cannot abandon in the phase %s; first run halcyon migrate rollback"
               .formatted(phase.key()));
     }
-    if (!withoutTarget && phase != Phase.PREPARING) {
+    if (phase == Phase.PREPARING) {
+      // The source has nothing else yet, and the target may not exist.
+      source.execute("drop schema halcyon_migration cascade");
+      return;
+    }
+    if (!withoutTarget) {
       Database target = migration.database(Side.TARGET);
+      if (migration.state(Side.TARGET).isWritable()) {
+        throw new MigrationException(
+            "Halcyon takes writes; to give them up, run halcyon migrate abandon --without-target");
+      }
+      if (phase == Phase.FOLLOWING) {
+        migration.streamFrom(Side.SOURCE).requireOwnEnds();
+      }
       migration.setPhase(Phase.ABANDONING);
       removeStream(target, migration.name());
     }
@@ -94,5 +118,8 @@ public final class Ending {
     new Subscription(side, name).drop();
     new Slots(side, name).drop();
     new Publication(side, name).drop();
+    if (side.side() == Side.TARGET) {
+      new StreamRole(side, name).drop();
+    }
   }
 }

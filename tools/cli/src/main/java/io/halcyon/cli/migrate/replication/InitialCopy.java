@@ -8,6 +8,7 @@ import io.halcyon.cli.migrate.database.ShellWord;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
+import io.halcyon.cli.migrate.schema.Catalog;
 import io.halcyon.cli.migrate.schema.DatabaseLocale;
 import io.halcyon.cli.migrate.schema.Roles;
 import io.halcyon.cli.migrate.schema.SchemaChanges;
@@ -16,6 +17,7 @@ import io.halcyon.cli.migrate.schema.SchemaPlan;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,18 +34,26 @@ public final class InitialCopy {
   private static final String WHEN_CONSISTENT = "when consistent";
 
   private final Addresses addresses;
+  private final Duration timeout;
   private final StepListener listener;
 
-  public InitialCopy(Addresses addresses, StepListener listener) {
+  /// @param timeout bounds the wait for the proof that a complete copy still follows
+  public InitialCopy(Addresses addresses, Duration timeout, StepListener listener) {
     this.addresses = addresses;
+    this.timeout = timeout;
     this.listener = listener;
   }
 
   /// @param checkedPlan checks the source and returns its plan, or throws; it is not called once
   ///   the target has the schema
   /// @param acceptChanges whether the user has repeated later DDL on the other side
-  /// @return the phase that the migration is in
-  public Phase run(Set<String> excluded, Supplier<SchemaPlan> checkedPlan, boolean acceptChanges) {
+  /// @param acceptedDifferences the names of definitions that may differ; implies `acceptChanges`
+  /// @return the phase that the migration is in, whose stream has just delivered a beat
+  public Phase run(
+      Set<String> excluded,
+      Supplier<SchemaPlan> checkedPlan,
+      boolean acceptChanges,
+      Set<String> acceptedDifferences) {
     try (Database source = Database.open(addresses.source())) {
       StoredState state = new StoredState(source);
       if (!source.row("select current_setting('is_superuser')::bool").flag(0)) {
@@ -61,11 +71,17 @@ public final class InitialCopy {
         if (!phase.isSteady() && !phase.command().equals("start")) {
           throw phase.refusal("start");
         }
-        // Refuses a wrong --target.
-        migration.database(Side.TARGET);
-        if (acceptChanges) {
-          acceptSchemaChanges(migration, phase.publisher());
+        migration.requireWriters(phase);
+        if (phase.isSteady()) {
+          migration.streamFrom(phase.publisher()).requireFollowing(Deadline.after(timeout));
         }
+        if (acceptChanges || !acceptedDifferences.isEmpty()) {
+          acceptSchemaChanges(migration, phase.publisher(), acceptedDifferences);
+        } else if (phase.isSteady()) {
+          migration.requireNoSchemaChanges(phase.publisher());
+        }
+        // Release 0.3.0 granted nothing.
+        state.allowDumps();
         if (!phase.isSteady()) {
           copyData(migration, excluded);
         }
@@ -79,6 +95,16 @@ public final class InitialCopy {
       return cluster.hasRows(
           "select 1 from pg_database where datname = "
               + Sql.literal(addresses.target().database()));
+    }
+  }
+
+  /// Returns the roles that are not copied because Halcyon has them, and that must be made equal
+  /// before a cutover. The command's own user may differ, since it must be a superuser.
+  private Set<String> rolesOfTarget() {
+    try (Database cluster = Database.openDefault(addresses.target())) {
+      Set<String> roles = new HashSet<>(Roles.names(cluster));
+      roles.remove(addresses.target().user());
+      return roles;
     }
   }
 
@@ -96,14 +122,15 @@ public final class InitialCopy {
   private void copySchema(StoredState state, Set<String> excluded, Supplier<SchemaPlan> check) {
     Database source = state.database();
     // Taken before the dump, so that no DDL falls between them unnoticed.
-    Map<String, String> digests = SchemaChanges.digests(source);
+    Catalog catalog = Catalog.read(source);
     SchemaPlan plan = check.get();
+    Set<String> uncopied = rolesOfTarget();
     source.inTransaction(() -> {
       if (!state.exists()) {
         state.create("halcyon_migration_%08x".formatted((int) Randomness.identity()));
       }
       state.replace(StoredState.EXCLUDED, excluded);
-      state.replace(StoredState.DIGESTS, digests);
+      state.replace(StoredState.BASELINE, catalog.digestsWithout(uncopied));
     });
     listener.step("copying the roles and the schema");
     if (!targetExists()) {
@@ -129,6 +156,7 @@ public final class InitialCopy {
         copy.replace(WHEN_CONSISTENT, steps(plan.whenConsistent()));
         fence.claim();
         fence.closeTarget(Table.all(target, excluded));
+        copy.replace(StoredState.BASELINE, Catalog.read(target).digestsWithout(uncopied));
       });
     }
   }
@@ -176,9 +204,11 @@ public final class InitialCopy {
     listener.step("applying the changes since the copy");
     subscription.alter("set (follow = true)");
     await(subscription, () -> subscription.tablesWhere("srsubstate <> 'r'").isEmpty());
-    long beat = stream.beat();
+    stream.requireOwnEnds();
+    ChangeStream.Beat beat = stream.beat();
     await(subscription, () -> stream.hasArrived(beat));
     runSteps(migration.state(Side.TARGET), WHEN_CONSISTENT, excluded);
+    CatalogComparison.read(migration).recordLateObjects();
     migration.setPhase(Phase.FOLLOWING);
   }
 
@@ -234,28 +264,50 @@ public final class InitialCopy {
     target.database().execute("set row_security = off");
   }
 
-  /// Takes the schema as it is now on both sides, and replicates the new tables too.
-  private void acceptSchemaChanges(Migration migration, Side writer) {
+  /// Checks that the catalogs are equal again, and replicates the new tables too.
+  private void acceptSchemaChanges(Migration migration, Side writer, Set<String> accepted) {
     StoredState source = migration.state(Side.SOURCE);
-    Map<String, String> digests = SchemaChanges.digests(source.database());
+    CatalogComparison catalogs = CatalogComparison.read(migration);
+    Map<String, String> differences = catalogs.differences(writer);
+    for (String name : accepted) {
+      if (!catalogs.has(name)) {
+        throw new MigrationException(
+            "--accept-difference: neither side has %s; name it as halcyon migrate status does"
+                .formatted(name));
+      }
+    }
+    differences.keySet().removeAll(accepted);
+    Migration.requireNone(List.copyOf(differences.values()));
     Migration.requireNone(
-        SchemaChanges.differences(migration.tables(Side.SOURCE), migration.tables(Side.TARGET)));
+        SchemaChanges.ofColumns(migration.tables(Side.SOURCE), migration.tables(Side.TARGET)));
     Side reader = writer.other();
     Subscription subscription = migration.streamFrom(writer).subscription();
     Publication publication = new Publication(migration.database(writer), migration.name());
     List<String> added = Lists.map(publication.missing(migration.tables(writer)), Table::label);
     List<String> subscribed = subscription.tablesWhere("true");
+    Runnable requireNewTablesEmpty =
+        () -> {
+          for (Table table : migration.tables(reader)) {
+            if (added.contains(table.label())
+                && (subscribed.contains("" + table.oid())
+                    || migration
+                        .database(reader)
+                        .hasRows("select 1 from " + table.sql() + " limit 1"))) {
+              throw new MigrationException(
+                  "%s is new in %s and must be copied; drop it in %s and create it empty"
+                      .formatted(table.label(), writer.product(), reader.product()));
+            }
+          }
+        };
+    // First so that a refusal changes nothing, and again when no row can be added.
+    requireNewTablesEmpty.run();
+    Publication.requireIdentities(migration.tables(writer), writer);
+    List<Table> unfenced = migration.fence(reader).unfenced(migration.tables(reader));
+    VerifiedTables.read(migration).forget(Lists.map(unfenced, Table::label));
     migration.fence(reader).claim();
     migration.fence(reader).close(migration.tables(reader), Deadline.after(Duration.ofMinutes(1)));
-    for (Table table : migration.tables(reader)) {
-      if (added.contains(table.label())
-          && (subscribed.contains("" + table.oid())
-              || migration.database(reader).hasRows("select 1 from " + table.sql() + " limit 1"))) {
-        throw new MigrationException(
-            "%s is new in %s and must be copied; drop it in %s and create it empty"
-                .formatted(table.label(), writer.product(), reader.product()));
-      }
-    }
+    requireNewTablesEmpty.run();
+    catalogs.accept(accepted);
     publication.extend(source.excluded());
     if (subscription.exists()) {
       subscription.alter("refresh publication");
@@ -270,6 +322,5 @@ public final class InitialCopy {
         wait.pause();
       }
     }
-    source.database().inTransaction(() -> source.replace(StoredState.DIGESTS, digests));
   }
 }

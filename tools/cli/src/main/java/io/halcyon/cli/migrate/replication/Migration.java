@@ -7,8 +7,8 @@ import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Table;
 import io.halcyon.cli.migrate.schema.SchemaChanges;
 import io.halcyon.core.runtime.Randomness;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -65,23 +65,80 @@ public final class Migration implements AutoCloseable {
     return addresses;
   }
 
-  /// Returns a side's session. That of the target is opened on first use, so that a migration can
-  /// be abandoned without it.
+  /// Returns a side's session, and refuses a target that does not belong to this source.
+  ///
+  /// That of the target is opened on first use, so that a migration can be abandoned without it.
   public Database database(Side side) {
     if (side == Side.SOURCE) {
       return source;
     }
     if (target == null) {
+      Pairing.requireOriginal(source, name);
       Database opened = Database.open(addresses.target());
-      StoredState state = new StoredState(opened);
-      if (!state.exists() || !state.name().equals(name)) {
+      try {
+        requireOwn(new StoredState(opened));
+      } catch (RuntimeException e) {
         opened.close();
-        throw new MigrationException(
-            "%s is not the target of this migration".formatted(addresses.target()));
+        throw e;
       }
       target = opened;
     }
     return target;
+  }
+
+  private void requireOwn(StoredState state) {
+    if (!state.exists() || !state.name().equals(name)) {
+      throw new MigrationException(
+          "%s is not the target of this migration".formatted(addresses.target()));
+    }
+    if (!new Pairing(state(Side.SOURCE), state).holds()) {
+      throw new MigrationException(
+          "%s or %s is a copy from before the last cutover or rollback"
+              .formatted(addresses.source(), addresses.target()));
+    }
+  }
+
+  /// Returns false if the target's server fails. A database that answers must be the right one.
+  boolean reachesTarget() {
+    try {
+      database(Side.TARGET);
+      return true;
+    } catch (MigrationException e) {
+      if (e.getCause() == null) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  void renewPairing() {
+    new Pairing(state(Side.SOURCE), state(Side.TARGET)).renew();
+  }
+
+  StreamRole streamRole() {
+    return new StreamRole(database(Side.TARGET), name);
+  }
+
+  /// Describes how the sides contradict the phase: one takes writes that must not, or none does in
+  /// a steady phase.
+  public List<String> writerProblems(Phase phase) {
+    List<String> problems = new ArrayList<>();
+    for (Side side : Side.values()) {
+      boolean writable = state(side).isWritable();
+      if (writable ? !phase.admitsWrites(side) : phase.isSteady() && phase.admitsWrites(side)) {
+        problems.add(
+            "%s %s writes in the phase %s"
+                .formatted(side.product(), writable ? "takes" : "refuses", phase.key()));
+      }
+    }
+    return problems;
+  }
+
+  void requireWriters(Phase phase) {
+    List<String> problems = writerProblems(phase);
+    if (!problems.isEmpty()) {
+      throw new MigrationException(String.join(", and ", problems));
+    }
   }
 
   public StoredState state(Side side) {
@@ -108,25 +165,30 @@ public final class Migration implements AutoCloseable {
     return new ChangeStream(this, publisher);
   }
 
-  /// Describes the DDL that the side which takes writes has run, and the other lacks.
+  /// Describes the differences between the catalogs. If there are none, it describes the tables
+  /// that the stream or the follower's fence does not cover.
   public List<String> schemaChanges(Side writer) {
-    Set<String> changes = new LinkedHashSet<>();
-    if (writer == Side.SOURCE) {
-      changes.addAll(
-          SchemaChanges.between(
-              state(writer).list(StoredState.DIGESTS), SchemaChanges.digests(source)));
-    }
+    List<String> changes =
+        new ArrayList<>(CatalogComparison.read(this).differences(writer).values());
     List<Table> written = tables(writer);
     List<Table> following = tables(writer.other());
-    changes.addAll(
-        writer == Side.SOURCE
-            ? SchemaChanges.differences(written, following)
-            : SchemaChanges.differences(following, written));
+    if (changes.isEmpty()) {
+      changes.addAll(
+          writer == Side.SOURCE
+              ? SchemaChanges.ofColumns(written, following)
+              : SchemaChanges.ofColumns(following, written));
+    }
     if (changes.isEmpty()) {
       new Publication(database(writer), name)
           .missing(written)
           .forEach(table -> changes.add("table " + table.label() + " is not published"));
-      if (phase().isSteady()) {
+      fence(writer.other())
+          .unfenced(following)
+          .forEach(table ->
+              changes.add(
+                  "table %s takes writes in %s"
+                      .formatted(table.label(), writer.other().product())));
+      if (!phase().command().equals("start")) {
         Set<String> ready =
             new HashSet<>(streamFrom(writer).subscription().tablesWhere("srsubstate = 'r'"));
         Table.withRows(following).stream()
@@ -144,12 +206,12 @@ public final class Migration implements AutoCloseable {
   static void requireNone(List<String> schemaChanges) {
     if (!schemaChanges.isEmpty()) {
       throw new MigrationException(
-          "the schema has changed since the start:\n%s%s\n"
+          "the two sides differ:\n%s%s\n"
                   .formatted(
                       String.join("\n", schemaChanges.stream().limit(NAMED_MAX).toList()),
                       schemaChanges.size() > NAMED_MAX ? "\nand more" : "")
               + "Make the same changes on both sides, and run halcyon migrate start"
-              + " --accept-schema-changes");
+              + " --accept-schema-changes. To keep a difference, add --accept-difference and its name");
     }
   }
 

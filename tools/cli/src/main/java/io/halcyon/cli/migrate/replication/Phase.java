@@ -17,6 +17,10 @@ import java.util.Locale;
 /// | `CUT_OVER` | target | to the source | `ROLLBACK_DRAINING`, `FINISHING` |
 /// | `ROLLBACK_DRAINING` | target, or neither | to the source | `ROLLBACK_DRAINED`, `CUT_OVER` |
 /// | `ROLLBACK_DRAINED` | neither, or source | being replaced | `FOLLOWING`, `CUTOVER_DRAINED` |
+/// | `FINISHING`, `FINISHED` | target | being removed, none | `FINISHED` |
+/// | `ABANDONING` | source, or neither | being removed | none: the state is dropped |
+///
+/// Every phase can also lead to `ABANDONING`, because Halcyon can be lost at any time.
 public enum Phase {
   PREPARING("start"),
   SUBSCRIBING("start"),
@@ -59,6 +63,37 @@ public enum Phase {
       case PREPARING, SUBSCRIBING, COPYING, INDEXING -> Side.SOURCE;
       case FOLLOWING, CUTOVER_DRAINING, ROLLBACK_DRAINED, ABANDONING -> Side.SOURCE;
     };
+  }
+
+  /// Returns whether a command may record `next` in this phase. One that resumes may record the
+  /// same phase again.
+  boolean leadsTo(Phase next) {
+    return next == this
+        || next == ABANDONING
+        || switch (this) {
+          case PREPARING -> next == SUBSCRIBING;
+          case SUBSCRIBING -> next == COPYING;
+          case COPYING -> next == INDEXING;
+          case INDEXING -> next == FOLLOWING;
+          case FOLLOWING -> next == CUTOVER_DRAINING;
+          case CUTOVER_DRAINING -> next == CUTOVER_DRAINED || next == FOLLOWING;
+          case CUTOVER_DRAINED -> next == CUT_OVER || next == ROLLBACK_DRAINED;
+          case CUT_OVER -> next == ROLLBACK_DRAINING || next == FINISHING;
+          case ROLLBACK_DRAINING -> next == ROLLBACK_DRAINED || next == CUT_OVER;
+          case ROLLBACK_DRAINED -> next == FOLLOWING || next == CUTOVER_DRAINED;
+          case FINISHING -> next == FINISHED;
+          case FINISHED, ABANDONING -> false;
+        };
+  }
+
+  /// Returns whether the side may take writes in this phase. Only the publisher ever does.
+  boolean admitsWrites(Side side) {
+    return side == publisher();
+  }
+
+  /// Returns whether a cutover or rollback has begun, and is not complete.
+  public boolean isSwitching() {
+    return command.equals("cutover") || command.equals("rollback");
   }
 
   static Phase draining(Side to) {

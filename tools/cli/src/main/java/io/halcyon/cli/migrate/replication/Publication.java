@@ -2,6 +2,7 @@ package io.halcyon.cli.migrate.replication;
 
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.MigrationException;
+import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
 import io.halcyon.core.runtime.Lists;
@@ -37,14 +38,18 @@ record Publication(Database database, String name) {
                 .formatted(name, String.join(", ", Lists.map(missing, t -> "only " + t.sql()))));
       }
       // The tables are locked now, so none can lose its identity before the commit.
-      for (Table table : Table.withRows(Table.all(database, excluded))) {
-        if (!table.hasReplicaIdentity()) {
-          throw new MigrationException(
-              "%s has no replica identity in %s. %s"
-                  .formatted(table.label(), database.side().product(), table.identityRemedy()));
-        }
-      }
+      requireIdentities(Table.all(database, excluded), database.side());
     });
+  }
+
+  static void requireIdentities(List<Table> tables, Side side) {
+    for (Table table : Table.withRows(tables)) {
+      if (!table.hasReplicaIdentity()) {
+        throw new MigrationException(
+            "%s has no replica identity in %s. %s"
+                .formatted(table.label(), side.product(), table.identityRemedy()));
+      }
+    }
   }
 
   void drop() {

@@ -12,7 +12,17 @@ record Slots(Database database, String name) {
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(30);
 
   private String own() {
-    return " from pg_replication_slots where slot_name = " + Sql.literal(name);
+    return " from pg_replication_slots where database = current_database() and slot_name = "
+        + Sql.literal(name);
+  }
+
+  boolean isActive() {
+    return database.hasRows("select 1" + own() + " and active");
+  }
+
+  /// Returns whether the slot exists, with all changes that it has not sent.
+  boolean isUsable() {
+    return database.hasRows("select 1" + own() + " and wal_status is distinct from 'lost'");
   }
 
   /// Returns an expression for the name of this session's temporary slot.

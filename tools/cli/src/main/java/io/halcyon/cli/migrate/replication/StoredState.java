@@ -12,18 +12,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// One side's part of a migration's state, in the schema `halcyon_migration`.
 ///
 /// | Table | Holds |
 /// |---|---|
 /// | `state` | One row: the migration's name, its phase (on the source), whether this side takes writes, and the token of the last command that may change that |
-/// | `items` | Lists: exclusions and the schema's digests on the source; created roles and pending DDL on the target |
-/// | `heartbeat` | A counter for each side. Only this table is replicated. |
+/// | `items` | Lists: the catalog's baseline and the pairing on both sides; exclusions and verified tables on the source; created roles and pending DDL on the target |
+/// | `heartbeat` | A counter for each side, and the beats that are awaited. Only this table is replicated. |
 public record StoredState(Database database) {
   static final String EXCLUDED = "excluded";
-  static final String DIGESTS = "digest";
+  static final String BASELINE = "baseline";
+  static final String VERIFIED = "verified";
+  static final String PAIRING = "pairing";
   static final String ROLES = "role";
 
   private static final int ROWS_AT_A_TIME = 500;
@@ -48,8 +52,17 @@ public record StoredState(Database database) {
     if (database.side() == Side.SOURCE) {
       database.execute(
           "insert into halcyon_migration.heartbeat values ('source', 0), ('target', 0)");
-      setPhase(Phase.PREPARING);
+      database.execute("update halcyon_migration.state set phase = 'PREPARING'");
     }
+    allowDumps();
+  }
+
+  /// Lets every role read the tables, since `pg_dump` fails at a table that it cannot lock. They
+  /// hold no secrets.
+  void allowDumps() {
+    database.execute(
+        "grant usage on schema halcyon_migration to public; grant select on halcyon_migration.state,"
+            + " halcyon_migration.items, halcyon_migration.heartbeat to public");
   }
 
   /// Returns the name of the migration's publications, subscription and slot.
@@ -61,8 +74,16 @@ public record StoredState(Database database) {
     return Phase.valueOf(database.row("select phase from halcyon_migration.state").text(0));
   }
 
-  void setPhase(Phase phase) {
-    database.execute("update halcyon_migration.state set phase = " + Sql.literal(phase.name()));
+  /// Takes a transition of {@link Phase}, and refuses any other.
+  void setPhase(Phase next) {
+    List<String> before =
+        Stream.of(Phase.values()).filter(phase -> phase.leadsTo(next)).map(Phase::name).toList();
+    if (!database.hasRows(
+        "update halcyon_migration.state set phase = '%s' where phase = any (%s) returning 1"
+            .formatted(next.name(), Sql.array(before)))) {
+      throw new MigrationException(
+          "the phase %s does not lead to %s".formatted(phase().key(), next.key()));
+    }
   }
 
   public boolean isWritable() {
@@ -100,6 +121,27 @@ public record StoredState(Database database) {
   /// Replaces a list, in the caller's transaction.
   void replace(String list, Map<String, String> items) {
     database.execute("delete from halcyon_migration.items where list = " + Sql.literal(list));
+    insert(list, items);
+  }
+
+  /// Changes the items that differ between two versions of a list, in a transaction of its own.
+  void update(String list, Map<String, String> before, Map<String, String> after) {
+    Map<String, String> changed = new TreeMap<>(after);
+    changed.entrySet().removeAll(before.entrySet());
+    Set<String> stale = new TreeSet<>(before.keySet());
+    stale.removeAll(after.keySet());
+    stale.addAll(changed.keySet());
+    if (!stale.isEmpty()) {
+      database.inTransaction(() -> {
+        database.execute(
+            "delete from halcyon_migration.items where list = %s and name = any (%s)"
+                .formatted(Sql.literal(list), Sql.array(stale)));
+        insert(list, changed);
+      });
+    }
+  }
+
+  private void insert(String list, Map<String, String> items) {
     List<String> rows = new ArrayList<>();
     items.forEach((name, value) ->
         rows.add(
@@ -107,8 +149,8 @@ public record StoredState(Database database) {
     for (int from = 0; from < rows.size(); from += ROWS_AT_A_TIME) {
       database.execute(
           "insert into halcyon_migration.items values "
-              + String.join(
-                  ", ", rows.subList(from, Math.min(rows.size(), from + ROWS_AT_A_TIME))));
+              + String.join(", ", rows.subList(from, Math.min(rows.size(), from + ROWS_AT_A_TIME)))
+              + " on conflict (list, name) do update set value = excluded.value");
     }
   }
 

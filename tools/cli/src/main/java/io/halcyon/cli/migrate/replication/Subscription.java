@@ -29,8 +29,14 @@ public record Subscription(Database database, String name) {
     return " where subname = " + Sql.literal(name);
   }
 
+  /// `pg_subscription` also lists those of the server's other databases.
+  private String ownHere() {
+    return own()
+        + " and subdbid = (select oid from pg_database where datname = current_database())";
+  }
+
   boolean exists() {
-    return database.hasRows("select 1 from pg_subscription" + own());
+    return database.hasRows("select 1 from pg_subscription" + ownHere());
   }
 
   void create(Address publisher, String options) {
@@ -97,14 +103,15 @@ public record Subscription(Database database, String name) {
     boolean halcyon = database.side() == Side.TARGET;
     List<Fields> rows =
         database.query(
-            (halcyon
-                    ? "select state <> 'disabled', concat_ws(' ', error, error_table, error_key)"
-                        + " from halcyon_subscriptions"
-                    : "select subenabled, case when not exists (select from pg_stat_subscription w"
-                        + " where w.subid = s.oid and w.pid is not null) then"
-                        + " 'its worker is not running; see the log of PostgreSQL' end"
-                        + " from pg_subscription s")
-                + own());
+            halcyon
+                ? "select state <> 'disabled', concat_ws(' ', error, error_table, error_key)"
+                    + " from halcyon_subscriptions"
+                    + own()
+                : "select subenabled, case when not exists (select from pg_stat_subscription w"
+                    + " where w.subid = s.oid and w.pid is not null) then"
+                    + " 'its worker is not running; see the log of PostgreSQL' end"
+                    + " from pg_subscription s"
+                    + ownHere());
     if (rows.isEmpty()) {
       return "the subscription %s is missing".formatted(name);
     }

@@ -1,5 +1,6 @@
 package io.halcyon.cli.migrate.replication;
 
+import io.halcyon.cli.migrate.database.Address;
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.Deadline;
 import io.halcyon.cli.migrate.database.MigrationException;
@@ -9,6 +10,8 @@ import io.halcyon.cli.migrate.schema.Roles;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Moves the writes to one side and reverses the stream: a cutover to the target, or a rollback to
 /// the source.
@@ -16,44 +19,94 @@ import java.util.Optional;
 /// Invariants, after every statement: at most one side takes writes; a side takes writes only if it
 /// has all transactions and a slot records its new ones; and at most one subscription exists, so no
 /// change can loop.
+///
+/// A side opens only after a beat has proved that the stream connects these two databases, their
+/// catalogs are equal, and every table was verified since its columns last changed.
 public final class Switchover {
   private final Migration migration;
   private final Side from;
   private final Side to;
   private final Duration timeout;
   private final StepListener listener;
+  private final @Nullable RowVerifier verifier;
   private Phase phase;
   private Deadline outage = Deadline.never();
+  private @Nullable Address login;
+
+  /// Compares the rows of some tables, and records the result in {@link VerifiedTables}.
+  public interface RowVerifier {
+    /// Returns a description of each row that differs.
+    List<String> differences(Set<String> labels);
+  }
+
+  /// @param outage how long this run kept both sides from taking writes; empty if it stopped none
+  /// @param followed false only if PostgreSQL was opened without an answer from Halcyon
+  public record Outcome(Optional<Duration> outage, boolean followed) {}
 
   /// @param timeout bounds the wait for a low lag, and then that for the last transactions
-  public Switchover(Migration migration, Side to, Duration timeout, StepListener listener) {
+  /// @param verifier null to switch with tables that are not verified
+  public Switchover(
+      Migration migration,
+      Side to,
+      Duration timeout,
+      @Nullable RowVerifier verifier,
+      StepListener listener) {
     this.migration = migration;
     this.from = to.other();
     this.to = to;
     this.timeout = timeout;
+    this.verifier = verifier;
     this.listener = listener;
     this.phase = migration.phase();
   }
 
   /// Runs or resumes it, also after an interrupted switchover in the other direction.
   ///
-  /// @return how long this run kept both sides from taking writes; empty if it has stopped none
   /// @throws MigrationException whose message ends with the side that takes writes, or the way to
   ///   open one
-  public Optional<Duration> run() {
-    if (!phase.isSteady() && !List.of("cutover", "rollback").contains(phase.command())) {
+  public Outcome run() {
+    if (!phase.isSteady() && !phase.isSwitching()) {
       throw phase.refusal(to == Side.TARGET ? "cut over" : "roll back");
     }
+    // While PostgreSQL's stream is in place, Halcyon is not needed to open PostgreSQL.
+    boolean alone =
+        to == Side.SOURCE
+            && (phase == Phase.FOLLOWING || phase == Phase.CUTOVER_DRAINING)
+            && !migration.reachesTarget();
+    if (!alone) {
+      migration.database(Side.TARGET).limitStatements(timeout.plusSeconds(10));
+      migration.requireWriters(phase);
+    }
     try {
-      return resume();
+      Optional<Duration> took = resume();
+      if (!alone) {
+        listener.step(
+            "%s takes the writes; checking that %s follows"
+                .formatted(to.product(), from.product()));
+        migration.requireWriters(phase);
+        migration.streamFrom(to).requireFollowing(Deadline.after(timeout));
+        if (took.isEmpty()) {
+          migration.requireNoSchemaChanges(to);
+        }
+      }
+      return new Outcome(took, !alone);
     } catch (MigrationException e) {
+      if (phase == Phase.FOLLOWING && login != null && to == Side.TARGET) {
+        try {
+          migration.streamRole().drop();
+        } catch (MigrationException second) {
+          e.addSuppressed(second);
+        }
+      }
       throw new MigrationException(e.getMessage() + "\n" + situation(), e);
     }
   }
 
   private String situation() {
     if (phase.isSteady()) {
-      return phase.publisher().product() + " still takes the writes.";
+      return phase.publisher().product()
+          + (phase.publisher() == to ? "" : " still")
+          + " takes the writes.";
     }
     return "No transaction is lost, but both sides may refuse writes until you run halcyon migrate"
         + " cutover or rollback."
@@ -79,6 +132,8 @@ public final class Switchover {
         }
       } else {
         // Both sides are fenced and equal, so either can take the writes.
+        requireEqual();
+        migration.renewPairing();
         enter(Phase.drained(to));
       }
     }
@@ -106,16 +161,14 @@ public final class Switchover {
     phase = next;
   }
 
-  /// Does all that can fail or take long while the old side still takes writes.
+  /// Does all that can fail or take long while the old side still takes writes. The checks come
+  /// first, so that a refusal changes nothing.
   private void prepare() {
-    listener.step("checking the schema and the stream back");
+    listener.step("checking the stream, the schema and the roles");
     Database source = migration.database(Side.SOURCE);
     migration.requireNoSchemaChanges(from);
     migration.fence(from).requireNonePrepared(migration.tables(from));
-    new Publication(migration.database(to), migration.name())
-        .extend(migration.state(Side.SOURCE).excluded());
-    ChangeStream back = migration.streamFrom(to);
-    back.subscription().tryConnection(migration.addresses().ofPublisher(to));
+    Publication.requireIdentities(migration.tables(to), to);
     if (to == Side.TARGET) {
       List<String> others =
           source.texts(
@@ -125,22 +178,72 @@ public final class Switchover {
         throw new MigrationException(
             "subscriptions write to the source, and no fence stops them; disable " + others);
       }
-      Roles.copyPasswords(
-          source,
-          migration.database(to),
-          List.copyOf(migration.state(to).list(StoredState.ROLES).keySet()));
-    } else {
+    }
+    migration.streamFrom(from).requireFollowing(Deadline.after(timeout));
+    verifyRows();
+    ChangeStream back = migration.streamFrom(to);
+    back.subscription().tryConnection(login());
+    if (to == Side.SOURCE) {
       back.slots().reserve();
     }
-    // Only those that advance from now on must be set while the writes are stopped.
-    Sequences.copy(migration.database(from), migration.database(to));
     listener.step("waiting for " + to.product() + " to catch up");
+    catchUp();
+    new Publication(migration.database(to), migration.name())
+        .extend(migration.state(Side.SOURCE).excluded());
+    // Only those that advance from now on must be set while the writes are stopped.
+    Sequences.copy(migration, from);
+    catchUp();
+  }
+
+  private void verifyRows() {
+    if (verifier == null) {
+      return;
+    }
+    List<String> pending = VerifiedTables.read(migration).pending();
+    List<String> differences =
+        pending.isEmpty() ? List.of() : verifier.differences(Set.copyOf(pending));
+    if (!differences.isEmpty()) {
+      throw new MigrationException(
+          "rows differ:\n%s\nList them with halcyon migrate verify, and correct them in %s"
+              .formatted(String.join("\n", differences), to.product()));
+    }
+  }
+
+  private void catchUp() {
     Deadline deadline = Deadline.after(timeout);
     Deadline round;
     do {
       round = Deadline.after(Duration.ofSeconds(2));
       migration.streamFrom(from).drain(deadline);
     } while (round.hasPassed() && !deadline.hasPassed());
+  }
+
+  /// Returns the address at which the old side will follow the new one.
+  private Address login() {
+    if (login == null) {
+      login =
+          to == Side.TARGET
+              ? migration.streamRole().login(migration.addresses())
+              : migration.addresses().ofPublisher(to);
+    }
+    return login;
+  }
+
+  /// Checks the catalogs of two fenced sides, where roles and settings can still change. A rollback
+  /// is never refused here, so that PostgreSQL can always be opened.
+  private void requireEqual() {
+    if (to == Side.TARGET) {
+      Migration.requireNone(
+          List.copyOf(CatalogComparison.read(migration).differences(from).values()));
+      copyPasswords();
+    }
+  }
+
+  private void copyPasswords() {
+    Roles.copyPasswords(
+        migration.database(Side.SOURCE),
+        migration.database(Side.TARGET),
+        List.copyOf(migration.state(Side.TARGET).list(StoredState.ROLES).keySet()));
   }
 
   /// Fences the old side and makes the other equal to it, sequences included. After a failure, the
@@ -156,8 +259,19 @@ public final class Switchover {
       listener.step("waiting for the last transactions");
       migration.streamFrom(from).drain(outage);
       migration.requireNoSchemaChanges(from);
+      List<String> unverified =
+          verifier == null ? List.of() : VerifiedTables.read(migration).pending();
+      if (!unverified.isEmpty()) {
+        throw new MigrationException(
+            "these tables were not verified since they last changed: %s; run the command again"
+                .formatted(unverified));
+      }
       listener.step("setting the sequences");
-      Sequences.copy(migration.database(from), migration.database(to));
+      Sequences.copy(migration, from);
+      if (to == Side.TARGET) {
+        copyPasswords();
+      }
+      migration.renewPairing();
     } catch (MigrationException e) {
       try {
         reopen(from);
@@ -184,13 +298,18 @@ public final class Switchover {
     ChangeStream back = migration.streamFrom(to);
     back.subscription().drop();
     back.slots().startHere();
-    back.subscription().createOnSlot(migration.addresses().ofPublisher(to));
+    back.subscription().createOnSlot(login());
     migration.fence(to).open();
   }
 
   /// Cleans up after a side has opened. The old slot can stay busy for seconds after a failover.
   private void complete(Side opened) {
     migration.streamFrom(opened.other()).slots().drop();
+    if (opened == Side.SOURCE) {
+      migration.streamRole().drop();
+    }
+    CatalogComparison.read(migration).recordPasswords();
+    migration.renewPairing();
     enter(Phase.steady(opened));
     removeTriggers(opened);
   }

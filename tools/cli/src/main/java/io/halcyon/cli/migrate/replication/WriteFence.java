@@ -9,6 +9,7 @@ import io.halcyon.cli.migrate.database.Table;
 import io.halcyon.core.runtime.Lists;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /// Makes one side refuse writes, with a statement trigger on every table. Unlike a read-only
 /// default, no session can turn it off, and creating it waits for the transactions that have
@@ -174,6 +175,16 @@ record WriteFence(Database database, long token) {
           "prepared transactions hold writes: %s. End them with COMMIT PREPARED or ROLLBACK PREPARED"
               .formatted(String.join(", ", prepared)));
     }
+  }
+
+  /// Returns the tables whose trigger is missing or disabled.
+  List<Table> unfenced(List<Table> tables) {
+    List<String> fenced =
+        database.texts(
+            "select tgrelid from pg_trigger where tgname = 'halcyon_migration_fence'"
+                + " and tgenabled in ('O', 'A')");
+    Set<String> oids = Set.copyOf(fenced);
+    return Lists.filter(tables, table -> !oids.contains("" + table.oid()));
   }
 
   /// Admits writes, atomically with the stored flag.

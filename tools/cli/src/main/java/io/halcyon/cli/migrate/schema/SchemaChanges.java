@@ -1,131 +1,205 @@
 package io.halcyon.cli.migrate.schema;
 
-import static java.util.stream.Collectors.toMap;
-
-import io.halcyon.cli.migrate.database.Database;
-import io.halcyon.cli.migrate.database.Sql;
+import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Table;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/// Detects DDL, which logical replication does not carry. Stateless.
-public final class SchemaChanges {
-  /// A relation's OID counts, because one that was created again has left the publication.
-  private static final String DEFINITIONS =
-      """
-      with schemas as (select oid, nspname, nspowner, nspacl from pg_namespace n where %s),
-      relations as (
-        select c.oid, c.relkind, c.relpersistence, c.relreplident, c.relrowsecurity, c.relowner,
-               c.relforcerowsecurity, c.relacl, c.relpartbound, nspname || '.' || relname as label
-        from pg_class c join schemas n on n.oid = c.relnamespace
-        where c.relkind in ('r', 'p', 'v', 'm', 'S', 'f', 'c')),
-      objects (name, definition) as (
-        select 'schema ' || nspname, row(nspowner, nspacl)::text from schemas
-        union all
-        select 'relation ' || label, row(oid, relpersistence, relreplident, relrowsecurity,
-          relforcerowsecurity, relowner, relacl, pg_get_expr(relpartbound, oid))::text
-        from relations
-        union all
-        select 'column ' || label || '.' || attname, row(atttypid, atttypmod, attnotnull,
-          attidentity, attgenerated, attcollation, attacl, pg_get_expr(adbin, adrelid))::text
-        from relations c join pg_attribute a on attrelid = c.oid
-          left join pg_attrdef on adrelid = attrelid and adnum = attnum
-        where attnum > 0 and not attisdropped
-        union all
-        select 'constraint ' || conname || ' of ' || coalesce(label, contypid::regtype::text),
-          pg_get_constraintdef(k.oid)
-        from pg_constraint k join schemas n on n.oid = connamespace
-          left join relations c on c.oid = conrelid
-        union all
-        select 'index ' || indexrelid::regclass::text, pg_get_indexdef(indexrelid) || indisreplident
-        from pg_index join relations c on c.oid = indrelid where indisvalid
-        union all
-        select 'definition of ' || label, pg_get_ruledef(r.oid)
-        from pg_rewrite r join relations c on c.oid = ev_class
-        union all
-        select 'trigger ' || tgname || ' of ' || label, pg_get_triggerdef(t.oid) || tgenabled::text
-        from pg_trigger t join relations c on c.oid = tgrelid
-        where not tgisinternal and tgname <> 'halcyon_migration_fence'
-        union all
-        select 'policy ' || polname || ' of ' || label, row(polcmd, polpermissive, polroles,
-          pg_get_expr(polqual, polrelid), pg_get_expr(polwithcheck, polrelid))::text
-        from pg_policy join relations c on c.oid = polrelid
-        union all
-        select 'sequence ' || label, s::text from pg_sequence s join relations c on c.oid = seqrelid
-        union all
-        select 'function ' || p.oid::regprocedure::text, row(proowner, proacl,
-          case when prokind <> 'a' then pg_get_functiondef(p.oid) end)::text
-        from pg_proc p join schemas n on n.oid = pronamespace
-        union all
-        select 'type ' || t.oid::regtype::text, row(typbasetype, typnotnull, typdefault,
-          array(select enumlabel from pg_enum where enumtypid = t.oid order by enumsortorder))::text
-        from pg_type t join schemas n on n.oid = typnamespace where typtype in ('e', 'd', 'r')
-        union all
-        select 'ACL of type ' || t.oid::regtype::text, typacl::text
-        from pg_type t join schemas n on n.oid = typnamespace where typacl is not null
-        union all
-        select 'extension ' || extname, extversion from pg_extension
-        union all
-        select 'large objects', '' where exists (select from pg_largeobject_metadata))
-      select name, md5(string_agg(coalesce(definition, ''), ' ' order by definition))
-      from objects group by name
-      """
-          .formatted(Sql.USER_SCHEMA);
+/// Compares the catalogs of both sides, because logical replication carries no DDL.
+///
+/// Each definition must be equal on both sides, or else unchanged on both since the baseline. The
+/// baseline covers what the copy left out or wrote differently, and what the user has accepted.
+///
+/// @param excluded the labels of the objects that stay behind, whose parts do not count either
+public record SchemaChanges(Snapshot source, Snapshot target, Set<String> excluded) {
+  private static final int SHOWN_CHARS_MAX = 120;
 
-  private SchemaChanges() {}
+  /// A side's catalog, and the digests of its baseline.
+  public record Snapshot(Catalog catalog, Map<String, String> baseline) {
+    /// Returns whether the baseline is of the whole catalog.
+    public boolean hasBaseline() {
+      return baseline.containsKey("the database");
+    }
 
-  /// Returns a digest of each definition in the source, by the object's name.
-  public static Map<String, String> digests(Database source) {
-    return source.query(DEFINITIONS).stream()
-        .collect(toMap(row -> row.text(0), row -> row.text(1)));
+    public boolean hasChanged(String name) {
+      Definition now = catalog.get(name);
+      return !Objects.equals(now == null ? null : now.digest(), baseline.get(name));
+    }
   }
 
-  /// Describes what was created, altered or dropped between two sets of digests.
-  public static List<String> between(Map<String, String> before, Map<String, String> now) {
-    Map<String, String> changes = new TreeMap<>();
-    now.forEach((name, digest) -> {
-      if (!digest.equals(before.get(name))) {
-        changes.put(name, before.containsKey(name) ? "altered" : "created");
+  /// Describes each difference by the definition's name. An object that one side lacks stands for
+  /// its parts.
+  ///
+  /// @param writer the side whose passwords are current
+  /// @param copiedPasswords the roles whose SCRAM passwords the next switchover copies
+  /// @param sameQuery tells whether a view's query in the source is that in the target, although
+  ///   they print differently
+  public Map<String, String> differences(
+      Side writer, Set<String> copiedPasswords, BiPredicate<String, String> sameQuery) {
+    Map<String, Definition> all = new TreeMap<>(target.catalog().definitions());
+    all.putAll(source.catalog().definitions());
+    Map<String, String> differences = new TreeMap<>();
+    all.forEach((name, any) -> {
+      if ((!source.hasChanged(name) && !target.hasChanged(name)) || !counts(any, all)) {
+        return;
+      }
+      Definition left = source.catalog().get(name);
+      Definition right = target.catalog().get(name);
+      if (any.kind().equals(Definition.PASSWORD)) {
+        if (left != null && right != null && isStale(left, right, writer, copiedPasswords)) {
+          differences.put(name, name + " has changed only in " + writer.product());
+        }
+      } else if (any.kind().equals(Definition.SERVER_DEFAULT)) {
+        if (source.baseline().containsKey(name) && !isCarriedOver(any)) {
+          differences.put(name, "%s has changed to [%s] in PostgreSQL".formatted(name, any.text()));
+        }
+      } else if (left == null || right == null) {
+        if (right == null || mattersInSource(right)) {
+          Side lacking = left == null ? Side.SOURCE : Side.TARGET;
+          differences.put(name, name + " is missing in " + lacking.product());
+        }
+      } else if (!agree(left, right, sameQuery)) {
+        differences.put(name, name + describe(left.text(), right.text()));
       }
     });
-    before.keySet().stream()
-        .filter(name -> !now.containsKey(name))
-        .forEach(name -> changes.put(name, "dropped"));
-    return changes.entrySet().stream().map(e -> e.getKey() + " was " + e.getValue()).toList();
-  }
-
-  /// Describes the tables and columns that only one side has, or whose types differ.
-  public static List<String> differences(List<Table> source, List<Table> target) {
-    Map<String, String> left = structure(source);
-    Map<String, String> right = structure(target);
-    List<String> differences = new ArrayList<>();
-    left.forEach((name, type) -> {
-      String other = right.get(name);
-      if (other == null) {
-        differences.add(name + " is missing in Halcyon");
-      } else if (!other.equals(type)) {
-        differences.add("%s is %s in PostgreSQL and %s in Halcyon".formatted(name, type, other));
-      }
-    });
-    right.keySet().stream()
-        .filter(name -> !left.containsKey(name))
-        .forEach(name -> differences.add(name + " is missing in PostgreSQL"));
     return differences;
   }
 
-  /// Types lose their schema, because Halcyon lists those of extensions in `pg_catalog`.
-  private static Map<String, String> structure(List<Table> tables) {
-    Map<String, String> structure = new TreeMap<>();
-    for (Table table : tables) {
-      structure.put("table " + table.label(), table.partitioned() ? "partitioned" : "plain");
-      for (Table.Column column : table.columns()) {
-        structure.put(
-            "column " + table.label() + "." + column.name(),
-            column.type().replaceFirst("^(\"[^\"]*\"|\\w+)\\.", ""));
+  private boolean counts(Definition definition, Map<String, Definition> all) {
+    String parent = definition.parent();
+    if ((source.catalog().get(parent) == null) != (target.catalog().get(parent) == null)) {
+      return false;
+    }
+    for (Definition each = definition; each != null; each = all.get(each.parent())) {
+      // A role often has the name of a schema.
+      boolean ofRole =
+          each.kind().equals(Definition.ROLE) || each.kind().equals(Definition.PASSWORD);
+      if (excluded.contains(ofRole ? each.name() : each.label())) {
+        return false;
       }
     }
-    return structure;
+    return true;
+  }
+
+  /// Halcyon may have more plain indexes, the roles of its other databases, and the defaults of
+  /// PostgreSQL's server as settings.
+  private boolean mattersInSource(Definition onlyInTarget) {
+    return switch (onlyInTarget.kind()) {
+      case Definition.INDEX -> onlyInTarget.text().startsWith("CREATE UNIQUE");
+      case Definition.SETTING -> {
+        Definition server =
+            source.catalog().get(Definition.SERVER_DEFAULT + " " + onlyInTarget.label());
+        yield server == null
+            || (source.baseline().containsKey(server.name()) && !isCarriedOver(server));
+      }
+      case Definition.ROLE ->
+          source.baseline().containsKey(onlyInTarget.name())
+              || source.baseline().containsKey(Definition.PASSWORD + " " + onlyInTarget.label())
+              || isMemberOfSourceRole(onlyInTarget);
+      default -> true;
+    };
+  }
+
+  private boolean isCarriedOver(Definition serverDefault) {
+    String setting = Definition.SETTING + " " + serverDefault.label();
+    Definition copy = target.catalog().get(setting);
+    return source.catalog().get(setting) != null
+        || (copy != null && copy.text().equalsIgnoreCase(serverDefault.text()));
+  }
+
+  private boolean isMemberOfSourceRole(Definition role) {
+    String prefix = role.label() + " in ";
+    return target.catalog().definitions().values().stream()
+        .filter(each -> each.kind().equals(Definition.MEMBERSHIP))
+        .filter(each -> each.parent().equals(role.name()))
+        .anyMatch(each ->
+            source.catalog().get("role " + each.label().substring(prefix.length())) != null);
+  }
+
+  /// Equal passwords have different salts, so only a change on one side shows a difference.
+  private boolean isStale(Definition left, Definition right, Side writer, Set<String> copied) {
+    String current = (writer == Side.SOURCE ? left : right).text();
+    if (!(writer == Side.SOURCE ? source : target).baseline().containsKey(left.name())) {
+      return writer == Side.SOURCE
+          && current.isEmpty()
+          && !right.text().isEmpty()
+          && copied.contains(left.label());
+    }
+    if (left.text().equals(right.text())
+        || !(writer == Side.SOURCE ? source : target).hasChanged(left.name())
+        || (writer == Side.SOURCE
+            && copied.contains(left.label())
+            && current.startsWith("SCRAM"))) {
+      return false;
+    }
+    return left.text().isEmpty()
+        || right.text().isEmpty()
+        || !(writer == Side.SOURCE ? target : source).hasChanged(left.name());
+  }
+
+  private boolean agree(Definition left, Definition right, BiPredicate<String, String> sameQuery) {
+    if (unqualified(left.text()).equals(unqualified(right.text()))) {
+      return true;
+    }
+    return switch (left.kind()) {
+      case Definition.QUERY -> sameQuery.test(left.text(), right.text());
+      // A column that one side lacks is a difference of its own.
+      case Definition.COLUMN_ORDER -> !names(left.text()).equals(names(right.text()));
+      default -> false;
+    };
+  }
+
+  private static Set<String> names(String list) {
+    return new TreeSet<>(List.of(list.split(", ")));
+  }
+
+  /// Halcyon has the objects of extensions in `pg_catalog`, and prints them without a schema.
+  private String unqualified(String text) {
+    String result = text;
+    for (String schema : source.catalog().extensionSchemas()) {
+      result = result.replaceAll("(?<![\\w.])" + Pattern.quote(schema + "."), "");
+    }
+    return result;
+  }
+
+  /// Describes the tables and columns that only one side has. The stream cannot carry those, so no
+  /// baseline excuses them.
+  public static List<String> ofColumns(List<Table> source, List<Table> target) {
+    Set<String> left = columns(source);
+    Set<String> right = columns(target);
+    return Stream.concat(
+            left.stream()
+                .filter(name -> !right.contains(name))
+                .map(name -> name + " is missing in Halcyon"),
+            right.stream()
+                .filter(name -> !left.contains(name))
+                .map(name -> name + " is missing in PostgreSQL"))
+        .toList();
+  }
+
+  private static Set<String> columns(List<Table> tables) {
+    Set<String> names = new TreeSet<>();
+    for (Table table : tables) {
+      names.add("table " + table.label());
+      table.columns().forEach(column -> names.add("column " + table.label() + "." + column.name()));
+    }
+    return names;
+  }
+
+  private static String describe(String left, String right) {
+    return isShort(left) && isShort(right)
+        ? " is [%s] in PostgreSQL and [%s] in Halcyon".formatted(left, right)
+        : " differs";
+  }
+
+  private static boolean isShort(String text) {
+    return text.length() <= SHOWN_CHARS_MAX && !text.contains("\n");
   }
 }

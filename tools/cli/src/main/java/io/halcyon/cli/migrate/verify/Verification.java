@@ -9,6 +9,7 @@ import io.halcyon.cli.migrate.database.Table;
 import io.halcyon.cli.migrate.replication.ChangeStream;
 import io.halcyon.cli.migrate.replication.Migration;
 import io.halcyon.cli.migrate.replication.StepListener;
+import io.halcyon.cli.migrate.replication.VerifiedTables;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import java.nio.ByteBuffer;
@@ -16,7 +17,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.postgresql.replication.PGReplicationStream;
 
 /// Compares all rows of both sides, and blocks no writer.
@@ -51,12 +54,26 @@ public final class Verification {
     this.listener = listener;
   }
 
+  /// Compares all tables.
   public Result run() {
+    return run(_ -> true);
+  }
+
+  /// Compares the tables with these labels, and records which are equal.
+  public Result run(Predicate<String> labels) {
     if (!migration.phase().isSteady()) {
       throw migration.phase().refusal("verify");
     }
+    VerifiedTables verified = VerifiedTables.read(migration);
     migration.requireNoSchemaChanges(publisher);
-    List<Layout> tables = Lists.map(Table.withRows(migration.tables(publisher)), Layout::of);
+    List<Layout> tables =
+        Table.withRows(migration.tables(publisher)).stream()
+            .filter(table -> labels.test(table.label()))
+            .map(Layout::of)
+            .toList();
+    if (tables.isEmpty()) {
+      migration.streamFrom(publisher).drain(Deadline.after(timeout));
+    }
     List<Layout> pending = tables;
     for (int attempt = 0; !pending.isEmpty(); attempt++) {
       if (attempt == ATTEMPTS_MAX) {
@@ -66,6 +83,9 @@ public final class Verification {
       }
       pending = compare(pending);
     }
+    verified.record(
+        Lists.map(tables, layout -> layout.table().label()),
+        Set.copyOf(Lists.map(differences, Difference::table)));
     return new Result(tables.size(), rows, List.copyOf(differences));
   }
 
@@ -92,18 +112,13 @@ public final class Verification {
     stream.drain(Deadline.after(timeout));
     String slot = "%s_verify_%08x".formatted(migration.name(), (int) Randomness.identity());
     try (Database sender = Database.openForReplication(published.address())) {
-      String snapshot =
-          sender
-              .row(
-                  "CREATE_REPLICATION_SLOT %s TEMPORARY LOGICAL pgoutput EXPORT_SNAPSHOT"
-                      .formatted(slot))
-              .text(2);
+      String snapshot = createSlot(sender, slot);
       published.execute(BEGIN);
       published.execute("set transaction snapshot " + Sql.literal(snapshot));
       long applied = stream.drain(Deadline.after(timeout));
       subscribed.execute(BEGIN);
       subscribed.execute("select * from halcyon_migration.heartbeat");
-      long last = stream.beat();
+      long last = stream.count();
       RecentChanges changes = new RecentChanges(tables, publisher, applied);
       try {
         PGReplicationStream messages =
@@ -132,6 +147,27 @@ public final class Verification {
         throw sender.failure(e);
       }
       return changes;
+    }
+  }
+
+  /// Returns the name of the slot's snapshot.
+  private String createSlot(Database sender, String slot) {
+    if (publisher == Side.SOURCE) {
+      sender.execute("set lock_timeout = " + Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE));
+    }
+    try {
+      return sender
+          .row(
+              "CREATE_REPLICATION_SLOT %s TEMPORARY LOGICAL pgoutput EXPORT_SNAPSHOT"
+                  .formatted(slot))
+          .text(2);
+    } catch (MigrationException e) {
+      throw publisher == Side.SOURCE && e.is("55P03")
+          ? new MigrationException(
+              "the rows cannot be compared until the open write transactions of all of PostgreSQL's"
+                  + " databases have ended; see pg_stat_activity, or raise --timeout",
+              e)
+          : e;
     }
   }
 
