@@ -5,10 +5,13 @@ import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Table;
 import io.halcyon.cli.migrate.schema.Catalog;
+import io.halcyon.cli.migrate.schema.Definition;
 import io.halcyon.cli.migrate.schema.SchemaChanges;
 import io.halcyon.cli.migrate.schema.SchemaChanges.Snapshot;
 import io.halcyon.core.runtime.Lists;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -49,7 +52,7 @@ record CatalogComparison(Migration migration, SchemaChanges changes) {
   Map<String, String> differences(Side writer) {
     Map<String, String> differences =
         changes.differences(
-            writer, migration.state(Side.TARGET).list(StoredState.ROLES).keySet(), this::sameQuery);
+            writer, migration.state(Side.TARGET).list(StoredState.ROLES).keySet(), this::reprints);
     if (migration.phase().command().equals("start")) {
       Snapshot source = changes.source();
       differences
@@ -62,27 +65,44 @@ record CatalogComparison(Migration migration, SchemaChanges changes) {
     return differences;
   }
 
-  /// Lets Halcyon print the source's query, since versions of PostgreSQL qualify columns
-  /// differently.
-  private boolean sameQuery(String inSource, String inTarget) {
+  /// Lets Halcyon print a query or a check constraint of the source, since servers differ in their
+  /// quotes, casts and qualified columns.
+  private boolean reprints(Definition inSource, Definition inTarget) {
+    if (inSource.kind().equals(Definition.QUERY)) {
+      return prints(
+          "create view halcyon_migration.printed as " + inSource.text(),
+          "select pg_get_viewdef('halcyon_migration.printed'::regclass)",
+          inTarget.text());
+    }
+    return inSource.text().startsWith("CHECK ")
+        && Lists.any(
+            migration.tables(Side.TARGET),
+            table ->
+                inSource.parent().equals("relation " + table.label())
+                    && prints(
+                        "create table halcyon_migration.printed (like %s); alter table halcyon_migration.printed add %s"
+                            .formatted(table.sql(), inSource.text()),
+                        "select pg_get_constraintdef(oid) from pg_constraint"
+                            + " where conrelid = 'halcyon_migration.printed'::regclass",
+                        inTarget.text()));
+  }
+
+  private boolean prints(String ddl, String query, String expected) {
     Database target = migration.database(Side.TARGET);
-    boolean[] same = {false};
+    List<String> printed = new ArrayList<>();
     try {
       target.withoutEffect(() -> {
-        target.execute("create view halcyon_migration.printed as " + inSource);
-        same[0] =
-            target
-                .texts("select pg_get_viewdef('halcyon_migration.printed'::regclass)")
-                .contains(inTarget);
+        target.execute(ddl);
+        printed.addAll(target.texts(query));
       });
     } catch (MigrationException e) {
       if (e.isTransient()) {
         throw e;
       }
-      // A query that Halcyon refuses is not the one that it has.
+      // A definition that Halcyon refuses is not the one that it has.
       return false;
     }
-    return same[0];
+    return printed.contains(expected);
   }
 
   /// Lets these definitions differ for as long as neither side changes them.

@@ -1,11 +1,12 @@
 package io.halcyon.cli.migrate.schema;
 
 import io.halcyon.cli.migrate.database.Sql;
+import java.util.List;
 
 /// The queries of {@link Catalog}, which Halcyon and every supported PostgreSQL answer alike. They
 /// leave out the members of extensions, the migration's own objects, comments, and what affects
 /// only storage.
-final class CatalogQueries {
+public final class CatalogQueries {
   private static final String RELATIONS =
       """
       with schemas as (select oid, nspname::text, nspowner, nspacl from pg_namespace n where %s),
@@ -44,6 +45,7 @@ final class CatalogQueries {
           + """
           select 'schema', nspname, '',
             case when nspname = 'public' and (nspowner = 10
+                or nspowner = (select datdba from pg_database where datname = current_database())
                 or pg_get_userbyid(nspowner) = 'pg_database_owner') then ''
               else 'owner ' || pg_get_userbyid(nspowner) end,
             'n', pg_get_userbyid(nspowner)::text, coalesce(array_to_string(nspacl, ' '), 'default')
@@ -200,6 +202,11 @@ final class CatalogQueries {
           select 'event trigger', evtname::text, '', evtevent || ' ' || evtenabled::text
           from pg_event_trigger where evtname !~ '^halcyon_migration_'
           union all
+          select 'grant to ' || rolname || ' on', 'built-in function ' || proname, '', ''
+          from (select oid, proname, proowner, proacl from pg_proc where proacl is not null) p,
+            aclexplode(proacl) a join pg_roles r on r.oid = a.grantee
+          where rolname !~ '^pg_' and a.grantee <> proowner and p.oid not in (select oid from functions)
+          union all
           select 'server', srvname::text, '', '' from pg_foreign_server
           union all
           select 'storage of', 'large objects', '', '' where exists (select from pg_largeobject_metadata)
@@ -265,6 +272,10 @@ final class CatalogQueries {
              when rolpassword is not null then 'md5' end
       from pg_authid where rolname !~ '^(pg|halcyon_migration)_'
       """;
+
+  /// The queries that Halcyon answers.
+  public static final List<String> OF_TARGET =
+      List.of(OWNED, PARTS, OTHERS, ROLES, SETTINGS, PASSWORDS);
 
   private CatalogQueries() {}
 }

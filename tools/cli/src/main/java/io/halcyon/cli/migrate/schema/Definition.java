@@ -16,7 +16,7 @@ public record Definition(String kind, String label, String parent, String text) 
   static final String SERVER_DEFAULT = "server default";
   static final String INDEX = "index";
   static final String COLUMN_ORDER = "column order of";
-  static final String QUERY = "query of";
+  public static final String QUERY = "query of";
 
   /// Returns the name for messages and `--accept-difference`.
   public String name() {

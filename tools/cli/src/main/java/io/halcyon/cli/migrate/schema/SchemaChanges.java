@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 ///
 /// @param excluded the labels of the objects that stay behind, whose parts do not count either
 public record SchemaChanges(Snapshot source, Snapshot target, Set<String> excluded) {
+  private static final Pattern OWNER = Pattern.compile("((?:kind \\w,? )?owner) (\\w+)(?=,|$| )");
   private static final int SHOWN_CHARS_MAX = 120;
 
   /// A side's catalog, and the digests of its baseline.
@@ -39,10 +41,9 @@ public record SchemaChanges(Snapshot source, Snapshot target, Set<String> exclud
   ///
   /// @param writer the side whose passwords are current
   /// @param copiedPasswords the roles whose SCRAM passwords the next switchover copies
-  /// @param sameQuery tells whether a view's query in the source is that in the target, although
-  ///   they print differently
+  /// @param reprinted tells whether Halcyon would print the source's definition as it does its own
   public Map<String, String> differences(
-      Side writer, Set<String> copiedPasswords, BiPredicate<String, String> sameQuery) {
+      Side writer, Set<String> copiedPasswords, BiPredicate<Definition, Definition> reprinted) {
     Map<String, Definition> all = new TreeMap<>(target.catalog().definitions());
     all.putAll(source.catalog().definitions());
     Map<String, String> differences = new TreeMap<>();
@@ -65,7 +66,7 @@ public record SchemaChanges(Snapshot source, Snapshot target, Set<String> exclud
           Side lacking = left == null ? Side.SOURCE : Side.TARGET;
           differences.put(name, name + " is missing in " + lacking.product());
         }
-      } else if (!agree(left, right, sameQuery)) {
+      } else if (!agree(left, right, reprinted)) {
         differences.put(name, name + describe(left.text(), right.text()));
       }
     });
@@ -144,16 +145,25 @@ public record SchemaChanges(Snapshot source, Snapshot target, Set<String> exclud
         || !(writer == Side.SOURCE ? target : source).hasChanged(left.name());
   }
 
-  private boolean agree(Definition left, Definition right, BiPredicate<String, String> sameQuery) {
-    if (unqualified(left.text()).equals(unqualified(right.text()))) {
+  private boolean agree(
+      Definition left, Definition right, BiPredicate<Definition, Definition> reprinted) {
+    if (unqualified(anySuperuser(left, source)).equals(unqualified(anySuperuser(right, target)))) {
       return true;
     }
     return switch (left.kind()) {
-      case Definition.QUERY -> sameQuery.test(left.text(), right.text());
       // A column that one side lacks is a difference of its own.
       case Definition.COLUMN_ORDER -> !names(left.text()).equals(names(right.text()));
-      default -> false;
+      default -> reprinted.test(left, right);
     };
+  }
+
+  /// DDL that each side's superuser has run leaves different owners with the same privileges.
+  private static String anySuperuser(Definition definition, Snapshot side) {
+    Matcher owner = OWNER.matcher(definition.text());
+    Definition role = owner.lookingAt() ? side.catalog().get("role " + owner.group(2)) : null;
+    return role != null && role.text().contains("SUPERUSER")
+        ? owner.replaceFirst("$1")
+        : definition.text();
   }
 
   private static Set<String> names(String list) {

@@ -27,7 +27,7 @@ class SchemaChangesTest {
 
   private static Set<String> compare(Snapshot source, Snapshot target, String... excluded) {
     return new SchemaChanges(source, target, Set.of(excluded))
-        .differences(Side.SOURCE, Set.of("ann"), String::equals)
+        .differences(Side.SOURCE, Set.of("ann"), (_, _) -> false)
         .keySet();
   }
 
