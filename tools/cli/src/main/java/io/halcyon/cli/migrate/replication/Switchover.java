@@ -75,7 +75,10 @@ public final class Switchover {
             && !migration.reachesTarget();
     if (!alone) {
       migration.database(Side.TARGET).limitStatements(timeout.plusSeconds(10));
-      migration.requireWriters(phase);
+      // A publisher that refuses writes is opened again.
+      if (migration.state(phase.publisher().other()).isWritable()) {
+        migration.requireWriters(phase);
+      }
     }
     try {
       Optional<Duration> took = resume();
@@ -137,6 +140,10 @@ public final class Switchover {
         enter(Phase.drained(to));
       }
     }
+    if (phase == Phase.draining(to) && !unverified().isEmpty()) {
+      // Comparing rows takes too long for an outage.
+      reopen(from);
+    }
     if (phase.isSteady()) {
       prepare();
       enter(Phase.draining(to));
@@ -195,13 +202,16 @@ public final class Switchover {
     catchUp();
   }
 
+  private List<String> unverified() {
+    return verifier == null ? List.of() : VerifiedTables.read(migration).pending();
+  }
+
   private void verifyRows() {
-    if (verifier == null) {
-      return;
-    }
-    List<String> pending = VerifiedTables.read(migration).pending();
+    List<String> pending = unverified();
     List<String> differences =
-        pending.isEmpty() ? List.of() : verifier.differences(Set.copyOf(pending));
+        verifier == null || pending.isEmpty()
+            ? List.of()
+            : verifier.differences(Set.copyOf(pending));
     if (!differences.isEmpty()) {
       throw new MigrationException(
           "rows differ:\n%s\nList them with halcyon migrate verify, and correct them in %s"
@@ -259,8 +269,7 @@ public final class Switchover {
       listener.step("waiting for the last transactions");
       migration.streamFrom(from).drain(outage);
       migration.requireNoSchemaChanges(from);
-      List<String> unverified =
-          verifier == null ? List.of() : VerifiedTables.read(migration).pending();
+      List<String> unverified = unverified();
       if (!unverified.isEmpty()) {
         throw new MigrationException(
             "these tables were not verified since they last changed: %s; run the command again"

@@ -212,15 +212,17 @@ public final class CatalogQueries {
           select 'storage of', 'large objects', '', '' where exists (select from pg_largeobject_metadata)
           """;
 
-  /// Kind, label, parent and text of the roles, their memberships and all settings. A role's
-  /// setting for this database follows that for all databases.
+  /// Kind, label, parent and text of the roles and their memberships. A superuser has the other
+  /// attributes anyway.
   static final String ROLES =
       """
       select 'role', rolname::text, '', concat_ws(' ',
         case when rolcanlogin then 'LOGIN' else 'NOLOGIN' end,
-        case when rolsuper then 'SUPERUSER' end, case when not rolinherit then 'NOINHERIT' end,
-        case when rolcreaterole then 'CREATEROLE' end, case when rolcreatedb then 'CREATEDB' end,
-        case when rolreplication then 'REPLICATION' end, case when rolbypassrls then 'BYPASSRLS' end,
+        case when not rolinherit then 'NOINHERIT' end,
+        case when rolsuper then 'SUPERUSER' else nullif(concat_ws(' ',
+          case when rolcreaterole then 'CREATEROLE' end, case when rolcreatedb then 'CREATEDB' end,
+          case when rolreplication then 'REPLICATION' end,
+          case when rolbypassrls then 'BYPASSRLS' end), '') end,
         'CONNECTION LIMIT ' || nullif(rolconnlimit, -1),
         'VALID UNTIL ' || nullif(rolvaliduntil::text, 'infinity'))
       from pg_roles where rolname !~ '^(pg|halcyon_migration)_'
