@@ -80,12 +80,12 @@ class MigrationCrashIT {
   @AfterEach
   void createAgain() {
     for (Side side : Side.values()) {
-      assertThat(
-              database.query(
-                  side,
-                  "select slot_name from pg_replication_slots union all select subname from pg_subscription union all select rolname from pg_roles where rolname ~ 'migration'"))
-          .isEmpty();
       try (Database server = Database.openDefault(database.address(side))) {
+        assertThat(
+                server.texts(
+                    "select slot_name from pg_replication_slots union all select subname from pg_subscription"
+                        + " union all select rolname from pg_roles where rolname ~ 'migration'"))
+            .isEmpty();
         server.execute("drop database if exists crashed with (force)");
       }
     }
