@@ -66,7 +66,7 @@ class CutoverIT {
         create or replace view public.mine with (security_invoker) as select id from public.pay where n > 0;
         create unique index once on public.pay (n); revoke select on public.pay from payroll;
         create policy own on public.pay to clerk using (n = 1); create extension citext schema public;
-        create table public.late (id serial primary key, name public.citext unique check (name::text <> ''));
+        create table public.late (id serial primary key, name public.citext unique check (name::text > ''::text));
         create type public.mood as enum ('a'); create domain public.small as int check (value < 9);
         create function public.one(public.citext) returns int language sql as 'select 1';
         alter table public.pay add token uuid default gen_random_uuid()

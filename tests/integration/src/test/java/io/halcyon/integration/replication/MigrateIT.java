@@ -118,11 +118,11 @@ class MigrateIT {
     assertThat(migrate("cutover").err()).contains("relation public.late is missing in Halcyon");
     execute(Side.TARGET, "create table public.late (id int primary key)");
     succeed("start", "--accept-schema-changes");
+    succeed("verify");
 
     execute(Side.SOURCE, "begin; " + ORDER + "; prepare transaction 'undecided'");
     assertThat(migrate("cutover").err()).contains("'undecided'", "still takes the writes");
     execute(Side.SOURCE, "commit prepared 'undecided'");
-    succeed("verify");
     try (Database idle = open(Side.SOURCE);
         Database writing = open(Side.SOURCE)) {
       writing.execute("begin; " + ORDER);

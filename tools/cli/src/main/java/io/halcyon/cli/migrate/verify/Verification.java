@@ -165,7 +165,7 @@ public final class Verification {
       throw publisher == Side.SOURCE && e.is("55P03")
           ? new MigrationException(
               "the rows cannot be compared until the open write transactions of all of PostgreSQL's"
-                  + " databases have ended; see pg_stat_activity, or raise --timeout",
+                  + " databases have ended; see pg_stat_activity and pg_prepared_xacts, or raise --timeout",
               e)
           : e;
     }
