@@ -157,6 +157,13 @@ public final class AlterTableExecutor {
           new EnableTriggerExecutor(editor).execute(table, simple);
       case AlterAction.Simple simple when simple.action().endsWith(" ROW LEVEL SECURITY") ->
           new PolicyDdlExecutor(editor).setRowSecurity(table, simple.action());
+      case AlterAction.Simple simple when simple.action().contains("CLUSTER") -> {
+        QualifiedName index = simple.name();
+        if (index != null) {
+          var _ = ObjectLookup.requireIndex(editor.snapshot(), table, index.last());
+        }
+        editor.notice(simple.action() + " has no effect: rows are stored in primary key order");
+      }
       case AlterAction.AddIdentity add ->
           editor.put(
               new IdentityColumns(editor)

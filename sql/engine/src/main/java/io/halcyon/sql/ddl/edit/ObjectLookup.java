@@ -2,8 +2,10 @@ package io.halcyon.sql.ddl.edit;
 
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -54,5 +56,23 @@ public final class ObjectLookup {
       throw notATable(name);
     }
     return found;
+  }
+
+  /// Returns an index of the table.
+  ///
+  /// @throws SqlError 42809 if another relation has the name, and 42704 if none has
+  public static IndexDescriptor requireIndex(
+      CatalogSnapshot catalog, TableDescriptor table, String name) {
+    IndexDescriptor index = table.index(name);
+    if (index == null || (index.primary() && !table.hasPrimaryKey())) {
+      throw index == null && catalog.isNameTaken(table.schema(), name)
+          ? new SqlError(
+              SqlState.WRONG_OBJECT_TYPE,
+              "\"%s\" is not an index for table \"%s\"".formatted(name, table.name()))
+          : new SqlError(
+              SqlState.UNDEFINED_OBJECT,
+              "index \"%s\" for table \"%s\" does not exist".formatted(name, table.name()));
+    }
+    return index;
   }
 }

@@ -1,9 +1,11 @@
 package io.halcyon.sql.ddl.index;
 
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OperatorClass;
@@ -53,7 +55,9 @@ enum IndexMethod {
     }
     IndexMethod method =
         switch (requested) {
-          case BTREE, HASH, BRIN -> BTREE;
+          case BTREE, BRIN -> BTREE;
+          case HASH ->
+              mayExceedKey(bind(create.elements().getFirst(), create, editor)) ? GIN : BTREE;
           case GIN -> GIN;
           case HNSW -> HNSW;
           case IVFFLAT -> IVFFLAT;
@@ -88,6 +92,15 @@ enum IndexMethod {
     return method;
   }
 
+  /// A hash index takes values of any length. So does an inverted index, whose terms are hashes.
+  private static boolean mayExceedKey(BoundExpression value) {
+    // A character has up to four bytes.
+    boolean bounded = value.modifier() >= 0 && value.modifier() <= StoredKey.KEY_BYTES_MAX / 4;
+    return Set.of(Types.TEXT, Types.VARCHAR, Types.BYTEA).contains(value.type())
+        && !bounded
+        && !value.type().isNondeterministic();
+  }
+
   private AccessMethod accessMethod() {
     return AccessMethod.valueOf(name());
   }
@@ -99,13 +112,16 @@ enum IndexMethod {
 
   private static SqlType typeOf(
       IndexElement element, TableStatement.CreateIndex create, CatalogEditor editor) {
+    return bind(element, create, editor).type();
+  }
+
+  private static BoundExpression bind(
+      IndexElement element, TableStatement.CreateIndex create, CatalogEditor editor) {
     RelationDescriptor table =
         editor
             .snapshot()
             .described(ObjectLookup.tableOrMaterializedView(editor.view(), create.table().name()));
-    return RowExpressions.over(editor.view(), editor.session(), table)
-        .bind(element.expression())
-        .type();
+    return RowExpressions.over(editor.view(), editor.session(), table).bind(element.expression());
   }
 
   /// Returns the key part with its operator class. For vectors, {@link VectorIndexDefinition} sets
@@ -117,10 +133,10 @@ enum IndexMethod {
       TableDescriptor table) {
     SqlType type = part.typeIn(table);
     OperatorClassRules rules = new OperatorClassRules(AccessMethod.named(create.method()));
-    if (this == BTREE) {
+    if (this == BTREE || rules.method() == AccessMethod.HASH) {
       rules.requireOrdered(element, type, create.unique());
       rules.requireOptions(element);
-      return part;
+      return this == BTREE ? part : part.inverted(OperatorClass.SCALAR);
     }
     accessMethod().refuseIf(type.isNondeterministic(), "nondeterministic collations");
     rules.requireOptions(element);

@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.ReplicaIdentity;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableReplication;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 
@@ -41,16 +42,7 @@ public record ReplicaIdentityChanger(CatalogEditor editor, TableDescriptor table
   }
 
   private IndexDescriptor suitable(String name) {
-    IndexDescriptor index = table.index(name);
-    if (index == null || (index.primary() && !table.hasPrimaryKey())) {
-      throw index == null && editor.snapshot().isNameTaken(table.schema(), name)
-          ? new SqlError(
-              SqlState.WRONG_OBJECT_TYPE,
-              "\"%s\" is not an index for table \"%s\"".formatted(name, table.name()))
-          : new SqlError(
-              SqlState.UNDEFINED_OBJECT,
-              "index \"%s\" for table \"%s\" does not exist".formatted(name, table.name()));
-    }
+    IndexDescriptor index = ObjectLookup.requireIndex(editor.snapshot(), table, name);
     if (!index.unique()) {
       throw unsuitable(SqlState.WRONG_OBJECT_TYPE, "non-unique", name);
     }

@@ -246,6 +246,7 @@ public final class Materializer {
     if (table.materialized() == null
         || (action instanceof AlterAction.Simple simple
             && (simple.action().equals("SET TABLESPACE")
+                || simple.action().contains("CLUSTER")
                 || simple.action().startsWith(ReplicaIdentityChanger.ACTION)))) {
       return;
     }
