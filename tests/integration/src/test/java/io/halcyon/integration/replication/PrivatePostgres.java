@@ -158,8 +158,13 @@ public final class PrivatePostgres implements AutoCloseable {
 
   /// Starts the server on the same port, after a clean shutdown if it is running.
   public void restart() {
+    restart("");
+  }
+
+  /// @param options for the server's command line
+  public void restart(String options) {
     stop();
-    run("pg_ctl", "-D", "data", "-l", "log", "-w", "start");
+    run("pg_ctl", "-D", "data", "-l", "log", "-o", options, "-w", "start");
     running = true;
   }
 

@@ -4,6 +4,7 @@ import io.halcyon.cli.migrate.database.Address;
 import io.halcyon.cli.migrate.database.Addresses;
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.MigrationException;
+import io.halcyon.cli.migrate.database.ShellWord;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
 import io.halcyon.cli.migrate.replication.Phase;
@@ -14,6 +15,7 @@ import io.halcyon.cli.migrate.schema.DatabaseLocale;
 import io.halcyon.cli.migrate.schema.Roles;
 import io.halcyon.cli.migrate.schema.SchemaChoices;
 import io.halcyon.cli.migrate.schema.SchemaPlan;
+import io.halcyon.cli.migrate.schema.ServerDefaults;
 import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,22 +55,64 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
       DatabaseLocale locale = DatabaseLocale.of(source);
       Set<String> roles = checkTarget(addresses, source, locale, findings);
       List<Table> tables = Table.all(source, choices.excluded());
-      for (Table table : Table.withRows(tables)) {
-        findings.addAll(TableChecks.run(source, table, choices.shardKeys().keySet()));
-      }
+      findings.addAll(TableChecks.run(source, tables, choices));
+      StoredExpressions expressions = StoredExpressions.read(source, tables, choices.excluded());
+      List<Finding> differences = new ArrayList<>(LocaleChecks.run(source, tables, expressions));
+      differences.addAll(EncodingChecks.run(source, expressions));
+      differences.addAll(SearchPathCheck.run(source, expressions));
       String name = addresses.target().database();
       try {
-        plan = SchemaPlan.read(source, name, roles, choices);
+        ServerDefaults defaults = ServerDefaults.read(source, choices.pgDump());
+        defaults.hidden().forEach(setting -> differences.add(hidden(source, setting)));
+        SchemaPlan whole = SchemaPlan.read(source, name, roles, defaults, choices);
+        findings.addAll(unusedExclusions(source, choices.excluded(), whole, differences));
+        plan = whole.without(whole.namedIn(choices.excluded()));
         listener.step("trying %d objects in a temporary cluster".formatted(plan.all().size()));
-        plan = plan.without(SchemaTrial.run(plan, name, locale, roles, tables, findings));
+        SchemaTrial trial = new SchemaTrial(tables, Dependencies.read(source));
+        plan = plan.without(trial.run(plan, name, locale, roles));
+        findings.addAll(trial.findings());
       } catch (MigrationException e) {
         findings.add(
             Finding.error(
                 "schema", e.reason(), "Resolve this and check again; the schema was not tried."));
       }
+      findings.addAll(
+          Lists.filter(differences, each -> !choices.excluded().contains(each.object())));
     }
     findings.sort(Comparator.comparing(finding -> !finding.blocking()));
     return new MigrationCheck(findings, plan);
+  }
+
+  private static Finding hidden(Database source, String setting) {
+    String object = "the server's " + setting;
+    String problem =
+        "role %s has its own value, so the server's cannot be read and is not copied"
+            .formatted(source.address().user());
+    String remedy = "Give the database the value that applications need with ALTER DATABASE … SET";
+    return ServerDefaults.changesValues(setting)
+        ? Finding.acceptable(object, problem, remedy)
+        : Finding.warning(object, problem, remedy + ".");
+  }
+
+  private static List<Finding> unusedExclusions(
+      Database source, Set<String> excluded, SchemaPlan whole, List<Finding> differences) {
+    Set<String> unused = new TreeSet<>(excluded);
+    unused.remove("large objects");
+    whole.all().forEach(object -> unused.remove(object.label()));
+    differences.forEach(finding -> unused.remove(finding.object()));
+    // The dump lacks the excluded schemas and relations.
+    source
+        .texts(
+            "select nspname::text from pg_namespace union all select nspname || '.' || relname"
+                + " from pg_class c join pg_namespace n on n.oid = relnamespace")
+        .forEach(unused::remove);
+    return unused.stream()
+        .map(name ->
+            Finding.warning(
+                "--exclude " + ShellWord.of(name),
+                "nothing that would be copied has this name",
+                "Write the name as the check prints it, such as SCHEMA.TABLE."))
+        .toList();
   }
 
   private static boolean isSuperuser(Database side, List<Finding> findings) {

@@ -11,15 +11,16 @@ import io.halcyon.cli.migrate.schema.DatabaseLocale;
 import io.halcyon.cli.migrate.schema.Roles;
 import io.halcyon.cli.migrate.schema.SchemaObject;
 import io.halcyon.cli.migrate.schema.SchemaPlan;
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the schema in a temporary cluster in this process, to learn what Halcyon refuses. No
@@ -33,27 +34,32 @@ final class SchemaTrial {
           "INDEX", "Use another kind of index",
           "FOREIGN TABLE", "Copy its rows into an ordinary table");
 
-  private final Database trial;
-  private final List<Table> tables;
-  private final List<Finding> findings;
-  private final List<SchemaObject> refused = new ArrayList<>();
+  private static final String[] MISSING = {"42P01", "42704", "42883", "3F000"};
 
-  private SchemaTrial(Database trial, List<Table> tables, List<Finding> findings) {
-    this.trial = trial;
+  /// An object that Halcyon refuses for a reason of its own.
+  ///
+  /// @param dependents the labels of the objects that fail only because it has
+  private record Refusal(SchemaObject object, String reason, Set<String> dependents) {}
+
+  private final List<Table> tables;
+  private final Dependencies dependencies;
+  private final List<Refusal> refusals = new ArrayList<>();
+  private final List<Finding> details = new ArrayList<>();
+  private final List<SchemaObject> failed = new ArrayList<>();
+
+  /// The tables whose refusal a column's finding explains.
+  private final Set<String> explained = new HashSet<>();
+
+  SchemaTrial(List<Table> tables, Dependencies dependencies) {
     this.tables = tables;
-    this.findings = findings;
+    this.dependencies = dependencies;
   }
 
-  /// Adds a finding for each object that Halcyon refuses, and returns those objects.
+  /// Returns the objects that cannot be created.
   ///
   /// @param roles the roles that the plan expects to exist
-  static List<SchemaObject> run(
-      SchemaPlan plan,
-      String database,
-      DatabaseLocale locale,
-      Set<String> roles,
-      List<Table> tables,
-      List<Finding> findings) {
+  List<SchemaObject> run(
+      SchemaPlan plan, String database, DatabaseLocale locale, Set<String> roles) {
     try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start()) {
       Address address =
           Address.parse(Side.TARGET, "postgresql://" + cluster.routerPostgresAddress())
@@ -63,13 +69,12 @@ final class SchemaTrial {
         roles.stream()
             .filter(role -> !present.contains(role))
             .forEach(role -> first.execute("create role " + Sql.name(role)));
-        createDatabase(first, database, locale, findings);
+        createDatabase(first, database, locale);
       }
       try (Database trial = Database.open(address)) {
-        SchemaTrial run = new SchemaTrial(trial, tables, findings);
         trial.execute(SchemaPlan.SESSION + "; set row_security = on");
-        trial.withoutEffect(() -> plan.all().forEach(run::create));
-        return run.refused;
+        trial.withoutEffect(() -> plan.all().forEach(object -> create(trial, object)));
+        return failed;
       }
     } catch (IOException e) {
       throw new MigrationException(
@@ -77,74 +82,126 @@ final class SchemaTrial {
     }
   }
 
-  private static void createDatabase(
-      Database first, String name, DatabaseLocale locale, List<Finding> findings) {
+  private void createDatabase(Database first, String name, DatabaseLocale locale) {
     if (name.equals("halcyon") || name.equals("postgres")) {
       return;
     }
     try {
       first.execute(locale.createDatabase(name));
     } catch (MigrationException e) {
-      findings.add(
+      details.add(
           Finding.error(
               "collation " + locale.name(), e.reason(), "Use a database with another locale."));
       first.execute("create database " + Sql.name(name));
     }
   }
 
-  private void create(SchemaObject object) {
+  private void create(Database trial, SchemaObject object) {
     if (object.kind().endsWith(" DATA")) {
       return;
     }
-    MigrationException failure = attempt(object.statements());
+    MigrationException failure = attempt(trial, object.statements());
     if (failure == null) {
       return;
     }
-    boolean dependent =
-        failure.is("42P01", "42704", "42883", "3F000")
-            && Lists.any(refused, other -> !other.isOptional());
-    refused.add(object);
-    String kind = object.kind().toLowerCase(Locale.ROOT);
-    String problem = "%s: %s".formatted(kind, failure.reason());
-    String exclude = "leave it out with --exclude %s.".formatted(ShellWord.of(object.label()));
-    if (dependent) {
-      if (!object.isAnnotation()) {
-        findings.add(
-            Finding.error(object.label(), problem, "First resolve what it needs, or " + exclude));
-      }
-    } else if (object.isOptional()) {
-      findings.add(Finding.warning(object.label(), problem, "It is left out of the copy."));
-    } else {
-      String remedy =
-          failure.reason().contains("INHERITS")
-              ? "Use one table or declarative partitioning"
-              : REMEDIES.getOrDefault(object.kind(), "Change or drop it in the source");
-      findings.add(Finding.error(object.label(), problem, remedy + ", or " + exclude));
+    failed.add(object);
+    Refusal cause = causeOf(object, failure);
+    if (cause == null) {
+      refusals.add(new Refusal(object, failure.reason(), new TreeSet<>()));
+    } else if (!object.isAnnotation() && !object.address().isEmpty()) {
+      cause.dependents().add(object.label());
     }
-    if (object.kind().equals("TABLE")) {
-      tables.stream().filter(t -> t.label().equals(object.label())).forEach(this::tryColumns);
+    if (object.kind().equals("TABLE")
+        && (cause == null || cause.object().kind().equals("EXTENSION"))) {
+      tables.stream()
+          .filter(table -> table.label().equals(object.label()))
+          .forEach(table -> tryColumns(trial, table, cause == null ? failure.reason() : ""));
     }
   }
 
+  /// Returns the refusal that explains a failure: that of an object which this one needs, or, for a
+  /// partition, the same refusal of its parent.
+  private @Nullable Refusal causeOf(SchemaObject object, MigrationException failure) {
+    boolean missing = failure.is(MISSING);
+    Set<String> needed = dependencies.closure(object.address());
+    // The dump does not identify an attachment or a table's row security.
+    boolean unidentified = object.address().isEmpty() && !object.schema().isEmpty();
+    for (Refusal refusal : refusals.reversed()) {
+      SchemaObject other = refusal.object();
+      boolean related =
+          unidentified ? !other.address().isEmpty() : needed.contains(other.address());
+      if (related
+          && !other.isOptional()
+          && !other.isAnnotation()
+          && (missing || refusal.reason().equals(failure.reason()))) {
+        return refusal;
+      }
+    }
+    return null;
+  }
+
   /// A statement reports only its first error, so each type is tried by itself.
-  private void tryColumns(Table table) {
+  ///
+  /// @param reported the error that the table's own finding has
+  private void tryColumns(Database trial, Table table, String reported) {
     for (Table.Column column : table.columns()) {
       MigrationException failure =
           attempt(
+              trial,
               List.of(
                   "create table public.halcyon_trial (c %s)".formatted(column.type()),
                   "drop table public.halcyon_trial"));
       if (failure != null) {
-        findings.add(
+        details.add(
             Finding.error(
                 table.label() + "." + column.name(),
                 "column of type %s: %s".formatted(column.type(), failure.reason()),
-                "Change the column to a supported type, such as text or jsonb."));
+                "Change the column to a supported type, such as text or jsonb, or leave out the"
+                    + " table with --exclude %s.".formatted(ShellWord.of(table.label()))));
+        if (failure.reason().equals(reported)) {
+          explained.add(table.label());
+        }
       }
     }
   }
 
-  private @Nullable MigrationException attempt(List<String> statements) {
+  /// Returns one finding for each cause.
+  List<Finding> findings() {
+    List<Finding> findings = new ArrayList<>();
+    for (Refusal refusal : refusals) {
+      if (!explained.contains(refusal.object().label())) {
+        findings.add(describe(refusal));
+      }
+    }
+    findings.addAll(details);
+    return findings;
+  }
+
+  private static Finding describe(Refusal refusal) {
+    SchemaObject object = refusal.object();
+    boolean ofValues = object.kind().equals(SchemaObject.VALUE_SETTING);
+    String kind = ofValues ? "setting" : object.kind().toLowerCase(Locale.ROOT);
+    String problem = "%s: %s".formatted(kind, refusal.reason());
+    if (!refusal.dependents().isEmpty()) {
+      problem += "; needed by " + Finding.list(refusal.dependents());
+    }
+    if (object.isOptional()) {
+      return Finding.warning(object.label(), problem, "It is left out of the copy.");
+    }
+    if (ofValues) {
+      return Finding.acceptable(object.label(), problem, "Make the application work without it");
+    }
+    String remedy =
+        refusal.reason().contains("INHERITS")
+            ? "Use one table or declarative partitioning"
+            : REMEDIES.getOrDefault(object.kind(), "Change or drop it in the source");
+    return Finding.error(
+        object.label(),
+        problem,
+        "%s, or leave it out with --exclude %s.".formatted(remedy, ShellWord.of(object.label())));
+  }
+
+  private static @Nullable MigrationException attempt(Database trial, List<String> statements) {
     trial.execute("savepoint attempt");
     try {
       statements.forEach(trial::execute);

@@ -1,14 +1,17 @@
 package io.halcyon.cli.migrate.check;
 
 import io.halcyon.cli.migrate.database.Database;
-import io.halcyon.cli.migrate.schema.DatabaseLocale;
+import io.halcyon.cli.migrate.database.Fields;
+import io.halcyon.cli.migrate.database.Table;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /// Checks the settings of the source, and its objects other than tables. Stateless.
 final class ServerChecks {
-  /// Each query returns the names of the objects that have the problem.
+  /// Each query returns the names of the objects that have the problem, each with the label or
+  /// schema whose exclusion removes the problem.
   private record Rule(boolean blocking, String query, String problem, String remedy) {}
 
   private static final List<Rule> RULES =
@@ -43,26 +46,21 @@ final class ServerChecks {
               "Raise the setting and restart PostgreSQL."),
           new Rule(
               true,
-              "select 'large objects' where exists (select from pg_largeobject_metadata)",
+              "select 'large objects', 'large objects' where exists (select from pg_largeobject_metadata)",
               "Halcyon has no large objects",
               "Move them into bytea columns, or leave them out with --exclude 'large objects'."),
           new Rule(
               true,
               """
-              select n.nspname || '.' || c.relname || ' ' || t.tgname
+              select n.nspname || '.' || c.relname || ' ' || t.tgname, n.nspname || '.' || c.relname
               from pg_trigger t join pg_class c on c.oid = t.tgrelid
                 join pg_namespace n on n.oid = c.relnamespace
               where t.tgenabled in ('A', 'R') and t.tgname <> 'halcyon_migration_fence'
+                and not exists (select from pg_trigger p
+                                where p.oid = t.tgparentid and p.tgenabled = t.tgenabled)
               """,
               "the trigger also fires on replicated changes, so the stream back would repeat its writes",
               "Make it an ordinary one with ALTER TABLE … ENABLE TRIGGER."),
-          new Rule(
-              false,
-              "select 'encoding ' || current_setting('server_encoding')"
-                  + " where current_setting('server_encoding') <> 'UTF8'",
-              "Halcyon stores UTF-8; bytes that are invalid in the source stop the copy, and"
-                  + " characters that its encoding lacks stop the stream back",
-              "Correct such text, and write no such characters until you finish the migration."),
           new Rule(
               false,
               "select 'role ' || rolname from pg_authid where rolpassword like 'md5%'",
@@ -85,7 +83,8 @@ final class ServerChecks {
               "Make it larger than the WAL of the time that the copy and the index builds take."),
           new Rule(
               false,
-              "select schemaname || '.' || matviewname from pg_matviews",
+              "select label, label, schemaname from pg_matviews,"
+                  + " concat(schemaname, '.', matviewname) label",
               "a materialized view is computed once in Halcyon, and not replicated",
               "Refresh it after a cutover or rollback."),
           new Rule(
@@ -105,21 +104,15 @@ final class ServerChecks {
   private ServerChecks() {}
 
   static List<Finding> run(Database source, Set<String> excluded) {
+    Set<String> omitted = new HashSet<>(excluded);
+    omitted.addAll(Table.excludedLabels(source, excluded));
     List<Finding> findings = new ArrayList<>();
     for (Rule rule : RULES) {
-      for (String object : source.texts(rule.query())) {
-        if (!object.equals("large objects") || !excluded.contains(object)) {
-          findings.add(new Finding(rule.blocking(), object, rule.problem(), rule.remedy()));
+      for (Fields row : source.query(rule.query())) {
+        if (row.values().stream().skip(1).noneMatch(omitted::contains)) {
+          findings.add(new Finding(rule.blocking(), row.text(0), rule.problem(), rule.remedy()));
         }
       }
-    }
-    DatabaseLocale locale = DatabaseLocale.of(source);
-    if (!locale.icu() && !locale.sortsByCodePoint()) {
-      findings.add(
-          Finding.warning(
-              "collation " + locale.name(),
-              "Halcyon implements it with ICU, which may sort punctuation and spaces differently",
-              "Test the queries that depend on that order."));
     }
     return findings;
   }

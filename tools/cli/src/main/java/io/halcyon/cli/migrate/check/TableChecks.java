@@ -5,16 +5,21 @@ import io.halcyon.cli.migrate.database.Fields;
 import io.halcyon.cli.migrate.database.ShellWord;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
+import io.halcyon.cli.migrate.schema.SchemaChoices;
 import io.halcyon.cli.output.ByteCount;
 import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// Checks whether a table of the source can be replicated, and will spread over shards. Stateless.
 final class TableChecks {
   private static final long ROW_BYTES_MAX = 64 << 20;
   private static final long LARGE_ROW_BYTES = 8 << 20;
+  private static final int KEY_BYTES_MAX = 8 << 10;
   private static final int HEAP_PER_ROW = 32;
   private static final int SAMPLE_ROWS = 30_000;
   private static final int SMALL_TABLE_ROWS = 1_000;
@@ -23,8 +28,54 @@ final class TableChecks {
 
   private TableChecks() {}
 
-  /// @param distributed the labels of the tables whose shard keys the user has chosen
-  static List<Finding> run(Database source, Table table, Set<String> distributed) {
+  /// Reports a problem that the partitions of a table share only once.
+  static List<Finding> run(Database source, List<Table> tables, SchemaChoices choices) {
+    Map<Long, String> roots = new HashMap<>();
+    source
+        .query(
+            """
+            select c.oid, n.nspname || '.' || root.relname
+            from pg_class c join pg_class root on root.oid = pg_partition_root(c.oid)
+              join pg_namespace n on n.oid = root.relnamespace
+            where c.relispartition and c.relkind = 'r'
+            """)
+        .forEach(row -> roots.put(row.number(0), row.text(1)));
+    Map<Cause, List<Finding>> causes = new LinkedHashMap<>();
+    for (Table table : Table.withRows(tables)) {
+      for (Finding finding : run(source, table, choices)) {
+        String root = roots.get(table.oid());
+        String column =
+            finding.object().startsWith(table.label() + ".")
+                ? finding.object().substring(table.label().length())
+                : "";
+        Cause cause =
+            root == null
+                ? new Cause(finding.object(), "", finding.problem())
+                : new Cause(root, column, finding.problem().replaceAll("\\d+", ""));
+        causes.computeIfAbsent(cause, _ -> new ArrayList<>()).add(finding);
+      }
+    }
+    return causes.entrySet().stream().map(e -> merge(e.getKey().root(), e.getValue())).toList();
+  }
+
+  /// A problem, without its figures, that the partitions of a table may share.
+  private record Cause(String root, String column, String problem) {}
+
+  private static Finding merge(String root, List<Finding> alike) {
+    Finding first = alike.getFirst();
+    if (alike.size() == 1) {
+      return first;
+    }
+    List<String> others = Lists.map(alike.subList(1, alike.size()), Finding::object);
+    return new Finding(
+        first.blocking(),
+        first.object(),
+        "%s; likewise other partitions of %s: %s"
+            .formatted(first.problem(), root, Finding.list(others)),
+        first.remedy());
+  }
+
+  private static List<Finding> run(Database source, Table table, SchemaChoices choices) {
     List<Finding> findings = new ArrayList<>();
     if (!table.logged()) {
       findings.add(
@@ -48,8 +99,10 @@ final class TableChecks {
               "it has no key and a column without equality, so an update or delete stops the stream back",
               "Add a primary key, unless rows are only inserted."));
     }
+    findings.addAll(EncodingChecks.invalidText(source, table));
     checkRowSize(source, table, findings);
-    checkShardKey(source, table, distributed, findings);
+    checkUnboundedIndexes(source, table, choices.excluded(), findings);
+    checkShardKey(source, table, choices.shardKeys().keySet(), findings);
     return findings;
   }
 
@@ -85,6 +138,53 @@ final class TableChecks {
                   problem,
                   "Give each router a heap of more than %s."
                       .formatted(ByteCount.show(bytes * HEAP_PER_ROW))));
+    }
+  }
+
+  /// These index methods take values of any length. Except for hashed text and `bytea`, Halcyon
+  /// stores them as B-trees, whose keys are limited. A `varchar(n)` or `char(n)` has up to four
+  /// bytes for each character.
+  private static void checkUnboundedIndexes(
+      Database source, Table table, Set<String> excluded, List<Finding> findings) {
+    List<Fields> keys =
+        source.query(
+            """
+            select x.relname, m.amname, a.attname, a.atttypid = 'bytea'::regtype
+            from pg_index i join pg_class x on x.oid = i.indexrelid join pg_am m on m.oid = x.relam
+              cross join generate_series(0, i.indnkeyatts - 1) k
+              left join pg_attribute a on a.attrelid = i.indrelid and a.attnum = i.indkey[k]
+              join pg_opclass o on o.oid = i.indclass[k] join pg_type t on t.oid = o.opcintype
+            where i.indrelid = %d and m.amname in ('hash', 'brin') and t.typlen = -1
+              and t.typcategory not in ('N', 'I') and t.typname !~ 'range$'
+              and not (m.amname = 'hash' and t.typname in ('text', 'bytea') and not exists (
+                select from pg_collation where oid = i.indcollation[k] and not collisdeterministic))
+              and not (t.typcategory = 'S' and coalesce(a.atttypmod, -1) between 0 and %d)
+            order by 1, k
+            """
+                .formatted(table.oid(), KEY_BYTES_MAX / 4));
+    for (Fields key : keys) {
+      String index = table.schema() + "." + key.text(0);
+      if (excluded.contains(index)) {
+        continue;
+      }
+      String problem =
+          "Halcyon stores this %s index as a B-tree, with keys of up to 8 KiB"
+              .formatted(key.text(1));
+      String remedy =
+          "Index a digest such as md5() instead, or leave it out with --exclude %s."
+              .formatted(ShellWord.of(index));
+      boolean exceeded =
+          !key.text(2).isEmpty()
+              && source.hasRows(
+                  "select 1 from only %s where octet_length(%s) > %d limit 1"
+                      .formatted(
+                          table.sql(),
+                          (key.flag(3) ? "%s" : "concat(%s)").formatted(Sql.name(key.text(2))),
+                          KEY_BYTES_MAX));
+      findings.add(
+          exceeded
+              ? Finding.error(index, problem + ", and the table has a longer value", remedy)
+              : Finding.warning(index, problem + "; a longer value would stop the stream", remedy));
     }
   }
 

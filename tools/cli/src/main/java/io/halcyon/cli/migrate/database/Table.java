@@ -57,8 +57,32 @@ public record Table(
   /// @param number `pg_attribute.attnum`, which differs between the sides after a dropped column
   public record Column(long number, String name, String type, boolean generated) {}
 
-  /// Returns the tables of a database, except those with an excluded name.
+  /// Returns the labels of the tables that have an excluded name or schema, and of their
+  /// partitions.
+  public static Set<String> excludedLabels(Database database, Set<String> excluded) {
+    if (excluded.isEmpty()) {
+      return Set.of();
+    }
+    return Set.copyOf(
+        database.texts(
+            """
+            with recursive tables (oid, schema, label, partition) as (
+              select c.oid, n.nspname::text, n.nspname || '.' || c.relname, c.relispartition
+              from pg_class c join pg_namespace n on n.oid = c.relnamespace
+              where c.relkind in ('r', 'p', 'f')),
+            excluded (oid, label) as (
+              select oid, label from tables where label = any (%1$s) or schema = any (%1$s)
+              union
+              select t.oid, t.label from excluded e join pg_inherits i on i.inhparent = e.oid
+                join tables t on t.oid = i.inhrelid and t.partition)
+            select label from excluded
+            """
+                .formatted(Sql.array(excluded))));
+  }
+
+  /// Returns the tables of a database, except the excluded ones.
   public static List<Table> all(Database database, Set<String> excluded) {
+    Set<String> omitted = excludedLabels(database, excluded);
     Map<Long, List<Column>> columns = new HashMap<>();
     for (Fields row : database.query(COLUMNS)) {
       columns
@@ -90,7 +114,7 @@ public record Table(
                 row.flag(6)
                     || !Lists.any(
                         columns.getOrDefault(row.number(0), List.of()), Column::generated)))
-        .filter(table -> !excluded.contains(table.label()) && !excluded.contains(table.schema()))
+        .filter(table -> !omitted.contains(table.label()))
         .toList();
   }
 

@@ -4,9 +4,12 @@ import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.Fields;
 import io.halcyon.cli.migrate.database.Sql;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The statements that copy the source database's owner, privileges and settings. Stateless.
@@ -21,21 +24,10 @@ final class DatabaseProperties {
 
   private static final Pattern LISTED = Pattern.compile("\"((?:[^\"]|\"\")*+)\"|[^,\\s]+");
 
-  /// The server's settings that change what an application sees. Halcyon's defaults for the first
-  /// two are not PostgreSQL's. The session's own values say nothing, because the driver and the
-  /// role override them.
-  private static final String SERVER_DEFAULTS =
-      """
-      select s.name,
-        case when s.source = 'command line' then s.reset_val else coalesce(f.setting, s.boot_val) end
-      from pg_settings s left join lateral (
-        select setting from pg_file_settings
-        where lower(name) = lower(s.name) and applied order by seqno desc limit 1) f on true
-      where s.name in ('default_transaction_isolation', 'TimeZone')
-        or (f.setting is not null and s.name in ('search_path', 'DateStyle', 'IntervalStyle',
-          'default_text_search_config', 'bytea_output', 'statement_timeout', 'lock_timeout',
-          'idle_in_transaction_session_timeout'))
-      """;
+  private static final Pattern OUTPUT_STYLE =
+      Pattern.compile("(?i)\\b(SQL|Postgres\\w*|German)\\b");
+  private static final Pattern FIELD_ORDER =
+      Pattern.compile("(?i)\\b(YMD|DMY|MDY|US|(Non)?Euro\\w*)\\b");
 
   private static final String SETTINGS =
       """
@@ -54,42 +46,54 @@ final class DatabaseProperties {
   private DatabaseProperties() {}
 
   /// @param existingRoles their settings are copied only where they concern this database
-  static List<SchemaObject> read(Database source, String name, Set<String> existingRoles) {
+  static List<SchemaObject> settings(
+      Database source, String name, Set<String> existingRoles, ServerDefaults defaults) {
     List<SchemaObject> objects = new ArrayList<>();
-    objects.add(access(source, name));
+    // The driver sets only the output style, so its session has the server's order.
+    String order = source.row("show datestyle").text(0).replaceFirst(".*, ", "");
     String alterDatabase = "ALTER DATABASE " + Sql.name(name);
-    for (Fields setting : serverDefaults(source)) {
-      objects.add(setting(alterDatabase, "", setting.text(0), setting.text(1)));
-    }
+    Map<String, String> ofDatabase = new LinkedHashMap<>(defaults.values());
     for (Fields row : source.query(SETTINGS)) {
       String role = row.text(0);
       String[] assignment = row.text(2).split("=", 2);
       if (role.isEmpty()) {
-        objects.add(setting(alterDatabase, "", assignment[0], assignment[1]));
+        ofDatabase.put(assignment[0], assignment[1]);
       } else if (row.flag(1) || !existingRoles.contains(role)) {
         String alter =
             "ALTER ROLE " + Sql.name(role) + (row.flag(1) ? " IN DATABASE " + Sql.name(name) : "");
-        objects.add(setting(alter, " of " + role, assignment[0], assignment[1]));
+        objects.addAll(setting(alter, " of " + role, assignment[0], assignment[1], order));
       }
     }
+    ofDatabase.forEach(
+        (key, value) -> objects.addAll(setting(alterDatabase, "", key, value, order)));
     return objects;
   }
 
-  private static List<Fields> serverDefaults(Database source) {
-    List<Fields> defaults = new ArrayList<>();
-    source.withoutEffect(() -> {
-      // The session's own SET hides where the value came from.
-      source.execute("set local default_transaction_isolation to default");
-      defaults.addAll(source.query(SERVER_DEFAULTS));
-    });
-    return defaults;
+  /// Makes two objects of a `DateStyle`, so that the order of day and month stays if the user gives
+  /// up an output style.
+  ///
+  /// @param serverOrder applies to a `DateStyle` that names no order
+  static List<SchemaObject> setting(
+      String alter, String owner, String name, String value, String serverOrder) {
+    if (!name.equals("DateStyle")) {
+      return List.of(setting(alter, name + owner, name, value));
+    }
+    Matcher style = OUTPUT_STYLE.matcher(value);
+    Matcher named = FIELD_ORDER.matcher(value);
+    String output = style.find() ? style.group() : "ISO";
+    String order =
+        named.find() ? named.group() : output.equalsIgnoreCase("German") ? "DMY" : serverOrder;
+    SchemaObject input = setting(alter, name + owner, name, "ISO, " + order);
+    return output.equals("ISO")
+        ? List.of(input)
+        : List.of(input, setting(alter, "date output style" + owner, name, output + ", " + order));
   }
 
-  private static SchemaObject setting(String alter, String owner, String name, String value) {
+  private static SchemaObject setting(String alter, String label, String name, String value) {
     String written = LISTS.contains(name) ? literals(value) : Sql.literal(value);
     return new SchemaObject(
-        SchemaObject.SETTING,
-        name + owner,
+        ServerDefaults.changesValues(name) ? SchemaObject.VALUE_SETTING : SchemaObject.SETTING,
+        label,
         "%s SET %s = %s".formatted(alter, Sql.name(name).replace(".", "\".\""), written));
   }
 
@@ -108,7 +112,7 @@ final class DatabaseProperties {
     return names.isEmpty() ? "''" : String.join(", ", names);
   }
 
-  private static SchemaObject access(Database source, String name) {
+  static SchemaObject access(Database source, String name) {
     String database = "DATABASE " + Sql.name(name);
     Fields own =
         source.row(
@@ -128,6 +132,6 @@ final class DatabaseProperties {
                     grant.flag(2) ? " WITH GRANT OPTION" : ""));
       }
     }
-    return new SchemaObject("DATABASE", "", name, statements);
+    return new SchemaObject("DATABASE", "", name, "", statements);
   }
 }

@@ -1,21 +1,19 @@
 package io.halcyon.cli.migrate.schema;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.halcyon.cli.migrate.database.Address;
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Sql;
+import io.halcyon.cli.migrate.database.Table;
 import io.halcyon.cli.sql.ScriptStatements;
 import io.halcyon.core.runtime.Lists;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,15 +24,18 @@ public record PgDump(String program) {
   private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) (\\d+)");
   private static final Pattern HEADER =
       Pattern.compile("-- Name: (.*); Type: ([A-Z ]+); Schema: (.*); Owner: .*");
-  private static final Pattern OMITTED =
-      Pattern.compile("SET default_.*|ALTER TABLE .* CLUSTER ON .*");
+  private static final Pattern ENTRY =
+      Pattern.compile("-- TOC entry (\\d+) \\(class (\\d+) OID (\\d+)\\)");
+  private static final Pattern DEPENDENCIES = Pattern.compile("-- Dependencies: (\\d+).*");
+  private static final Pattern OMITTED = Pattern.compile("SET default_.*");
   private static final Pattern PRIVILEGES =
       Pattern.compile(
           "(?:ALTER DEFAULT PRIVILEGES (?:\"[^\"]*\"|[^\"])*? )?(?:GRANT|REVOKE) ([A-Z,]+) ON ");
 
   /// Returns the objects in an order in which they can be created.
   ///
-  /// @param excluded labels; a table among them is left out with its indexes and constraints
+  /// @param excluded labels; a table among them is left out with its partitions, indexes and
+  ///   constraints
   /// @throws MigrationException if the program is missing or too old, or fails
   List<SchemaObject> read(Database source, Set<String> excluded) {
     requireVersion(source.row("show server_version_num").number(0) / 10_000);
@@ -42,6 +43,7 @@ public record PgDump(String program) {
         new ArrayList<>(
             List.of(
                 "--schema-only",
+                "--verbose",
                 "--no-password",
                 "--no-publications",
                 "--no-subscriptions",
@@ -52,14 +54,28 @@ public record PgDump(String program) {
                 "--exclude-schema=" + Sql.STATE_SCHEMA,
                 "--dbname=" + source.address().withPassword("").connectionString()));
     source
+        .texts(
+            "select nspname from pg_namespace where nspname = any (%s)"
+                .formatted(Sql.array(excluded)))
+        .forEach(schema -> arguments.add("--exclude-schema=" + Sql.name(schema)));
+    Set<String> relations = new HashSet<>(excluded);
+    relations.addAll(Table.excludedLabels(source, excluded));
+    source
         .query(
             """
             select n.nspname, c.relname from pg_class c join pg_namespace n on n.oid = c.relnamespace
             where n.nspname || '.' || c.relname = any (%s)
             """
-                .formatted(Sql.array(excluded)))
+                .formatted(Sql.array(relations)))
         .forEach(row -> arguments.add("--exclude-table=" + Sql.name(row.text(0), row.text(1))));
-    return parse(run(arguments, source.address()));
+    // The dump's literals must mean the same in the session that runs them.
+    try {
+      return parse(
+          new ClientProgram(program)
+              .run(arguments, source.address(), "-c standard_conforming_strings=on"));
+    } catch (IOException e) {
+      throw new MigrationException("cannot run %s: %s".formatted(program, e.getMessage()), e);
+    }
   }
 
   private void requireVersion(long serverMajor) {
@@ -68,7 +84,7 @@ public record PgDump(String program) {
             .formatted(serverMajor);
     Matcher version;
     try {
-      version = VERSION.matcher(output(new ProcessBuilder(program, "--version")));
+      version = VERSION.matcher(new ClientProgram(program).version());
     } catch (IOException e) {
       throw new MigrationException("cannot run %s: %s".formatted(program, remedy), e);
     }
@@ -82,55 +98,27 @@ public record PgDump(String program) {
     }
   }
 
-  private String run(List<String> arguments, Address source) {
-    ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(List.of(program)));
-    builder.command().addAll(arguments);
-    // The dump's literals must mean the same in the session that runs them.
-    builder.environment().put("PGOPTIONS", "-c standard_conforming_strings=on");
-    if (!source.password().isEmpty()) {
-      builder.environment().put("PGPASSWORD", source.password());
-    }
-    try {
-      return output(builder);
-    } catch (IOException e) {
-      throw new MigrationException("cannot run %s: %s".formatted(program, e.getMessage()), e);
-    }
-  }
-
-  private String output(ProcessBuilder builder) throws IOException {
-    Process process = builder.start();
-    try (InputStream out = process.getInputStream();
-        InputStream err = process.getErrorStream()) {
-      FutureTask<byte[]> errors = new FutureTask<>(err::readAllBytes);
-      Thread.ofVirtual().start(errors);
-      String text = new String(out.readAllBytes(), UTF_8);
-      if (process.waitFor() != 0) {
-        throw new MigrationException(
-            "%s failed: %s".formatted(program, new String(errors.get(), UTF_8).strip()));
-      }
-      return text;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new MigrationException("interrupted", e);
-    } catch (ExecutionException e) {
-      throw new IOException(e);
-    } finally {
-      process.destroy();
-    }
-  }
-
   /// Groups a plain dump's statements by the comments that name their objects. The dump's `SET`s
-  /// are left out, because the session that runs the statements has its own. So is the mark of the
-  /// index for `CLUSTER`, because Halcyon stores rows in the order of their primary key.
+  /// are left out, because the session that runs the statements has its own.
   static List<SchemaObject> parse(String dump) {
     List<SchemaObject> objects = new ArrayList<>();
+    Map<String, String> addresses = new HashMap<>();
+    String address = "";
     for (ScriptStatements.Commented statement : ScriptStatements.of(dump)) {
       for (String comment : statement.comments()) {
+        Matcher entry = ENTRY.matcher(comment);
+        Matcher dependencies = DEPENDENCIES.matcher(comment);
         Matcher header = HEADER.matcher(comment);
-        if (header.matches()) {
+        if (entry.matches()) {
+          address = entry.group(2).equals("0") ? "" : entry.group(2) + "/" + entry.group(3);
+          addresses.put(entry.group(1), address);
+        } else if (dependencies.matches() && address.isEmpty()) {
+          address = addresses.getOrDefault(dependencies.group(1), "");
+        } else if (header.matches()) {
           String schema = header.group(3).equals("-") ? "" : header.group(3);
           objects.add(
-              new SchemaObject(header.group(2), schema, header.group(1), new ArrayList<>()));
+              new SchemaObject(
+                  header.group(2), schema, header.group(1), address, new ArrayList<>()));
         }
       }
       if (!objects.isEmpty() && !OMITTED.matcher(statement.sql()).matches()) {

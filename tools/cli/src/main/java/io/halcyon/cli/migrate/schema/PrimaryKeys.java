@@ -64,7 +64,8 @@ final class PrimaryKeys {
               .formatted(
                   create.substring(0, end), constraint, create.substring(end), Sql.names(columns)));
       statements.addAll(key.statements().subList(1, key.statements().size()));
-      return new SchemaObject(table.kind(), table.schema(), table.name(), statements);
+      return new SchemaObject(
+          table.kind(), table.schema(), table.name(), table.address(), statements);
     });
   }
 }

@@ -9,15 +9,23 @@ import java.util.Set;
 /// @param kind pg_dump's, such as `TABLE` or `FK CONSTRAINT`, or one of this package's
 /// @param schema empty for an object outside of schemas
 /// @param name pg_dump's; that of a constraint, trigger or default begins with its table's
-public record SchemaObject(String kind, String schema, String name, List<String> statements) {
-  public static final String SETTING = "SETTING";
+/// @param address its catalog and OID in the source, as in `1259/16385`; for a comment or
+///   privileges, those of the object that has them; empty if the dump does not tell
+public record SchemaObject(
+    String kind, String schema, String name, String address, List<String> statements) {
+  /// A setting that changes no value.
+  static final String SETTING = "SETTING";
+
+  /// A setting that decides how values are read, computed or printed.
+  public static final String VALUE_SETTING = "SETTING THAT CHANGES VALUES";
+
   static final String PREDEFINED_MEMBERSHIP = "PREDEFINED ROLE MEMBERSHIP";
 
   private static final Set<String> OPTIONAL =
       Set.of(SETTING, PREDEFINED_MEMBERSHIP, "COMMENT", "STATISTICS");
 
   SchemaObject(String kind, String name, String statement) {
-    this(kind, "", name, List.of(statement));
+    this(kind, "", name, "", List.of(statement));
   }
 
   /// Returns the name for messages and `--exclude`. A role or database often has the name of a
@@ -39,14 +47,9 @@ public record SchemaObject(String kind, String schema, String name, List<String>
     return kind.equals("COMMENT") || kind.equals("ACL");
   }
 
-  /// Returns whether one of the names is the object's own, its schema's, or that of the object
-  /// which it annotates. An annotation's name is like `FUNCTION f(integer)`.
+  /// Returns whether one of the names is the object's own, or its schema's.
   boolean isNamedIn(Set<String> labels) {
-    String annotated = name.replaceFirst("^([A-Z]+ )+", "").replace("\"", "");
-    return labels.contains(label())
-        || (!schema.isEmpty() && labels.contains(schema))
-        || (isAnnotation()
-            && labels.contains(schema.isEmpty() ? annotated : schema + "." + annotated));
+    return labels.contains(label()) || (!schema.isEmpty() && labels.contains(schema));
   }
 
   boolean isPrimaryKey() {

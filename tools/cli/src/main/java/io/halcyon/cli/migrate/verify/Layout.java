@@ -1,5 +1,6 @@
 package io.halcyon.cli.migrate.verify;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.halcyon.cli.migrate.database.Table;
@@ -51,10 +52,19 @@ record Layout(Table table, List<Integer> key) {
     return value == null ? NULL : Hashing.murmur3_128().hashUnencodedChars(value).asLong() | 4;
   }
 
-  static long[] digests(List<@Nullable String> values) {
+  /// Ignores the padding of `char(n)`, which a source in SQL_ASCII counts in bytes.
+  long digest(int column, @Nullable String value) {
+    String type = table.columns().get(column).type();
+    if (value == null || !type.startsWith("character(") || !type.endsWith(")")) {
+      return digest(value);
+    }
+    return digest(CharMatcher.is(' ').trimTrailingFrom(value));
+  }
+
+  long[] digests(List<@Nullable String> values) {
     long[] digests = new long[values.size()];
     for (int i = 0; i < digests.length; i++) {
-      digests[i] = digest(values.get(i));
+      digests[i] = digest(i, values.get(i));
     }
     return digests;
   }

@@ -139,7 +139,8 @@ final class RecentChanges {
           value = before.values().get(position);
         }
         values.set(position, value);
-        digests[position] = form == 'u' && value == null ? Layout.UNCHANGED : Layout.digest(value);
+        digests[position] =
+            form == 'u' && value == null ? Layout.UNCHANGED : layout.digest(position, value);
       }
     }
     return new Tuple(digests, values);

@@ -71,7 +71,7 @@ final class TableComparison {
       Map<Long, KeyState> states,
       Runnable onRow) {
     onRow.run();
-    long[] row = Layout.digests(values);
+    long[] row = layout.digests(values);
     long key = layout.keyOf(row);
     int bucket = (int) (key & (BUCKETS - 1));
     boolean changed = changes.containsKey(key);

@@ -77,7 +77,7 @@ class TableComparisonTest {
   }
 
   private void write(Layout layout, String line, boolean applied) {
-    long[] row = Layout.digests(values(line));
+    long[] row = layout.digests(values(line));
     changes
         .computeIfAbsent(layout.keyOf(row), _ -> new ArrayList<>())
         .add(new Change(row, applied, ""));

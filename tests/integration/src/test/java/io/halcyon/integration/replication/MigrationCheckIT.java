@@ -1,0 +1,173 @@
+package io.halcyon.integration.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.cli.Run;
+import io.halcyon.cli.migrate.database.Address;
+import io.halcyon.cli.migrate.database.Database;
+import io.halcyon.cli.migrate.database.Side;
+import io.halcyon.integration.replication.PrivatePostgres.Version;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// What `halcyon migrate check` finds, and that what it accepts arrives unchanged.
+@Tag("environment")
+class MigrationCheckIT {
+  @SuppressWarnings("NullAway.Init") // set before all tests
+  private static PrivatePostgres postgres;
+
+  @SuppressWarnings("NullAway.Init") // set before all tests
+  private static EmbeddedCluster cluster;
+
+  private String name = "";
+
+  @BeforeAll
+  static void startServers() throws IOException {
+    postgres = PrivatePostgres.start(Version.V15);
+    postgres.restart("-c timezone=Asia/Tokyo -c datestyle=ISO,DMY -c intervalstyle=iso_8601");
+    cluster = Halcyon.cluster(1).start();
+  }
+
+  @AfterAll
+  static void stopServers() {
+    postgres.close();
+    cluster.close();
+  }
+
+  @Test
+  void eachCauseIsOneError() {
+    // The machine may have no other locales, so the catalog only names them.
+    create(
+        "causes",
+        "encoding 'SQL_ASCII' locale 'C'",
+        """
+        alter database causes set datestyle = German; alter database causes set array_nulls = off;
+        alter database causes set lc_monetary = 'C';
+        update pg_db_role_setting set setconfig = array_replace(setconfig, 'lc_monetary=C', 'lc_monetary=es_AR');
+        create type price as (amounts money[]); create table prices (id int primary key, p price);
+        create table users (id int primary key, name text, login text generated always as (lower(name)) stored,
+          initial text generated always as (left(name, 1)) stored);
+        create index on users (upper(name)); insert into users values (1, E'caf\\351');
+        create collation glibc from "C";
+        create table names (name text collate glibc primary key) partition by range (name);
+        update pg_collation set collcollate = 'en_US.utf8', collctype = 'en_US.utf8' where collname = 'glibc';
+        create function tidy(text) returns text immutable language sql as 'select btrim($1)';
+        create function is_tidy(text) returns bool immutable language sql as 'select tidy($1) = $1';
+        create function valid(text) returns bool immutable language sql as 'select public.is_tidy($1)';
+        create table tags (name text primary key check (valid(name)), history text[]);
+        create index long_keys on tags using hash (history);
+        insert into tags values ('a', array[repeat('x', 9000)]);
+        create table shapes (id int primary key, outline polygon) partition by range (id);
+        create table shapes_all partition of shapes default; create index on shapes_all (id, id);
+        create view outlines as select outline from shapes; grant select on outlines to public;
+        create table log (day int) partition by list (day);
+        create table log1 partition of log for values in (1); create table log2 partition of log default
+        """);
+
+    Run check = migrate("check", "--exclude", "prices");
+
+    assertThat(errors(check))
+        .as("%s", check)
+        .containsExactlyInAnyOrder(
+            "date output style",
+            "array_nulls",
+            "money in es_AR",
+            "LC_CTYPE C",
+            "encoding SQL_ASCII",
+            "public.users.name",
+            "public.users.login",
+            "libc collations",
+            "search path of public.is_tidy(text)",
+            "public.long_keys",
+            "public.shapes.outline",
+            "public.log1");
+    assertThat(check.out())
+        .contains("that changes public.users.login\n", "that changes public.users.initial\n")
+        .contains("cannot replicate public.prices.p", "the partition key of public.names")
+        .contains("other partitions of public.log: public.log2", "--exclude prices: nothing");
+    assertThat(check.code()).isEqualTo(1);
+  }
+
+  @Test
+  void whatTheCheckAcceptsArrives() {
+    create(
+        "accepted",
+        "encoding 'SQL_ASCII' locale 'C'",
+        """
+        alter database accepted set datestyle = 'SQL';
+        create table accounts (id int primary key, balance int, code char(4), url text);
+        create index on accounts using hash (url);
+        insert into accounts values (1, -5, 'é', repeat('x', 20000));
+        alter table accounts add check (balance >= 0) not valid;
+        create materialized view late as select id, code, count(*) from accounts group by id;
+        grant select on late to public;
+        create schema sync; create table sync.queue (id int primary key);
+        create function sync.note() returns trigger language plpgsql as 'begin return null; end';
+        create trigger noted after insert on sync.queue for each row execute function sync.note();
+        alter table sync.queue enable always trigger noted;
+        create table events (day date) partition by range (day);
+        create table events_old partition of events default;
+        create function unwanted(named int) returns int language sql as 'select 1';
+        revoke all on function unwanted from public
+        """);
+
+    Run start =
+        migrate(
+            "start",
+            "--exclude=sync",
+            "--exclude=public.events",
+            "--exclude=public.unwanted(integer)",
+            "--exclude=date output style");
+
+    assertThat(start.code()).as("%s", start).isZero();
+    assertThat(start.out()).contains("LC_CTYPE C").doesNotContain("sync", "events", "nothing");
+    try (Database target = Database.open(Address.parse(Side.TARGET, target()))) {
+      assertThat(target.texts("select unnest(setconfig) from pg_db_role_setting"))
+          .contains("TimeZone=Asia/Tokyo", "DateStyle=ISO, DMY", "IntervalStyle=iso_8601");
+      assertThat(target.texts("select has_table_privilege('public', 'public.late', 'select')"))
+          .containsExactly("t");
+      assertThat(target.texts("select tablename from pg_tables where schemaname = 'public'"))
+          .containsExactly("accounts");
+    }
+    assertThat(migrate("verify").out()).contains("no differences");
+    assertThat(migrate("abandon").code()).isZero();
+  }
+
+  private static List<String> errors(Run check) {
+    return check
+        .out()
+        .lines()
+        .filter(line -> line.startsWith("error"))
+        .map(line -> line.substring("error".length(), line.indexOf(": ")).strip())
+        .toList();
+  }
+
+  private void create(String database, String options, String schema) {
+    name = database;
+    postgres.execute(
+        "postgres", "create database %s template template0 %s".formatted(name, options));
+    postgres.execute(name, schema);
+  }
+
+  private String target() {
+    return "postgresql://halcyon@" + cluster.routerPostgresAddress() + "/" + name;
+  }
+
+  private Run migrate(String... arguments) {
+    List<String> words = new ArrayList<>(List.of("migrate"));
+    words.addAll(List.of(arguments));
+    words.add("--source=postgresql://postgres@127.0.0.1:" + postgres.port() + "/" + name);
+    words.add("--target=" + target());
+    if (List.of("check", "start").contains(arguments[0])) {
+      words.add("--pg-dump=" + postgres.program("pg_dump"));
+    }
+    return Run.halcyon(words);
+  }
+}
