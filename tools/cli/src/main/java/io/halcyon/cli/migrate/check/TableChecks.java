@@ -78,12 +78,12 @@ final class TableChecks {
   private static List<Finding> run(Database source, Table table, SchemaChoices choices) {
     List<Finding> findings = new ArrayList<>();
     if (!table.logged()) {
-      findings.add(
-          Finding.error(
+      return List.of(
+          Finding.warning(
               table.label(),
-              "an unlogged table cannot be replicated",
-              "Run ALTER TABLE %s SET LOGGED, or leave it out with --exclude %s."
-                  .formatted(table.sql(), ShellWord.of(table.label()))));
+              "it is unlogged, so it is created in Halcyon without its rows, and not replicated",
+              "To keep the rows, run ALTER TABLE %s SET LOGGED before you start."
+                  .formatted(table.sql())));
     }
     if (!table.hasReplicaIdentity()) {
       findings.add(

@@ -125,11 +125,14 @@ public final class InitialCopy {
     Catalog catalog = Catalog.read(source);
     SchemaPlan plan = check.get();
     Set<String> uncopied = rolesOfTarget();
+    Set<String> unreplicated = new HashSet<>(excluded);
+    Lists.filter(Table.withRows(Table.all(source, excluded)), table -> !table.logged())
+        .forEach(table -> unreplicated.add(table.label()));
     source.inTransaction(() -> {
       if (!state.exists()) {
         state.create("halcyon_migration_%08x".formatted((int) Randomness.identity()));
       }
-      state.replace(StoredState.EXCLUDED, excluded);
+      state.replace(StoredState.EXCLUDED, unreplicated);
       state.replace(StoredState.BASELINE, catalog.digestsWithout(uncopied));
     });
     listener.step("copying the roles and the schema");
