@@ -108,6 +108,8 @@ class MigrationCheckIT {
         alter table accounts add check (balance >= 0) not valid;
         create materialized view late as select id, code, count(*) from accounts group by id;
         grant select on late to public;
+        create unlogged table cache (id serial, n int generated always as identity); insert into cache default values;
+        create index on cache (id);
         create schema sync; create table sync.queue (id int primary key);
         create function sync.note() returns trigger language plpgsql as 'begin return null; end';
         create trigger noted after insert on sync.queue for each row execute function sync.note();
@@ -127,17 +129,23 @@ class MigrationCheckIT {
             "--exclude=date output style");
 
     assertThat(start.code()).as("%s", start).isZero();
-    assertThat(start.out()).contains("LC_CTYPE C").doesNotContain("sync", "events", "nothing");
+    assertThat(start.out())
+        .contains("LC_CTYPE C", "public.cache: it is unlogged")
+        .doesNotContain("sync", "events", "nothing");
     try (Database target = Database.open(Address.parse(Side.TARGET, target()))) {
       assertThat(target.texts("select unnest(setconfig) from pg_db_role_setting"))
           .contains("TimeZone=Asia/Tokyo", "DateStyle=ISO, DMY", "IntervalStyle=iso_8601");
       assertThat(target.texts("select has_table_privilege('public', 'public.late', 'select')"))
           .containsExactly("t");
       assertThat(target.texts("select tablename from pg_tables where schemaname = 'public'"))
-          .containsExactly("accounts");
+          .containsExactlyInAnyOrder("accounts", "cache");
+      assertThat(target.texts("select id from public.cache")).isEmpty();
     }
     assertThat(migrate("verify").out()).contains("no differences");
-    assertThat(migrate("abandon").code()).isZero();
+    for (String command : List.of("cutover", "finish")) {
+      Run run = migrate(command);
+      assertThat(run.code()).as("%s", run).isZero();
+    }
   }
 
   private static List<String> errors(Run check) {

@@ -39,19 +39,20 @@ final class SwitchCommands {
             "Do not compare the rows of tables that were not verified since their last schema change.")
     private boolean skipVerify;
 
-    int run(Side to, Terminal terminal) {
+    int run(Side to, boolean withoutRollback, Terminal terminal) {
       Addresses addresses = options.addresses();
       try (StepReport report = new StepReport(terminal)) {
         Switchover.Outcome outcome =
             report.resuming(() -> {
               try (Migration migration = Migration.lock(addresses)) {
-                return new Switchover(
+                Switchover switchover =
+                    new Switchover(
                         migration,
                         to,
                         timeout,
                         skipVerify ? null : verifier(migration, report),
-                        report)
-                    .run();
+                        report);
+                return withoutRollback ? switchover.runWithoutRollback() : switchover.run();
               }
             });
         long millis = outcome.outage().orElse(Duration.ZERO).toMillis();
@@ -65,7 +66,9 @@ final class SwitchCommands {
                     .formatted(
                         to.product(),
                         to.other().product(),
-                        outcome.followed() ? "follows" : "was not reached",
+                        outcome.followed()
+                            ? "follows"
+                            : withoutRollback ? "does not follow" : "was not reached",
                         outcome.outage().isEmpty()
                             ? ""
                             : " Writes were stopped for %,d ms.".formatted(millis)));
@@ -95,13 +98,20 @@ final class SwitchCommands {
     @Mixin private final Switch work = new Switch();
     private final Terminal terminal;
 
+    @Option(
+        names = "--without-rollback",
+        description =
+            "Start no stream back, and finish the migration. For a role that cannot create a"
+                + " subscription in PostgreSQL.")
+    private boolean withoutRollback;
+
     Cutover(Terminal terminal) {
       this.terminal = terminal;
     }
 
     @Override
     public Integer call() {
-      return work.run(Side.TARGET, terminal);
+      return work.run(Side.TARGET, withoutRollback, terminal);
     }
   }
 
@@ -119,7 +129,7 @@ final class SwitchCommands {
 
     @Override
     public Integer call() {
-      return work.run(Side.SOURCE, terminal);
+      return work.run(Side.SOURCE, false, terminal);
     }
   }
 }

@@ -35,15 +35,12 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
   }
 
   public static MigrationCheck run(
-      Addresses addresses, SchemaChoices choices, StepListener listener) {
+      Addresses addresses, SchemaChoices chosen, StepListener listener) {
     List<Finding> findings = new ArrayList<>();
     SchemaPlan plan = new SchemaPlan(List.of(), List.of(), List.of());
     try (Database source = Database.open(addresses.source())) {
       if (source.row("show server_version_num").number(0) < SOURCE_VERSION_MIN) {
         throw new MigrationException("the source must be PostgreSQL 13 or later");
-      }
-      if (!isSuperuser(source, findings)) {
-        return new MigrationCheck(findings, plan);
       }
       StoredState state = new StoredState(source);
       if (state.exists() && state.phase() != Phase.PREPARING) {
@@ -51,9 +48,12 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
             "%s has a migration already; see halcyon migrate status".formatted(source.address()));
       }
       listener.step("checking the servers and the tables");
+      SourcePrivileges privileges = SourcePrivileges.check(source, chosen.excluded());
+      findings.addAll(privileges.findings());
+      SchemaChoices choices = chosen.without(privileges.inaccessible());
       findings.addAll(ServerChecks.run(source, choices.excluded()));
       DatabaseLocale locale = DatabaseLocale.of(source);
-      Set<String> roles = checkTarget(addresses, source, locale, findings);
+      Set<String> roles = checkTarget(addresses, source, privileges.mayReplicate(), findings);
       List<Table> tables = Table.all(source, choices.excluded());
       findings.addAll(TableChecks.run(source, tables, choices));
       StoredExpressions expressions = StoredExpressions.read(source, tables, choices.excluded());
@@ -115,22 +115,9 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
         .toList();
   }
 
-  private static boolean isSuperuser(Database side, List<Finding> findings) {
-    if (side.hasRows("select 1 from pg_roles where rolname = current_user and rolsuper")) {
-      return true;
-    }
-    findings.add(
-        Finding.error(
-            "role " + side.address().user(),
-            "it is not a superuser of %s, as a subscription requires"
-                .formatted(side.side().product()),
-            "Name a superuser in --%s, and check again.".formatted(side.side().key())));
-    return false;
-  }
-
   /// Returns the roles that Halcyon has.
   private static Set<String> checkTarget(
-      Addresses addresses, Database source, DatabaseLocale locale, List<Finding> findings) {
+      Addresses addresses, Database source, boolean mayReplicate, List<Finding> findings) {
     Address address = addresses.target();
     try (Database cluster = Database.openDefault(address)) {
       Set<String> roles = Roles.names(cluster);
@@ -143,12 +130,19 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
                   "Make sure that it is the same user."));
         }
       }
-      if (!isSuperuser(cluster, findings)) {
+      if (!cluster.isSuperuser()) {
+        findings.add(
+            Finding.error(
+                "role " + address.user(),
+                "it is not a superuser of Halcyon, as a subscription requires",
+                "Name a superuser in --target, and check again."));
         return roles;
       }
       try {
-        new Subscription(cluster, "halcyon_migration_check")
-            .tryConnection(addresses.sourceFromTarget());
+        if (mayReplicate) {
+          new Subscription(cluster, "halcyon_migration_check")
+              .tryConnection(addresses.sourceFromTarget());
+        }
       } catch (MigrationException e) {
         findings.add(
             Finding.error(
@@ -164,7 +158,7 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
                 "Name another database in --target."));
       } else if (cluster.hasRows(
           "select 1 from pg_database where datname = " + Sql.literal(address.database()))) {
-        checkExisting(address, locale, findings);
+        checkExisting(address, DatabaseLocale.of(source), findings);
       }
       return roles;
     } catch (MigrationException e) {

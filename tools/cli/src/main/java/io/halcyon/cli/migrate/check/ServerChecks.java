@@ -63,11 +63,6 @@ final class ServerChecks {
               "Make it an ordinary one with ALTER TABLE … ENABLE TRIGGER."),
           new Rule(
               false,
-              "select 'role ' || rolname from pg_authid where rolpassword like 'md5%'",
-              "its password is an MD5 hash, which is not copied",
-              "Before the cutover, set it again in PostgreSQL with password_encryption = 'scram-sha-256'."),
-          new Rule(
-              false,
               """
               select distinct 'role ' || coalesce(r.rolname, 'public')
               from pg_class c, aclexplode(c.relacl) a left join pg_roles r on r.oid = a.grantee

@@ -102,6 +102,10 @@ public final class Database implements AutoCloseable {
     return address.side();
   }
 
+  public boolean isSuperuser() {
+    return hasRows("select 1 from pg_roles where rolname = current_user and rolsuper");
+  }
+
   /// Runs one or more statements. Several run as one transaction.
   public void execute(String sql) {
     try (Statement statement = statement()) {

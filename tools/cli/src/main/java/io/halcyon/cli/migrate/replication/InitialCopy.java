@@ -56,9 +56,6 @@ public final class InitialCopy {
       Set<String> acceptedDifferences) {
     try (Database source = Database.open(addresses.source())) {
       StoredState state = new StoredState(source);
-      if (!source.row("select current_setting('is_superuser')::bool").flag(0)) {
-        throw new MigrationException("the user of --source must be a superuser");
-      }
       state.lock();
       if (!state.exists() || state.phase() == Phase.PREPARING) {
         if (!state.exists() || !hasSchema(state.name())) {

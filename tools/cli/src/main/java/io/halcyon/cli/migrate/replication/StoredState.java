@@ -176,6 +176,8 @@ public record StoredState(Database database) {
       deadline.pause();
     }
     // The fence refuses the DDL of other sessions.
-    database.execute("set session_replication_role = replica");
+    if (database.isSuperuser()) {
+      database.execute("set session_replication_role = replica");
+    }
   }
 }

@@ -40,14 +40,14 @@ public record Subscription(Database database, String name) {
   }
 
   void create(Address publisher, String options) {
-    boolean postgres = database.side() == Side.SOURCE;
-    if (postgres) {
+    boolean unlogged = database.side() == Side.SOURCE && database.isSuperuser();
+    if (unlogged) {
       database.execute(WITHOUT_STATEMENT_TEXT);
     }
     database.execute(
         "create subscription %s connection %s publication %s with (%s)"
             .formatted(name, Sql.literal(publisher.connectionString()), name, options));
-    if (postgres) {
+    if (unlogged) {
       database.execute(WITH_STATEMENT_TEXT);
     }
   }
@@ -74,6 +74,14 @@ public record Subscription(Database database, String name) {
               publisher,
               "create_slot = false, enabled = false, slot_name = none, copy_data = false"));
     } catch (MigrationException e) {
+      // The second is for a publisher that does not ask for the password.
+      if (database.side() == Side.SOURCE && e.is("42501", "2F003")) {
+        throw new MigrationException(
+            ("PostgreSQL cannot follow Halcyon as the role %s: %s. A rollback needs a superuser, or"
+                    + " pg_create_subscription and a cluster with TLS; to do without one, add"
+                    + " --without-rollback")
+                .formatted(database.address().user(), e.reason()));
+      }
       throw new MigrationException(
           "%s cannot subscribe to %s: %s. If it needs another address, give --%s-from-%s"
               .formatted(

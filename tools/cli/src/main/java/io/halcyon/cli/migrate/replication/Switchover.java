@@ -32,6 +32,7 @@ public final class Switchover {
   private Phase phase;
   private Deadline outage = Deadline.never();
   private @Nullable Address login;
+  private boolean streamBack = true;
 
   /// Compares the rows of some tables, and records the result in {@link VerifiedTables}.
   public interface RowVerifier {
@@ -40,7 +41,8 @@ public final class Switchover {
   }
 
   /// @param outage how long this run kept both sides from taking writes; empty if it stopped none
-  /// @param followed false only if PostgreSQL was opened without an answer from Halcyon
+  /// @param followed false if PostgreSQL was opened without an answer from Halcyon, or Halcyon
+  ///   without a stream back
   public record Outcome(Optional<Duration> outage, boolean followed) {}
 
   /// @param timeout bounds the wait for a low lag, and then that for the last transactions
@@ -58,6 +60,17 @@ public final class Switchover {
     this.verifier = verifier;
     this.listener = listener;
     this.phase = migration.phase();
+  }
+
+  /// Runs or resumes a cutover that starts no stream back, and finishes the migration. Halcyon then
+  /// takes writes that no slot records. A rollback that comes between is refused, because it finds
+  /// no stream.
+  public Outcome runWithoutRollback() {
+    streamBack = false;
+    boolean finishing = phase == Phase.FINISHING || phase == Phase.FINISHED;
+    Optional<Duration> took = finishing ? Optional.empty() : run().outage();
+    Ending.finish(migration);
+    return new Outcome(took, false);
   }
 
   /// Runs or resumes it, also after an interrupted switchover in the other direction.
@@ -82,7 +95,7 @@ public final class Switchover {
     }
     try {
       Optional<Duration> took = resume();
-      if (!alone) {
+      if (!alone && streamBack) {
         listener.step(
             "%s takes the writes; checking that %s follows"
                 .formatted(to.product(), from.product()));
@@ -189,7 +202,9 @@ public final class Switchover {
     migration.streamFrom(from).requireFollowing(Deadline.after(timeout));
     verifyRows();
     ChangeStream back = migration.streamFrom(to);
-    back.subscription().tryConnection(login());
+    if (streamBack) {
+      back.subscription().tryConnection(login());
+    }
     if (to == Side.SOURCE) {
       back.slots().reserve();
     }
@@ -302,12 +317,15 @@ public final class Switchover {
   }
 
   private void reverseStream() {
-    listener.step("starting the stream to " + from.product());
+    listener.step(
+        streamBack ? "starting the stream to " + from.product() : "opening " + to.product());
     migration.streamFrom(from).subscription().drop();
     ChangeStream back = migration.streamFrom(to);
     back.subscription().drop();
-    back.slots().startHere();
-    back.subscription().createOnSlot(login());
+    if (streamBack) {
+      back.slots().startHere();
+      back.subscription().createOnSlot(login());
+    }
     migration.fence(to).open();
   }
 

@@ -90,6 +90,15 @@ record WriteFence(Database database, long token) {
         and l.mode not in ('AccessShareLock', 'RowShareLock', 'SIReadLock')
       """;
 
+  /// A role that is no superuser must wait for the other sessions.
+  private static final String MAY_TERMINATE =
+      """
+      current_setting('is_superuser')::bool or pid in (
+        select a.pid from pg_stat_activity a join pg_roles r on r.oid = a.usesysid
+        where not r.rolsuper
+          and (pg_has_role(r.oid, 'usage') or pg_has_role('pg_signal_backend', 'usage')))
+      """;
+
   private static final String TARGET_FUNCTION =
       """
       create function halcyon_migration.fence() returns trigger language plpgsql as $$
@@ -114,7 +123,9 @@ record WriteFence(Database database, long token) {
       database.inTransaction(() -> {
         state().setWritable(false, token);
         database.execute(SOURCE_FUNCTIONS.formatted(true));
-        database.execute(EVENT_TRIGGERS);
+        if (database.isSuperuser()) {
+          database.execute(EVENT_TRIGGERS);
+        }
       });
     }
     Deadline grace = Deadline.after(GRACE);
@@ -140,7 +151,8 @@ record WriteFence(Database database, long token) {
         database.execute(
             "select pg_terminate_backend(pid) from (select distinct l.pid %s"
                     .formatted(WRITE_LOCKS.formatted(oids(tables)))
-                + " and l.pid <> pg_backend_pid()) writers");
+                + " and l.pid <> pg_backend_pid()) writers where "
+                + MAY_TERMINATE);
       }
       grace.pause();
     }

@@ -68,8 +68,15 @@ public final class Roles {
     return objects;
   }
 
-  /// Gives these roles the SCRAM verifiers that they now have in the source.
+  public static boolean mayReadPasswords(Database source) {
+    return source.row("select has_table_privilege('pg_authid', 'select')").flag(0);
+  }
+
+  /// Gives these roles the SCRAM verifiers that they now have in the source, if it shows them.
   public static void copyPasswords(Database source, Database target, List<String> roles) {
+    if (!mayReadPasswords(source)) {
+      return;
+    }
     String verifiers =
         "select rolname, rolpassword from pg_authid where rolname = any (%s)"
             .formatted(Sql.array(roles));

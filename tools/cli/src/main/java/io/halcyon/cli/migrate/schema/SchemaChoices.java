@@ -1,5 +1,6 @@
 package io.halcyon.cli.migrate.schema;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -9,4 +10,11 @@ import java.util.Set;
 /// @param excluded the labels of the objects to leave out
 /// @param shardKeys for a table's label, the columns of its `DISTRIBUTE BY`
 public record SchemaChoices(
-    PgDump pgDump, Set<String> excluded, Map<String, List<String>> shardKeys) {}
+    PgDump pgDump, Set<String> excluded, Map<String, List<String>> shardKeys) {
+  /// Returns these choices with more exclusions.
+  public SchemaChoices without(Set<String> labels) {
+    Set<String> all = new HashSet<>(excluded);
+    all.addAll(labels);
+    return new SchemaChoices(pgDump, all, shardKeys);
+  }
+}
