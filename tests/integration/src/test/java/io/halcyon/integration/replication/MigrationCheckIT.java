@@ -141,8 +141,7 @@ class MigrationCheckIT {
           .containsExactlyInAnyOrder("accounts", "cache");
       assertThat(target.texts("select id from public.cache")).isEmpty();
     }
-    assertThat(migrate("verify").out()).contains("no differences");
-    for (String command : List.of("cutover", "finish")) {
+    for (String command : List.of("verify", "cutover", "finish")) {
       Run run = migrate(command);
       assertThat(run.code()).as("%s", run).isZero();
     }

@@ -7,7 +7,6 @@ import io.halcyon.cli.Run;
 import io.halcyon.cli.migrate.database.Address;
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.Side;
-import io.halcyon.client.SqlSession;
 import io.halcyon.integration.replication.PrivatePostgres.Version;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
@@ -42,9 +41,7 @@ class MigrationWithoutSuperuserIT {
     Files.writeString(directory.resolve("password"), "secret\n");
     // PostgreSQL lets a plain role subscribe only to a server that asks for a password.
     cluster = Halcyon.cluster(1).tls().start();
-    try (SqlSession session = cluster.client().sql().open()) {
-      session.execute("alter role halcyon password 'secret'");
-    }
+    cluster.client().sql().update("alter role halcyon password 'secret'");
   }
 
   @AfterAll

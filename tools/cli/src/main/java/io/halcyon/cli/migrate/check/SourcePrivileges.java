@@ -19,7 +19,7 @@ import java.util.Set;
 /// @param mayReplicate whether the server admits the role's replication connections
 record SourcePrivileges(List<Finding> findings, Set<String> inaccessible, boolean mayReplicate) {
   /// Each table and sequence, whether the role has its owner's privileges, and whether policies
-  /// hide rows from the role. A sequence that a column owns goes with its table.
+  /// hide rows from the role. The sequence of an identity column goes with its table.
   private static final String RELATIONS =
       """
       select n.nspname || '.' || c.relname, n.nspname,
@@ -28,7 +28,7 @@ record SourcePrivileges(List<Finding> findings, Set<String> inaccessible, boolea
       from pg_class c join pg_namespace n on n.oid = c.relnamespace
       where c.relkind in ('r', 'p', 'S') and %s and c.oid not in (
         select objid from pg_depend where classid = 'pg_class'::regclass
-          and (deptype = 'e' or (deptype in ('a', 'i') and refobjsubid > 0)))
+          and (deptype = 'e' or (deptype = 'i' and refobjsubid > 0)))
       order by 1
       """
           .formatted(Sql.USER_SCHEMA);

@@ -43,6 +43,7 @@ final class Sequences {
         join pg_attribute a on a.attrelid = rel and a.attnum = col
         join pg_class c on c.oid = rel join pg_namespace n on n.oid = c.relnamespace
       where %s and c.relkind in ('r', 'p') and not s.seqcycle
+        and pg_has_role(c.relowner, 'usage')
         and a.atttypid = any ('{int2,int4,int8}'::regtype[])
       """
           .formatted(Sql.USER_SCHEMA);

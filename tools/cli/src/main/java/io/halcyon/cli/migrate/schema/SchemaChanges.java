@@ -93,6 +93,8 @@ public record SchemaChanges(Snapshot source, Snapshot target, Set<String> exclud
   /// PostgreSQL's server as settings.
   private boolean mattersInSource(Definition onlyInTarget) {
     return switch (onlyInTarget.kind()) {
+      // Halcyon lists it as soon as it stores a hash index as an inverted one.
+      case "extension" -> !onlyInTarget.label().equals("btree_gin");
       case Definition.INDEX -> onlyInTarget.text().startsWith("CREATE UNIQUE");
       case Definition.SETTING -> {
         Definition server =
