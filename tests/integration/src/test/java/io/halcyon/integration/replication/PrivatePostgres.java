@@ -173,7 +173,8 @@ public final class PrivatePostgres implements AutoCloseable {
     if (AS_ROOT) {
       command.addAll(List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups"));
     }
-    command.add(program(program).toString());
+    // A subscription's libpq fails if it cannot look for certificates in the home directory.
+    command.addAll(List.of("env", "HOME=" + directory, program(program).toString()));
     command.addAll(List.of(arguments));
     Path output = directory.resolve("output");
     try {
