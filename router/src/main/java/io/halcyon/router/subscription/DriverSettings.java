@@ -1,22 +1,27 @@
 package io.halcyon.router.subscription;
 
 import io.halcyon.sql.subscription.ConnectionString;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Collectors;
-import org.postgresql.ssl.DefaultJavaSSLFactory;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLHandshakeException;
+import org.postgresql.Driver;
 
-/// Translates a connection string into the driver's URL and properties. Only the keys that are
-/// named here reach the driver, which has others that load classes or read files. Stateless.
-final class DriverSettings {
+/// Makes the driver connect as libpq does with a connection string, for subscriptions and for
+/// `halcyon migrate`. Only the keys that are named here reach the driver, which has others that
+/// load classes or read files. Stateless.
+public final class DriverSettings {
+  private static final String NOT_CONNECTED = "08001";
+  private static final List<String> OPTIONAL_TLS = List.of("disable", "allow", "prefer");
+
   /// The keys that mean the same to libpq and to the driver, with the driver's names.
   private static final Map<String, String> RENAMED =
       Map.of(
@@ -26,13 +31,68 @@ final class DriverSettings {
 
   private DriverSettings() {}
 
-  static String url(ConnectionString connection) {
+  /// Opens a connection, which has no timeout after the login.
+  ///
+  /// @param properties those of {@link #properties}, with the caller's additions
+  public static Connection connect(ConnectionString target, Properties properties)
+      throws SQLException {
+    requireStrongMode(target);
+    try {
+      return open(target, properties);
+    } catch (SQLException e) {
+      Optional<TlsSockets.UnusableFile> file = causeOf(e, TlsSockets.UnusableFile.class);
+      SQLException failure =
+          file.isEmpty() ? e : new SQLException(file.get().getMessage(), NOT_CONNECTED, e);
+      if (!target.sslMode().equals("prefer")
+          || (file.isEmpty() && causeOf(e, SSLHandshakeException.class).isEmpty())) {
+        throw failure;
+      }
+      // Unlike libpq, the driver gives up after a failed handshake.
+      Properties plain = (Properties) properties.clone();
+      plain.setProperty("sslmode", "disable");
+      try {
+        return open(target, plain);
+      } catch (SQLException second) {
+        throw new SQLException(
+            failure.getMessage() + "; without TLS: " + second.getMessage(),
+            second.getSQLState(),
+            second);
+      }
+    }
+  }
+
+  private static void requireStrongMode(ConnectionString target) throws SQLException {
+    String mode = target.sslMode();
+    String weak = "weak sslmode \"%s\" may not be used with %s";
+    // Anyone can get a certificate for some name from a public authority.
+    if (target.get("sslrootcert", "").equals("system") && !mode.equals("verify-full")) {
+      throw new SQLException(
+          weak.formatted(mode, "sslrootcert=system (use \"verify-full\")"), NOT_CONNECTED);
+    }
+    if (target.get("sslnegotiation", "").equals("direct") && OPTIONAL_TLS.contains(mode)) {
+      throw new SQLException(weak.formatted(mode, "sslnegotiation=direct"), NOT_CONNECTED);
+    }
+  }
+
+  private static Connection open(ConnectionString target, Properties properties)
+      throws SQLException {
+    Connection connection = Objects.requireNonNull(new Driver().connect(url(target), properties));
+    // Creating a slot, for example, may take any time.
+    connection.setNetworkTimeout(Runnable::run, 0);
+    return connection;
+  }
+
+  private static <T> Optional<T> causeOf(Throwable failure, Class<T> type) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .filter(type::isInstance)
+        .map(type::cast)
+        .findFirst();
+  }
+
+  private static String url(ConnectionString connection) {
     String hosts =
         connection.hosts().stream()
-            .map(host ->
-                (host.name().contains(":") ? "[" + host.name() + "]" : host.name())
-                    + ":"
-                    + host.port())
+            .map(ConnectionString.Host::toString)
             .collect(Collectors.joining(","));
     String database = connection.get("dbname", user(connection));
     return "jdbc:postgresql://" + hosts + "/" + URLEncoder.encode(database, StandardCharsets.UTF_8);
@@ -42,18 +102,24 @@ final class DriverSettings {
     return connection.get("user", "postgres");
   }
 
-  static Properties properties(ConnectionString connection, String applicationName) {
-    Properties properties = new Properties();
+  static Properties ofSubscription(ConnectionString connection, String applicationName) {
+    Properties properties = properties(connection);
     properties.setProperty("replication", "database");
     properties.setProperty("assumeMinServerVersion", "10");
     properties.setProperty("preferQueryMode", "simple");
     properties.setProperty("socketFactory", SourceSockets.class.getName());
+    properties.setProperty("ApplicationName", connection.get("application_name", applicationName));
+    return properties;
+  }
+
+  /// Returns the driver's properties for the login, the choice of a server, and TLS.
+  public static Properties properties(ConnectionString connection) {
+    Properties properties = new Properties();
     properties.setProperty("gssEncMode", "disable");
     properties.setProperty("jaasLogin", "false");
     properties.setProperty("user", user(connection));
     // Without a password, the driver would look into the router's ~/.pgpass.
     properties.setProperty("password", connection.get("password", ""));
-    properties.setProperty("ApplicationName", connection.get("application_name", applicationName));
     properties.setProperty("connectTimeout", connection.get("connect_timeout", "10"));
     // The kernel of a frozen server still accepts connections.
     properties.setProperty("socketTimeout", connection.get("connect_timeout", "10"));
@@ -67,7 +133,11 @@ final class DriverSettings {
         properties.setProperty(property, connection.get(key, ""));
       }
     });
-    addTls(connection, properties);
+    properties.setProperty("sslmode", connection.sslMode());
+    properties.setProperty("sslfactory", TlsSockets.class.getName());
+    for (String key : List.of("sslrootcert", "sslcert", "sslkey", "sslpassword")) {
+      properties.setProperty(key, connection.get(key, ""));
+    }
     return properties;
   }
 
@@ -78,42 +148,5 @@ final class DriverSettings {
       case "prefer-standby" -> "preferSecondary";
       default -> "any";
     };
-  }
-
-  private static void addTls(ConnectionString connection, Properties properties) {
-    String authority = connection.get("sslrootcert", "");
-    boolean system = authority.equals("system");
-    String mode = connection.get("sslmode", system ? "verify-full" : "prefer");
-    // As in libpq, `require` verifies the certificate if there is an authority.
-    properties.setProperty(
-        "sslmode", mode.equals("require") && !authority.isEmpty() ? "verify-ca" : mode);
-    if (system) {
-      properties.setProperty("sslfactory", DefaultJavaSSLFactory.class.getName());
-    } else if (!authority.isEmpty()) {
-      properties.setProperty("sslrootcert", authority);
-    }
-    // These defaults keep the driver from offering a certificate in the router's home directory.
-    // The key's suffix selects a key manager that opens no file if there is no certificate.
-    properties.setProperty("sslcert", connection.get("sslcert", ""));
-    properties.setProperty("sslkey", connection.get("sslkey", "none.der"));
-    // Without one, the driver would prompt on the console.
-    properties.setProperty("sslpassword", connection.get("sslpassword", ""));
-    String certificate = connection.get("sslcert", "");
-    if (!certificate.isEmpty() && !mode.equals("disable")) {
-      // The driver would take every PEM key for an RSA key.
-      properties.setProperty("pemKeyAlgorithm", keyAlgorithm(certificate));
-    }
-  }
-
-  private static String keyAlgorithm(String certificate) {
-    try (InputStream in = Files.newInputStream(Path.of(certificate))) {
-      return CertificateFactory.getInstance("X.509")
-          .generateCertificate(in)
-          .getPublicKey()
-          .getAlgorithm();
-    } catch (IOException | CertificateException e) {
-      throw PostgresSource.notConnected(
-          "could not read certificate file \"%s\" (%s)".formatted(certificate, e));
-    }
   }
 }

@@ -20,12 +20,12 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.Driver;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyOut;
 import org.postgresql.replication.LogSequenceNumber;
@@ -85,15 +85,10 @@ public final class PostgresSource implements Source {
       throw notConnected("the connection string names no host");
     }
     try {
+      Properties properties = DriverSettings.ofSubscription(target, applicationName);
       connection =
           ScopedValue.where(SourceSockets.CONNECTING, this)
-              .call(() ->
-                  new Driver()
-                      .connect(
-                          DriverSettings.url(target),
-                          DriverSettings.properties(target, applicationName)));
-      // The limit was for the login. Creating a slot, for example, may take any time.
-      connection().setNetworkTimeout(Runnable::run, 0);
+              .call(() -> DriverSettings.connect(target, properties));
       version = connection().getMetaData().getDatabaseMajorVersion();
       halcyon = connection().getMetaData().getDatabaseProductVersion().contains("Halcyon");
     } catch (SQLException e) {
@@ -103,7 +98,7 @@ public final class PostgresSource implements Source {
         "configure the session", SETTINGS + (version >= 17 ? "; SET transaction_timeout = 0" : ""));
   }
 
-  static SqlError notConnected(String why) {
+  private static SqlError notConnected(String why) {
     return new SqlError(SqlState.CONNECTION_FAILURE, "could not connect to the publisher: " + why);
   }
 

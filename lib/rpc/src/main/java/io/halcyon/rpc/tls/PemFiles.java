@@ -76,7 +76,8 @@ public record PemFiles(Path authorities, @Nullable Path certificate, @Nullable P
     return Credentials.of(trusted, certificates(certificate), privateKey(key));
   }
 
-  private static List<X509Certificate> certificates(Path file) throws IOException {
+  /// Reads the certificates of a file, which must have one.
+  public static List<X509Certificate> certificates(Path file) throws IOException {
     try {
       List<X509Certificate> found =
           CertificateFactory.getInstance("X.509")
@@ -93,7 +94,8 @@ public record PemFiles(Path authorities, @Nullable Path certificate, @Nullable P
     }
   }
 
-  static PrivateKey privateKey(Path file) throws IOException {
+  /// Reads an unencrypted key in PKCS #8, or an RSA key in PKCS #1.
+  public static PrivateKey privateKey(Path file) throws IOException {
     Matcher pem = KEY.matcher(new String(bytes(file), StandardCharsets.ISO_8859_1));
     if (!pem.find()) {
       throw new IOException(

@@ -2,6 +2,7 @@ package io.halcyon.sql.subscription;
 
 import io.halcyon.sql.error.SqlError;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +53,12 @@ public final class ConnectionString {
   /// One server to try.
   ///
   /// @param name a host name or an IP address
-  public record Host(String name, int port) {}
+  public record Host(String name, int port) {
+    @Override
+    public String toString() {
+      return (name.contains(":") ? "[" + name + "]" : name) + ":" + port;
+    }
+  }
 
   private final String text;
   private final Map<String, String> values;
@@ -66,7 +72,29 @@ public final class ConnectionString {
 
   /// @throws SqlError 42601 if the text is malformed, or has a key or value that is not supported
   public static ConnectionString parse(String text) {
-    Map<String, String> values = ConnectionStringParser.parse(text);
+    return validated(text, split(text));
+  }
+
+  /// Returns the keys and values of a text, also the empty ones, for a caller that adds defaults.
+  ///
+  /// @throws SqlError 42601 if the text is malformed
+  public static Map<String, String> split(String text) {
+    return ConnectionStringParser.parse(text);
+  }
+
+  /// @throws SqlError 42601 if a key or value is not supported
+  public static ConnectionString of(Map<String, String> values) {
+    return validated(join(values), new LinkedHashMap<>(values));
+  }
+
+  /// The reverse of {@link #split}. The text has the passwords.
+  public static String join(Map<String, String> values) {
+    return values.entrySet().stream()
+        .map(entry -> entry.getKey() + "=" + quoted(entry.getValue()))
+        .collect(Collectors.joining(" "));
+  }
+
+  private static ConnectionString validated(String text, Map<String, String> values) {
     // A word after a password may be the rest of it.
     boolean afterSecret = false;
     for (Map.Entry<String, String> entry : values.entrySet()) {
@@ -135,6 +163,17 @@ public final class ConnectionString {
     return values.getOrDefault(key, otherwise);
   }
 
+  /// Returns `sslmode`, or its default. As in libpq, `require` verifies the server's certificate if
+  /// an authority is named.
+  public String sslMode() {
+    String authority = get("sslrootcert", "");
+    if (authority.equals("system")) {
+      return get("sslmode", "verify-full");
+    }
+    String mode = get("sslmode", "prefer");
+    return mode.equals("require") && !authority.isEmpty() ? "verify-ca" : mode;
+  }
+
   /// Returns the string without its passwords, and as it was written if it has none.
   @Override
   public String toString() {
@@ -142,10 +181,9 @@ public final class ConnectionString {
     if (!text.contains("password") && !text.contains("@") && !text.contains("%")) {
       return text;
     }
-    return values.entrySet().stream()
-        .filter(entry -> !SECRETS.contains(entry.getKey()))
-        .map(entry -> entry.getKey() + "=" + quoted(entry.getValue()))
-        .collect(Collectors.joining(" "));
+    Map<String, String> shown = new LinkedHashMap<>(values);
+    shown.keySet().removeAll(SECRETS);
+    return join(shown);
   }
 
   private static String quoted(String value) {

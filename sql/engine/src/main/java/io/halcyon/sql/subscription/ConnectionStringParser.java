@@ -112,7 +112,8 @@ final class ConnectionStringParser {
         throw invalid("a parameter of the URI needs exactly one \"=\"");
       }
       boolean jdbcStyle = parameter.equals("ssl=true");
-      putDecoded(jdbcStyle ? "sslmode" : decoded(pair[0]), jdbcStyle ? "require" : pair[1]);
+      values.put(
+          jdbcStyle ? "sslmode" : decoded(pair[0]), jdbcStyle ? "require" : decoded(pair[1]));
     }
   }
 

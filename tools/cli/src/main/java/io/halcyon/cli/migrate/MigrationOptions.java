@@ -28,8 +28,8 @@ final class MigrationOptions {
       paramLabel = "URI",
       defaultValue = "${env:HALCYON_MIGRATE_SOURCE:-}",
       description =
-          "PostgreSQL, as postgresql://USER@HOST:PORT/DATABASE, with the optional parameters sslmode,"
-              + " sslrootcert, sslcert and sslkey (env HALCYON_MIGRATE_SOURCE).")
+          "PostgreSQL, as postgresql://USER@HOST:PORT/DATABASE, with libpq's parameters and variables"
+              + " for the server and TLS (env HALCYON_MIGRATE_SOURCE).")
   private String source = "";
 
   @Option(
@@ -46,7 +46,7 @@ final class MigrationOptions {
       paramLabel = "FILE",
       defaultValue = "${env:HALCYON_MIGRATE_SOURCE_PASSWORD_FILE:-}",
       description =
-          "A file with the source's password; otherwise ~/.pgpass is read (env"
+          "A file with the source's password; otherwise PGPASSWORD or ~/.pgpass is read (env"
               + " HALCYON_MIGRATE_SOURCE_PASSWORD_FILE).")
   private String sourcePasswordFile = "";
 
@@ -106,15 +106,16 @@ final class MigrationOptions {
     if (uri.isEmpty()) {
       return local;
     }
-    Address remote = parse(local.side(), option, uri).withDefaults(local.user(), local.database());
-    return remote.user().equals(local.user())
-        ? remote.withPassword(local.password())
-        : remote.withStoredPassword();
+    try {
+      return local.seenAs(uri);
+    } catch (IllegalArgumentException e) {
+      throw wrong(option + ": " + e.getMessage());
+    }
   }
 
   private Address parse(Side side, String option, String uri) {
     try {
-      return Address.parse(side, uri);
+      return Address.parse(side, uri, System.getenv());
     } catch (IllegalArgumentException e) {
       throw wrong(option + ": " + e.getMessage());
     }

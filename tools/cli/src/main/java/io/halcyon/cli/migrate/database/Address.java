@@ -1,25 +1,27 @@
 package io.halcyon.cli.migrate.database;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.util.ArrayList;
+import io.halcyon.router.subscription.DriverSettings;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.subscription.ConnectionString;
+import io.halcyon.sql.subscription.ConnectionString.Host;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.postgresql.jdbcurlresolver.PgPassParser;
 
-/// Where a database is and how to log in, from a URI in libpq's form.
+/// Where a database is and how to log in, from a connection string of libpq.
 ///
-/// @param database empty if the URI names none
+/// @param database empty if none is named
 /// @param password empty for none
-/// @param tls libpq's `sslmode`, `sslrootcert`, `sslcert` and `sslkey`, where given
+/// @param tls libpq's parameters for TLS and for the choice of a server, where given
 public record Address(
     Side side,
     List<Host> hosts,
@@ -27,69 +29,98 @@ public record Address(
     String user,
     String password,
     Map<String, String> tls) {
-  private static final Pattern URI =
-      Pattern.compile("postgres(?:ql)?://(?:([^/?]*)@)?([^/?@]+)(?:/([^?]*))?(?:\\?(.*))?");
-  private static final Pattern HOST =
-      Pattern.compile("(?:\\[([\\w:.]+)]|([\\w.-]+))(?::(\\d{1,5}))?");
-  private static final List<String> TLS = List.of("sslmode", "sslrootcert", "sslcert", "sslkey");
+  private static final String FORM = "write it as postgresql://USER@HOST:PORT/DATABASE";
+  private static final List<String> OWN_FIELDS =
+      List.of("host", "hostaddr", "port", "dbname", "user", "password");
 
-  /// A server's name or IP address, and its port.
-  public record Host(String name, int port) {
-    @Override
-    public String toString() {
-      return (name.contains(":") ? "[" + name + "]" : name) + ":" + port;
-    }
+  /// Parses a connection string that is complete without libpq's variables and default files.
+  ///
+  /// @throws IllegalArgumentException with a message that does not quote the text, which may hold a
+  ///   password by mistake
+  public static Address parse(Side side, String text) {
+    return of(side, split(side, text));
   }
 
-  /// Parses `postgresql://USER@HOST:PORT,HOST:PORT/DATABASE?sslmode=…`.
+  /// Parses a connection string as a libpq program with these variables does.
   ///
-  /// @throws IllegalArgumentException with a message that does not quote the URI, which may hold a
-  ///   password by mistake
-  public static Address parse(Side side, String uri) {
-    Matcher parts = URI.matcher(uri);
-    if (!parts.matches()) {
-      throw new IllegalArgumentException("write it as postgresql://USER@HOST:PORT/DATABASE");
+  /// @throws IllegalArgumentException as {@link #parse(Side, String)} does
+  public static Address parse(Side side, String text, Map<String, String> environment) {
+    Map<String, String> given = split(side, text);
+    if (side == Side.TARGET) {
+      // Its default is the source's name, and not PGDATABASE.
+      given.putIfAbsent("dbname", "");
     }
-    Map<String, String> parameters = new TreeMap<>();
-    for (String pair : parts.group(4) == null ? new String[0] : parts.group(4).split("&")) {
-      int equals = pair.indexOf('=');
-      parameters.put(pair.substring(0, Math.max(0, equals)), decode(pair.substring(equals + 1)));
+    return of(side, new LibpqEnvironment(environment).complete(given));
+  }
+
+  /// Returns this database at the address that the other side uses for it. The text inherits the
+  /// login, and the TLS parameters too unless it has its own `sslmode`.
+  ///
+  /// @throws IllegalArgumentException as {@link #parse(Side, String)} does
+  public Address seenAs(String text) {
+    Map<String, String> values = split(side, text);
+    if (!values.containsKey("sslmode")) {
+      tls.forEach(values::putIfAbsent);
     }
-    String login = parts.group(1) == null ? "" : parts.group(1);
-    if (login.contains(":") || parameters.containsKey("password")) {
+    Address remote = of(side, values).withDefaults(user, database);
+    return remote.user.equals(user) ? remote.withPassword(password) : remote.withStoredPassword();
+  }
+
+  private static Map<String, String> split(Side side, String text) {
+    Map<String, String> values;
+    try {
+      values = new LinkedHashMap<>(ConnectionString.split(text));
+    } catch (SqlError e) {
+      throw new IllegalArgumentException(e.getMessage() + "; " + FORM, e);
+    }
+    if (text.isBlank()) {
+      throw new IllegalArgumentException(FORM);
+    }
+    if (values.containsKey("password")) {
       throw new IllegalArgumentException(
           "other users can read command lines; put the password into --%s-password-file or ~/.pgpass"
               .formatted(side.key()));
     }
-    String user = parameters.getOrDefault("user", decode(login));
-    parameters.remove("user");
-    for (String name : parameters.keySet()) {
-      if (!TLS.contains(name)) {
+    for (String key : values.keySet()) {
+      if (!LibpqEnvironment.keys().contains(key)) {
         throw new IllegalArgumentException(
-            "unknown parameter \"%s\"; use %s".formatted(name, String.join(", ", TLS)));
+            "unsupported parameter \"%s\"; use %s"
+                .formatted(key, String.join(", ", LibpqEnvironment.keys())));
       }
     }
-    String database = parts.group(3) == null ? "" : decode(parts.group(3));
-    return new Address(side, hosts(side, parts.group(2)), database, user, "", parameters);
+    return values;
   }
 
-  private static List<Host> hosts(Side side, String list) {
-    List<Host> hosts = new ArrayList<>();
-    for (String each : list.split(",", -1)) {
-      Matcher host = HOST.matcher(each);
-      int usual = side == Side.SOURCE ? 5432 : 7432;
-      int port =
-          !host.matches() ? 0 : host.group(3) == null ? usual : Integer.parseInt(host.group(3));
-      if (port < 1 || port > 65_535) {
-        throw new IllegalArgumentException("write each server as HOST:PORT");
-      }
-      hosts.add(new Host(host.group(1) == null ? host.group(2) : host.group(1), port));
+  private static Address of(Side side, Map<String, String> values) {
+    String usualPort = side == Side.SOURCE ? "5432" : "7432";
+    values.put(
+        "port",
+        Stream.of(values.getOrDefault("port", "").split(",", -1))
+            .map(port -> port.isBlank() ? usualPort : port)
+            .collect(joining(",")));
+    ConnectionString parsed;
+    try {
+      parsed = ConnectionString.of(values);
+    } catch (SqlError e) {
+      throw new IllegalArgumentException(e.getMessage() + "; " + FORM, e);
     }
-    return List.copyOf(hosts);
-  }
-
-  private static String decode(String text) {
-    return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
+    if (parsed.hosts().isEmpty()) {
+      throw new IllegalArgumentException("it names no host; " + FORM);
+    }
+    Map<String, String> others = new TreeMap<>(values);
+    others.keySet().removeAll(OWN_FIELDS);
+    others.values().removeIf(String::isEmpty);
+    // Another libpq would skip an implied check if it lacked the file, or did not know `system`.
+    if (parsed.sslMode().startsWith("verify")) {
+      others.put("sslmode", parsed.sslMode());
+    }
+    return new Address(
+        side,
+        parsed.hosts(),
+        parsed.get("dbname", ""),
+        parsed.get("user", ""),
+        parsed.get("password", ""),
+        others);
   }
 
   /// Fills in the user and the database where the URI has none.
@@ -111,16 +142,25 @@ public record Address(
     return new Address(side, hosts, database, user, secret, tls);
   }
 
-  /// Takes the password from `~/.pgpass` or `PGPASSFILE`, if that has one.
+  /// Without a password, takes the first that `~/.pgpass` or `PGPASSFILE` has for a host.
   public Address withStoredPassword() {
-    Host first = hosts.getFirst();
-    String stored =
-        PgPassParser.getPassword(first.name(), String.valueOf(first.port()), database, user);
-    return stored == null ? this : withPassword(stored);
+    if (!password.isEmpty()) {
+      return this;
+    }
+    return hosts.stream()
+        .map(host -> PgPassParser.getPassword(host.name(), "" + host.port(), database, user))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .map(this::withPassword)
+        .orElse(this);
   }
 
   /// Returns libpq's connection string, with the password.
   public String connectionString() {
+    return ConnectionString.join(values());
+  }
+
+  private Map<String, String> values() {
     Map<String, String> values = new LinkedHashMap<>();
     values.put("host", hosts.stream().map(Host::name).collect(joining(",")));
     values.put("port", hosts.stream().map(host -> "" + host.port()).collect(joining(",")));
@@ -130,31 +170,26 @@ public record Address(
       values.put("password", password);
     }
     values.putAll(new TreeMap<>(tls));
-    return values.entrySet().stream()
-        .map(e -> e.getKey() + "='" + e.getValue().replace("\\", "\\\\").replace("'", "\\'") + "'")
-        .collect(joining(" "));
-  }
-
-  String jdbcUrl() {
-    return "jdbc:postgresql://" + servers() + "/" + URLEncoder.encode(database, UTF_8);
+    return values;
   }
 
   Properties jdbcProperties() {
-    Properties properties = new Properties();
-    properties.putAll(tls);
-    properties.setProperty("user", user);
-    if (!password.isEmpty()) {
-      properties.setProperty("password", password);
-    }
+    Map<String, String> values = values();
+    values.putIfAbsent("connect_timeout", "30");
+    Properties properties = DriverSettings.properties(ConnectionString.of(values));
+    // The driver then says that a password is missing, and not that it is empty.
+    properties.remove("password", "");
     return properties;
   }
 
-  private String servers() {
-    return hosts.stream().map(Host::toString).collect(joining(","));
+  /// @param properties those of {@link #jdbcProperties}, with those of the session
+  Connection connect(Properties properties) throws SQLException {
+    return DriverSettings.connect(ConnectionString.of(values()), properties);
   }
 
   @Override
   public String toString() {
-    return side.product() + " at " + servers() + "/" + database;
+    String servers = hosts.stream().map(Host::toString).collect(joining(","));
+    return side.product() + " at " + servers + "/" + database;
   }
 }

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
-import org.postgresql.Driver;
 import org.postgresql.PGConnection;
 
 /// A session on one side. Every method throws {@link MigrationException} if the server fails. Not
@@ -63,11 +62,9 @@ public final class Database implements AutoCloseable {
     properties.setProperty("assumeMinServerVersion", "10");
     properties.setProperty("preferQueryMode", "simple");
     properties.setProperty("tcpKeepAlive", "true");
-    properties.setProperty("loginTimeout", "30");
     Database database;
     try {
-      Connection connection = new Driver().connect(address.jdbcUrl(), properties);
-      database = new Database(address, Objects.requireNonNull(connection));
+      database = new Database(address, address.connect(properties));
     } catch (SQLException e) {
       MigrationException failure = new MigrationException("cannot connect to " + address, e);
       throw address.password().isEmpty() && failure.reason().contains("no password")
