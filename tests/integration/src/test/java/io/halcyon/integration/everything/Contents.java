@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// What a {@link SampleDatabase} or a copy of it contains, as lines of text.
@@ -83,6 +84,13 @@ public record Contents(Map<String, List<String>> sections) {
     Map<String, List<String>> some = new TreeMap<>();
     sections.forEach((name, lines) -> some.put(name, Lists.filter(lines, kept)));
     return new Contents(some);
+  }
+
+  /// Returns the lines as a function rewrites them.
+  public Contents map(UnaryOperator<String> rewrite) {
+    Map<String, List<String>> rewritten = new TreeMap<>();
+    sections.forEach((name, lines) -> rewritten.put(name, Lists.map(lines, rewrite)));
+    return new Contents(rewritten);
   }
 
   /// Asserts that each of its sections is as in another. A failure shows only the differences.

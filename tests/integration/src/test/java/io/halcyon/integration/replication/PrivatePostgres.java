@@ -38,20 +38,30 @@ public final class PrivatePostgres implements AutoCloseable {
     }
   }
 
-  private final Version version;
+  private final String programs;
   private final Path directory;
   private final int port = FreePorts.take();
   private boolean running;
 
-  private PrivatePostgres(Version version, Path directory) {
-    this.version = version;
+  private PrivatePostgres(String programs, Path directory) {
+    this.programs = programs;
     this.directory = directory;
   }
 
   public static PrivatePostgres start(Version version) {
+    return start(version.programs);
+  }
+
+  /// Starts the oldest version that can be migrated. It is no {@link Version}, because only
+  /// `.ci/run --release` installs it.
+  public static PrivatePostgres startOldest() {
+    return start(System.getenv().getOrDefault("PGBIN_OLDEST", "/opt/halcyon-ci/postgresql-13/bin"));
+  }
+
+  private static PrivatePostgres start(String programs) {
     try {
       PrivatePostgres server =
-          new PrivatePostgres(version, Files.createTempDirectory("halcyon-postgres"));
+          new PrivatePostgres(programs, Files.createTempDirectory("halcyon-postgres"));
       server.initialize();
       server.restart();
       return server;
@@ -136,7 +146,7 @@ public final class PrivatePostgres implements AutoCloseable {
 
   /// Returns a program of this version, such as `pgbench`.
   public Path program(String name) {
-    return Path.of(version.programs, name);
+    return Path.of(programs, name);
   }
 
   /// Shuts the server down cleanly.
