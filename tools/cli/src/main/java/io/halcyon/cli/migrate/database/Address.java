@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.postgresql.jdbcurlresolver.PgPassParser;
 
@@ -29,6 +31,7 @@ public record Address(
     String user,
     String password,
     Map<String, String> tls) {
+  private static final Pattern USER = Pattern.compile("^(postgres(?:ql)?://)([^/?]*)@");
   private static final String FORM = "write it as postgresql://USER@HOST:PORT/DATABASE";
   private static final List<String> OWN_FIELDS =
       List.of("host", "hostaddr", "port", "dbname", "user", "password");
@@ -69,7 +72,7 @@ public record Address(
   private static Map<String, String> split(Side side, String text) {
     Map<String, String> values;
     try {
-      values = new LinkedHashMap<>(ConnectionString.split(text));
+      values = new LinkedHashMap<>(ConnectionString.split(withEncodedUser(text)));
     } catch (SqlError e) {
       throw new IllegalArgumentException(e.getMessage() + "; " + FORM, e);
     }
@@ -89,6 +92,13 @@ public record Address(
       }
     }
     return values;
+  }
+
+  /// Unlike libpq, released versions accept `@` in a URI's user name, which some services use.
+  private static String withEncodedUser(String text) {
+    return USER.matcher(text)
+        .replaceFirst(found ->
+            Matcher.quoteReplacement(found.group(1) + found.group(2).replace("@", "%40") + "@"));
   }
 
   private static Address of(Side side, Map<String, String> values) {

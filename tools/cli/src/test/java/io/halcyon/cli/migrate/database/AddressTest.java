@@ -28,6 +28,12 @@ class AddressTest {
   }
 
   @Test
+  void aUserNameMayContainAnAtSign() {
+    assertThat(Address.parse(Side.SOURCE, "postgresql://ann@server@h/d").user())
+        .isEqualTo("ann@server");
+  }
+
+  @Test
   void aPasswordInTheUriIsRefusedAndNotRepeated() {
     for (String uri :
         List.of(
