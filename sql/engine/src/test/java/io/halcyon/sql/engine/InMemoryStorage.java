@@ -106,6 +106,10 @@ public final class InMemoryStorage implements Storage {
   /// Whether interrupted jobs resume from their checkpoints. Their loads are never undone.
   public boolean resumesJobs;
 
+  /// Whether loaded keys are also visible at the previous timestamp. Set it where a whole statement
+  /// runs at one timestamp, because a load precedes the commit that references it.
+  public boolean loadsBeforeNow;
+
   /// The timestamp of all reads.
   public long now = 1;
 
@@ -245,8 +249,9 @@ public final class InMemoryStorage implements Storage {
       @Override
       public void put(byte[] key, byte[] value) {
         loading.accept(key);
-        // A load lies below the commit that makes it visible.
-        history.computeIfPresent(now - 1, (_, past) -> past.plus(key, value));
+        if (loadsBeforeNow) {
+          history.computeIfPresent(now - 1, (_, past) -> past.plus(key, value));
+        }
         store(key, value);
       }
 

@@ -88,6 +88,7 @@ final class DecodedDatabase {
 
   void atOneTimestamp(Runnable work) {
     NavigableMap<byte[], byte[]> before = storage.committed();
+    storage.loadsBeforeNow = true;
     storage.passTime(1);
     work.run();
     if (decoder != null) {
