@@ -95,8 +95,7 @@ class StreamsAfterRestoreIT {
       assertOutOfRange(() -> watch.poll(PATIENCE), "watch from now");
       assertOutOfRange(() -> range.poll(PATIENCE), "watch from now");
     }
-    assertOutOfRange(
-        () -> position(client, FeedSpec.keys("k/").after(after)), "was restored");
+    assertOutOfRange(() -> position(client, FeedSpec.keys("k/").after(after)), "was restored");
   }
 
   private static void assertOutOfRange(ThrowingCallable call, String message) {
