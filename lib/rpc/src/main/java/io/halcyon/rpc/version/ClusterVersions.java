@@ -103,8 +103,12 @@ public record ClusterVersions(int oldest, int newest) {
   /// decode.
   public static final int CHANGE_RECORDS = 19;
 
+  /// Storage ids may name a colocation group, whose token an earlier process would not give to
+  /// their keys, and consecutive keys may share a token.
+  public static final int COLOCATION = 20;
+
   /// The cluster versions that this build supports.
-  public static final ClusterVersions BUILD = new ClusterVersions(1, CHANGE_RECORDS);
+  public static final ClusterVersions BUILD = new ClusterVersions(1, COLOCATION);
 
   public ClusterVersions {
     if (oldest < 1 || newest < oldest) {

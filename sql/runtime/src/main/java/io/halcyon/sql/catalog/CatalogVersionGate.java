@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 /// them. Stateless.
 public final class CatalogVersionGate {
   /// The newest cluster version that added anything to descriptors.
-  static final int NEWEST = 18;
+  static final int NEWEST = 20;
+
+  /// The first cluster version with colocated tables and key blocks.
+  public static final int COLOCATION = 20;
 
   /// The first cluster version whose transactions record their changes of published tables.
   public static final int CHANGE_RECORDS = 19;
