@@ -3,6 +3,7 @@ package io.halcyon.router.shardmap;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.ring.TokenSet;
@@ -188,6 +189,10 @@ public final class ShardMap {
   ///
   /// @param end exclusive; null for no end
   public List<Integer> shardsOf(byte[] start, byte @Nullable [] end) {
+    int colocation = StoredKey.colocationGroupOfRange(start, end);
+    if (colocation != ColocationGroups.NONE && ring != null) {
+      return List.of(ring.ownerIdOf(ColocationGroups.token(colocation)));
+    }
     if (groupShards.size() <= 1 && StoredKey.group(start) == PlacementGroups.UNPINNED) {
       return ringShards;
     }

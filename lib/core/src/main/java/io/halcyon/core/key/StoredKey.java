@@ -1,5 +1,6 @@
 package io.halcyon.core.key;
 
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Tokens;
 import java.nio.ByteBuffer;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// so they do not affect the order.
 ///
 /// A *pinned* table's storage id is `011 | placement group (6 bits) | serial (23 bits)`, and its
-/// keys have tokens of that group.
+/// keys have tokens of that group. A *colocated* table's storage id is `0101 | colocation group (8
+/// bits) | serial (20 bits)`, and all its keys have that group's token, whatever their part.
 public final class StoredKey {
   public static final byte SYSTEM = 0;
   public static final byte KV = 1;
@@ -38,6 +40,10 @@ public final class StoredKey {
   /// How many storage ids a placement group has.
   public static final int GROUP_STORAGE_IDS = 1 << 23;
 
+  /// How many storage ids a colocation group has.
+  public static final int COLOCATION_GROUP_STORAGE_IDS = 1 << 20;
+
+  private static final int COLOCATED_STORAGE_IDS = 0x5000_0000;
   private static final int PINNED_STORAGE_IDS = 0x6000_0000;
 
   /// The index of keys that consist of a hash; see {@link #withoutValues}.
@@ -82,7 +88,50 @@ public final class StoredKey {
   }
 
   private static byte[] groupStart(int group) {
-    return ByteBuffer.allocate(1 + Integer.BYTES).put(SQL).putInt(firstStorageId(group)).array();
+    return storagePrefix(firstStorageId(group));
+  }
+
+  private static byte[] storagePrefix(int storageId) {
+    return ByteBuffer.allocate(1 + Integer.BYTES).put(SQL).putInt(storageId).array();
+  }
+
+  /// Returns the colocation group of a storage id, or {@link ColocationGroups#NONE}.
+  public static int colocationGroupOf(int storageId) {
+    return storageId >= COLOCATED_STORAGE_IDS && storageId < PINNED_STORAGE_IDS
+        ? (storageId - COLOCATED_STORAGE_IDS) / COLOCATION_GROUP_STORAGE_IDS
+        : ColocationGroups.NONE;
+  }
+
+  /// Returns the lowest storage id of a colocation group.
+  public static int firstColocatedStorageId(int colocationGroup) {
+    return COLOCATED_STORAGE_IDS + colocationGroup * COLOCATION_GROUP_STORAGE_IDS;
+  }
+
+  /// Returns the colocation group of a stored key, or of a prefix that includes the storage id;
+  /// {@link ColocationGroups#NONE} if it has none.
+  public static int colocationGroup(byte[] stored) {
+    return colocationGroup(stored, 0, stored.length);
+  }
+
+  /// As {@link #colocationGroup(byte[])}, for a slice.
+  public static int colocationGroup(byte[] buffer, int offset, int length) {
+    return length > Integer.BYTES && buffer[offset] == SQL
+        ? colocationGroupOf((int) KeyEncoder.INT.get(buffer, offset + 1))
+        : ColocationGroups.NONE;
+  }
+
+  /// Returns the colocation group that has all keys of a range, or {@link ColocationGroups#NONE}.
+  ///
+  /// @param end exclusive; null for no end
+  public static int colocationGroupOfRange(byte[] start, byte @Nullable [] end) {
+    int group = colocationGroup(start);
+    if (group == ColocationGroups.NONE || end == null) {
+      return ColocationGroups.NONE;
+    }
+    boolean one =
+        colocationGroup(end) == group
+            || Arrays.compareUnsigned(end, storagePrefix(firstColocatedStorageId(group + 1))) <= 0;
+    return one ? group : ColocationGroups.NONE;
   }
 
   /// Returns a key with the same token that contains no column value of a pinned key, and may
@@ -106,7 +155,10 @@ public final class StoredKey {
   /// Returns the token of the SQL keys that have a distribution part and the storage id of
   /// `prefix`.
   public static long partToken(byte[] prefix, byte[] part) {
-    return PlacementGroups.token(group(prefix), Tokens.of(part, 0, part.length));
+    int colocation = colocationGroup(prefix);
+    return colocation != ColocationGroups.NONE
+        ? ColocationGroups.token(colocation)
+        : PlacementGroups.token(group(prefix), Tokens.of(part, 0, part.length));
   }
 
   /// Returns the stored form of a user's KV key.
@@ -146,7 +198,10 @@ public final class StoredKey {
     }
     int group = group(buffer, offset, length);
     if (group == PlacementGroups.UNPINNED) {
-      return partHash(buffer, offset, length);
+      int colocation = colocationGroup(buffer, offset, length);
+      return colocation != ColocationGroups.NONE
+          ? ColocationGroups.token(colocation)
+          : partHash(buffer, offset, length);
     }
     boolean hashed =
         length == HASH_KEY_BYTES

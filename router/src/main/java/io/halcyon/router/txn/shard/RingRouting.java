@@ -1,6 +1,8 @@
 package io.halcyon.router.txn.shard;
 
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.version.ClusterVersions;
@@ -84,7 +86,11 @@ public final class RingRouting implements Routing {
   public LoadClass loadClass(Request request) {
     if (request instanceof Request.Read read && !read.spans().isEmpty()) {
       Span first = read.spans().getFirst();
-      return first.isPoint() || enclosing(first) != null ? LoadClass.KEYED : LoadClass.FAN_OUT;
+      boolean oneToken =
+          first.isPoint()
+              || StoredKey.colocationGroup(first.start().bytes()) != ColocationGroups.NONE
+              || enclosing(first) != null;
+      return oneToken ? LoadClass.KEYED : LoadClass.FAN_OUT;
     }
     return LoadClass.KEYED;
   }

@@ -3,6 +3,7 @@ package io.halcyon.sql.catalog;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.type.SqlType;
@@ -412,6 +413,16 @@ public record TableDescriptor(
   /// Returns the placement group of its rows and indexes; 0 unless it is pinned.
   public int group() {
     return StoredKey.groupOf(storage);
+  }
+
+  /// Returns the colocation group of its rows and indexes, or {@link ColocationGroups#NONE}.
+  public int colocationGroup() {
+    return StoredKey.colocationGroupOf(storage);
+  }
+
+  /// Returns whether one shard has all its rows and index entries.
+  public boolean colocated() {
+    return colocationGroup() != ColocationGroups.NONE;
   }
 
   public boolean partitioned() {
