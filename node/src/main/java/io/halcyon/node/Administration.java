@@ -12,6 +12,7 @@ import io.halcyon.node.rebalance.RuleRecords;
 import io.halcyon.node.repair.ReplicaHealth;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.ownership.Purge;
+import io.halcyon.node.replica.ownership.StoreSize;
 import io.halcyon.node.replica.state.IntentStats;
 import io.halcyon.node.rpc.AdminService;
 import io.halcyon.node.sharding.ShardingRecords;
@@ -116,9 +117,9 @@ final class Administration implements AdminService.Host {
     if (problem != null) {
       return stopped().setProblem(problem.message());
     }
-    long storeBytes;
+    StoreSize size;
     try {
-      storeBytes = replica.store().stats().sstBytes();
+      size = replica.tokenOwnership().size(replica.isLeading());
     } catch (HalcyonException e) {
       // The store has just failed or is being replaced. That must not hide the other replicas.
       return stopped().setProblem(e.failure().message());
@@ -130,9 +131,6 @@ final class Administration implements AdminService.Host {
     node.checkpoints().progress(replica.shard()).ifPresent(answer::setCopy);
     IntentStats intents = replica.intentStats();
     Purge purge = replica.tokenOwnership().purge();
-    if (purge.hasForeignRecords()) {
-      answer.setOwnedBytes(Math.round(storeBytes * purge.ownedFraction()));
-    }
     return answer
         .setIntents(intents.count())
         .setOldestIntentMillis(intents.oldest().toMillis())
@@ -144,7 +142,9 @@ final class Administration implements AdminService.Host {
         .setCommitIndex(status.commitIndex())
         .setLeaderNode(leader == null ? 0 : leader.value())
         .setLogBytes(status.logBytes())
-        .setStoreBytes(storeBytes)
+        .setStoreBytes(size.bytes())
+        .setOwnedBytes(size.ownedBytes())
+        .putAllColocatedBytes(size.colocatedBytes())
         .setDivergence(replica.hashes().divergence());
   }
 

@@ -672,6 +672,11 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     return guarded(() -> RangeSizes.bytesOf(database, start, end, recordsMax));
   }
 
+  /// Returns the part of {@link #bytesOf} that is in files. It reads only their indexes.
+  public long bytesInFiles(byte[] start, byte[] end) {
+    return guarded(() -> RangeSizes.bytesInFiles(database, start, end));
+  }
+
   /// Stops the store because a file of one of its checkpoints, which are hard links, is unreadable.
   public void fail(ReadErrors.UnreadableFileException unreadable) {
     gate.fail(unreadable.failure(shard));

@@ -120,8 +120,8 @@ public final class Purge {
     return planned.minus(tokens).isEmpty();
   }
 
-  /// Estimates the fraction of the store that the shard owns, if tokens have equal shares of data.
-  /// Purged files, and those written since the tokens were discarded, count in full.
+  /// Estimates the fraction of the store's spread data that the shard owns, if tokens have equal
+  /// shares of it. Purged files, and those written since the tokens were discarded, count in full.
   public double ownedFraction() {
     if (!hasForeignRecords()) {
       return 1;

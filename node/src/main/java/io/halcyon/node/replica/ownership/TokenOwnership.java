@@ -79,6 +79,12 @@ public final class TokenOwnership {
     return purge;
   }
 
+  /// Measures the store, and at a leader also its colocation groups.
+  public StoreSize size(boolean leading) {
+    return StoreSize.of(
+        data.store(), data.ownership()::ownsColocationGroup, purge.ownedFraction(), leading);
+  }
+
   private OwnershipFence fence() {
     OwnershipFence now = admitted;
     return new OwnershipFence(data.ownedEpoch(), now.latest(), now.open());

@@ -275,8 +275,8 @@ public final class Fragments {
       BatchScanResult scanned = rows.finish(walk.over.apply(requested.ranges(), rows));
       PageCounts counts = run.counts();
       if (!request.getBulk()) {
-        data.load().recordRows(counts.read());
-        counts.colocated().forEach(data.load()::recordRows);
+        data.load().recordRows(from, counts.read());
+        counts.colocated().forEach(read -> data.load().recordRows(from, read));
       }
       ShardFragmentResponse.Builder response =
           ShardFragmentResponse.newBuilder()

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.replica.command.Command;
@@ -252,7 +253,8 @@ final class Queries {
     if (role.servingTerm() == 0) {
       throw new HalcyonException(role.notLeader());
     }
-    long bytes = 0;
+    long spread = 0;
+    long colocated = 0;
     for (ByteString prefix : request.getPrefixesList()) {
       byte[] start = prefix.toByteArray();
       byte[] end = StoredKey.prefixEnd(start);
@@ -261,9 +263,15 @@ final class Queries {
             new Failure.Invalid(
                 "a size is of at most " + PREFIXES_MAX + " prefixes of stored keys"));
       }
-      bytes += data.store().bytesOf(start, end, SIZE_RECORDS_MAX / request.getPrefixesCount());
+      int recordsMax = SIZE_RECORDS_MAX / request.getPrefixesCount();
+      int group = StoredKey.colocationGroup(start);
+      if (group == ColocationGroups.NONE) {
+        spread += data.store().bytesOf(start, end, recordsMax);
+      } else if (data.ownership().ownsColocationGroup(group)) {
+        colocated += data.store().bytesOf(start, end, recordsMax);
+      }
     }
-    long owned = Math.round(bytes * purge.ownedFraction());
+    long owned = colocated + Math.round(spread * purge.ownedFraction());
     return CallResult.newBuilder().setShardSize(owned).build().toByteArray();
   }
 
@@ -335,7 +343,7 @@ final class Queries {
 
     @Override
     public void record(LoadSampler load) {
-      load.recordRange(true);
+      load.recordRange(start, true);
     }
 
     @Override
@@ -398,7 +406,7 @@ final class Queries {
     }
 
     private byte[] scanned(ShardScanResponse.Builder response, byte @Nullable [] resume) {
-      data.load().recordRows(response.getItemsCount());
+      data.load().recordRows(start, response.getItemsCount());
       if (resume != null) {
         response.setMore(true).setResume(ByteString.copyFrom(resume));
       }

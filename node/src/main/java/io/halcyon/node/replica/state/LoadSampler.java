@@ -3,8 +3,10 @@ package io.halcyon.node.replica.state;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.proto.v1.ColocationGroupLoad;
 import io.halcyon.proto.v1.KeyLoad;
 import io.halcyon.proto.v1.ReplicaLoad;
 import io.halcyon.proto.v1.VnodeLoad;
@@ -14,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
@@ -48,15 +51,18 @@ public final class LoadSampler {
 
   private sealed interface Sample {
     long atNanos();
+
+    int colocationGroup();
   }
 
   /// Stands for {@link #ONE_IN} requests for a key.
-  private record KeySample(long atNanos, long token, ByteString key) implements Sample {}
+  private record KeySample(long atNanos, int colocationGroup, long token, ByteString key)
+      implements Sample {}
 
   /// Stands for {@link #ONE_IN} range reads.
-  private record RangeSample(long atNanos, boolean fanOut) implements Sample {}
+  private record RangeSample(long atNanos, int colocationGroup, boolean fanOut) implements Sample {}
 
-  private record RowsSample(long atNanos, long rows) implements Sample {}
+  private record RowsSample(long atNanos, int colocationGroup, long rows) implements Sample {}
 
   private final PhysicalClock clock;
   private final AtomicReferenceArray<@Nullable Sample> samples =
@@ -72,7 +78,12 @@ public final class LoadSampler {
     if (Randomness.onceIn(ONE_IN) && buffer[offset] != StoredKey.SYSTEM) {
       ByteString key =
           length <= KEY_BYTES_MAX ? ByteString.copyFrom(buffer, offset, length) : ByteString.EMPTY;
-      add(new KeySample(clock.monotonicNanos(), StoredKey.token(buffer, offset, length), key));
+      add(
+          new KeySample(
+              clock.monotonicNanos(),
+              StoredKey.colocationGroup(buffer, offset, length),
+              StoredKey.token(buffer, offset, length),
+              key));
     }
   }
 
@@ -91,20 +102,25 @@ public final class LoadSampler {
 
   /// Records a read of a range.
   ///
-  /// @param fanOut whether every shard is asked for it
-  public void recordRange(boolean fanOut) {
+  /// @param start the range's first key
+  /// @param fanOut whether it fixes no shard key, so that every shard is asked unless it is
+  ///   colocated
+  public void recordRange(byte[] start, boolean fanOut) {
     if (Randomness.onceIn(ONE_IN)) {
-      add(new RangeSample(clock.monotonicNanos(), fanOut));
+      int group = StoredKey.colocationGroup(start);
+      add(new RangeSample(clock.monotonicNanos(), group, fanOut && group == ColocationGroups.NONE));
     }
   }
 
   /// Records the rows that a range read or a pushed-down scan has read. Large pages are too rare to
   /// be sampled.
-  public void recordRows(long rows) {
+  ///
+  /// @param start the first key of the range
+  public void recordRows(byte[] start, long rows) {
     if (rows >= ONE_IN * ROWS_PER_REQUEST) {
-      add(new RowsSample(clock.monotonicNanos(), rows));
+      add(new RowsSample(clock.monotonicNanos(), StoredKey.colocationGroup(start), rows));
     } else if (rows > 0 && Randomness.onceIn(ONE_IN)) {
-      add(new RowsSample(clock.monotonicNanos(), ONE_IN * rows));
+      add(new RowsSample(clock.monotonicNanos(), StoredKey.colocationGroup(start), ONE_IN * rows));
     }
   }
 
@@ -133,16 +149,28 @@ public final class LoadSampler {
     double each = ONE_IN / seconds;
     ReplicaLoad.Builder load = ReplicaLoad.newBuilder();
     List<KeySample> keys = new ArrayList<>();
+    Map<Integer, ColocationGroupLoad.Builder> groups = new TreeMap<>();
     for (Sample sample : recent) {
+      double rate =
+          sample instanceof RowsSample page ? page.rows() / seconds / ROWS_PER_REQUEST : each;
+      if (sample.colocationGroup() != ColocationGroups.NONE) {
+        ColocationGroupLoad.Builder group =
+            groups.computeIfAbsent(
+                sample.colocationGroup(),
+                number -> ColocationGroupLoad.newBuilder().setGroup(number));
+        group
+            .setRate(group.getRate() + rate)
+            .setKeyRate(group.getKeyRate() + (sample instanceof KeySample ? rate : 0));
+      }
       switch (sample) {
         case KeySample key -> keys.add(key);
         case RangeSample range ->
             load.setRangeRate(load.getRangeRate() + each)
                 .setFanOutRate(load.getFanOutRate() + (range.fanOut() ? each : 0));
-        case RowsSample page ->
-            load.setRowRate(load.getRowRate() + page.rows() / seconds / ROWS_PER_REQUEST);
+        case RowsSample _ -> load.setRowRate(load.getRowRate() + rate);
       }
     }
+    groups.values().forEach(load::addColocationGroups);
     addKeys(keys, each, ring, load);
     return load.setRate(keys.size() * each + load.getRangeRate() + load.getRowRate()).build();
   }

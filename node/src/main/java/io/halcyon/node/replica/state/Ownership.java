@@ -6,6 +6,7 @@ import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.node.cluster.RingCodec;
@@ -68,6 +69,10 @@ public final class Ownership {
 
   public TokenSet tokens() {
     return ring == null ? TokenSet.EMPTY : ring.tokensOf(shard);
+  }
+
+  public boolean ownsColocationGroup(int group) {
+    return ring != null && ring.ownerIdOf(ColocationGroups.token(group)) == shard.value();
   }
 
   /// Returns whether the shard owns any of the given tokens.

@@ -26,7 +26,7 @@ public final class RequestLoad {
           if (span.isPoint()) {
             load.recordKey(span.start().bytes());
           } else {
-            load.recordRange(loadClass == LoadClass.FAN_OUT);
+            load.recordRange(span.start().bytes(), loadClass == LoadClass.FAN_OUT);
           }
         }
       }
@@ -50,8 +50,9 @@ public final class RequestLoad {
         && request instanceof Request.Read read
         && response instanceof Response.Rows found
         && !found.rows().isEmpty()) {
-      if (!read.spans().getFirst().isPoint()) {
-        load.recordRows(found.rows().size());
+      Span first = read.spans().getFirst();
+      if (!first.isPoint()) {
+        load.recordRows(first.start().bytes(), found.rows().size());
       }
       for (Row row : found.joined()) {
         load.recordKey(row.key().bytes());

@@ -11,6 +11,7 @@ import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.proto.v1.ReplicaLoad;
 import io.halcyon.proto.v1.VnodeLoad;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.function.Function;
@@ -54,8 +55,8 @@ class LoadSamplerTest {
   @Test
   void aRangeReadCountsAsOneRequestAndAnotherForEveryHundredRows() {
     for (int i = 0; i < 100_000; i++) {
-      loadSampler.recordRange(i % 4 == 0);
-      loadSampler.recordRows(200);
+      loadSampler.recordRange(key("a"), i % 4 == 0);
+      loadSampler.recordRows(key("a"), 200);
       clock.advance(Duration.ofNanos(100_000));
     }
     ReplicaLoad load = loadSampler.load(RING);
@@ -67,8 +68,33 @@ class LoadSamplerTest {
   }
 
   @Test
+  void keysRangesAndRowsOfAColocationGroupCountForItAndNeverAsFanOut() {
+    byte[] row =
+        ByteBuffer.allocate(16)
+            .put(StoredKey.SQL)
+            .putInt(StoredKey.firstColocatedStorageId(7))
+            .array();
+    for (int i = 0; i < 100_000; i++) {
+      ask(key("spread" + i));
+      ask(row);
+      loadSampler.recordRange(row, true);
+      loadSampler.recordRows(row, 100);
+      clock.advance(Duration.ofNanos(100_000));
+    }
+    ReplicaLoad load = loadSampler.load(RING);
+    assertThat(load.getFanOutRate()).isZero();
+    assertThat(load.getColocationGroupsList())
+        .singleElement()
+        .satisfies(group -> {
+          assertThat(group.getGroup()).isEqualTo(7);
+          assertThat(group.getRate()).isCloseTo(30_000, within(5_000.0));
+          assertThat(group.getKeyRate()).isCloseTo(10_000, within(3_000.0));
+        });
+  }
+
+  @Test
   void everyLargePageCounts() {
-    loadSampler.recordRows(90_000);
+    loadSampler.recordRows(key("a"), 90_000);
     assertThat(loadSampler.load(RING).getRate()).isEqualTo(30);
   }
 
