@@ -75,7 +75,11 @@ public final class DdlExecutor {
   private final CatalogEditor editor;
 
   public DdlExecutor(DdlTransaction transaction, SessionContext session, Storage storage) {
-    this(transaction, session, storage, () -> StorageIdAllocator.allocateForSequence(storage));
+    this(
+        transaction,
+        session,
+        storage,
+        () -> StorageIdAllocator.allocateForSequence(storage, transaction.snapshot().database()));
   }
 
   /// @param counterIds allocates the storage ids of new sequence counters

@@ -123,7 +123,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         old.impliesPublic(),
         old.comment(),
         collation(old.collation()),
-        id(old.tablespace()));
+        id(old.tablespace()),
+        old.chosenGroup());
   }
 
   private ViewDescriptor view(ViewDescriptor old) {
@@ -292,7 +293,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
             .collect(Collectors.toMap(each -> id(each.getKey()), Map.Entry::getValue)),
         old.partitionKey() == null ? null : old.partitionKey().renumbered(this::id),
         old.partition() == null ? null : old.partition().renumbered(this::id),
-        old.replication().renumbered(this::id, old.indexes()));
+        old.replication().renumbered(this::id, old.indexes()),
+        old.placement());
   }
 
   private ColumnDescriptor column(ColumnDescriptor old) {

@@ -5,6 +5,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
@@ -43,7 +44,9 @@ record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<De
       TablespaceDescriptor created =
           new TablespaceRules(storage).create(old.id(), old.name(), old.options());
       storageIds.put(old.reservation(), created.reservation());
-      storageIds.put(old.id(), StorageIdAllocator.allocateShadow(storage, created.group()));
+      storageIds.put(
+          old.id(),
+          StorageIdAllocator.allocateShadow(storage, StorageLocation.inGroup(created.group())));
     }
     Map<Integer, Integer> groups = groups(storageIds);
     needed.stream()
@@ -51,7 +54,9 @@ record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<De
         .collect(Collectors.groupingBy(number -> groups.getOrDefault(number, 0)))
         .forEach((group, own) -> {
           Iterator<Integer> shadowIds =
-              StorageIdAllocator.allocateShadows(storage, group, own.size()).iterator();
+              StorageIdAllocator.allocateShadows(
+                      storage, StorageLocation.inGroup(group), own.size())
+                  .iterator();
           own.forEach(number -> storageIds.put(number, shadowIds.next()));
         });
     return storageIds;

@@ -1,6 +1,7 @@
 package io.halcyon.sql.settings;
 
 import io.halcyon.sql.auth.privilege.ReplicationRole;
+import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.catalog.SearchConfigurationDescriptor;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.ReplicationSlots;
@@ -186,6 +187,7 @@ public final class SettingValues {
       DEFAULTS.put(defaults[i], defaults[i + 1]);
     }
     DEFAULTS.put(MAX_STALENESS, "0");
+    DEFAULTS.put(Placement.SETTING, Placement.Mode.AUTO.word());
     DEFAULTS.put("data_directory_mode", "0700");
     DEFAULTS.put("max_replication_slots", Integer.toString(ReplicationSlots.SLOTS_MAX));
     DEFAULTS.put("max_wal_senders", Integer.toString(ReplicationSlots.SLOTS_MAX));
@@ -304,6 +306,7 @@ public final class SettingValues {
       case Trigrams.THRESHOLD -> parseFraction(name, text);
       case "hnsw.iterative_scan" -> oneOf(name, text, "off", "relaxed_order", "strict_order");
       case "ivfflat.iterative_scan" -> oneOf(name, text, "off", "relaxed_order");
+      case Placement.SETTING -> oneOf(name, text, "auto", "colocated", "spread");
       case MAX_STALENESS -> staleness(text);
       case "job_rows_per_second" -> count(name, text);
       case "client_min_messages" -> messageLevel(text).setting();

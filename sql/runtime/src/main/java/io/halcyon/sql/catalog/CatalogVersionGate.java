@@ -190,6 +190,12 @@ public final class CatalogVersionGate {
   /// Returns the minimum cluster version that is stored with an object; 0 if it needs none.
   static int requiredVersion(Descriptor object) {
     return switch (object) {
+      case TableDescriptor table
+          when table.colocated() || !table.placement().equals(Placement.DEFAULT) ->
+          COLOCATION;
+      case SequenceDescriptor sequence when StorageLocation.of(sequence.position()).colocated() ->
+          COLOCATION;
+      case DatabaseDescriptor database when database.chosenGroup() != null -> COLOCATION;
       case Descriptor _ when PrivilegeUse.in(object) -> PREDEFINED_ROLES;
       case Relation relation when suppressesUpdates(relation) -> ROW_IDENTIFIERS;
       case TableDescriptor table when table.replication().unlogged() -> UNLOGGED_TABLES;

@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///   not stored
 /// @param collation the default collation; null for code point order
 /// @param tablespace the id of the default tablespace; 0 for `pg_default`
+/// @param chosenGroup the colocation group that was chosen for it; see {@link #colocationGroup}
 public record DatabaseDescriptor(
     int id,
     String name,
@@ -29,7 +31,8 @@ public record DatabaseDescriptor(
     boolean impliesPublic,
     @Nullable String comment,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Collation collation,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int tablespace)
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int tablespace,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer chosenGroup)
     implements Descriptor {
   /// PostgreSQL's OID of `postgres`.
   public static final int FIRST_ID = 5;
@@ -42,7 +45,7 @@ public record DatabaseDescriptor(
 
   /// The built-in database, which always exists.
   public static final DatabaseDescriptor FIRST =
-      new DatabaseDescriptor(FIRST_ID, "halcyon", true, OPEN, Map.of(), true, null, null, 0);
+      new DatabaseDescriptor(FIRST_ID, "halcyon", true, OPEN, Map.of(), true, null, null, 0, null);
 
   public DatabaseDescriptor {
     ofEverybody = Set.copyOf(ofEverybody);
@@ -51,7 +54,7 @@ public record DatabaseDescriptor(
 
   /// Returns a new database with default settings.
   public static DatabaseDescriptor of(int id, String name) {
-    return new DatabaseDescriptor(id, name, true, OPEN, Map.of(), false, null, null, 0);
+    return new DatabaseDescriptor(id, name, true, OPEN, Map.of(), false, null, null, 0, null);
   }
 
   /// Returns the error for an unknown database name.
@@ -70,12 +73,22 @@ public record DatabaseDescriptor(
         impliesPublic,
         comment,
         collation,
-        tablespace);
+        tablespace,
+        chosenGroup);
   }
 
   public DatabaseDescriptor allowingConnections(boolean allows) {
     return new DatabaseDescriptor(
-        id, name, allows, ofEverybody, settings, impliesPublic, comment, collation, tablespace);
+        id,
+        name,
+        allows,
+        ofEverybody,
+        settings,
+        impliesPublic,
+        comment,
+        collation,
+        tablespace,
+        chosenGroup);
   }
 
   public DatabaseDescriptor withPublicPrivileges(Set<Privilege> allowed) {
@@ -88,7 +101,8 @@ public record DatabaseDescriptor(
         impliesPublic,
         comment,
         collation,
-        tablespace);
+        tablespace,
+        chosenGroup);
   }
 
   /// Returns the settings that are specific to a role.
@@ -114,12 +128,22 @@ public record DatabaseDescriptor(
         impliesPublic,
         comment,
         collation,
-        tablespace);
+        tablespace,
+        chosenGroup);
   }
 
   public DatabaseDescriptor withoutImpliedPublic() {
     return new DatabaseDescriptor(
-        id, name, allowsConnections, ofEverybody, settings, false, comment, collation, tablespace);
+        id,
+        name,
+        allowsConnections,
+        ofEverybody,
+        settings,
+        false,
+        comment,
+        collation,
+        tablespace,
+        chosenGroup);
   }
 
   public DatabaseDescriptor commented(@Nullable String text) {
@@ -132,12 +156,22 @@ public record DatabaseDescriptor(
         impliesPublic,
         text,
         collation,
-        tablespace);
+        tablespace,
+        chosenGroup);
   }
 
   public DatabaseDescriptor collated(@Nullable Collation by) {
     return new DatabaseDescriptor(
-        id, name, allowsConnections, ofEverybody, settings, impliesPublic, comment, by, tablespace);
+        id,
+        name,
+        allowsConnections,
+        ofEverybody,
+        settings,
+        impliesPublic,
+        comment,
+        by,
+        tablespace,
+        chosenGroup);
   }
 
   public DatabaseDescriptor inTablespace(int other) {
@@ -150,6 +184,28 @@ public record DatabaseDescriptor(
         impliesPublic,
         comment,
         collation,
-        other);
+        other,
+        chosenGroup);
+  }
+
+  /// Returns the colocation group of its new tables and sequences. A database from before cluster
+  /// version 20 has the one that its id gives.
+  public int colocationGroup() {
+    return chosenGroup == null ? id % ColocationGroups.COUNT : chosenGroup;
+  }
+
+  /// @param group null for the group that its id gives
+  public DatabaseDescriptor inColocationGroup(@Nullable Integer group) {
+    return new DatabaseDescriptor(
+        id,
+        name,
+        allowsConnections,
+        ofEverybody,
+        settings,
+        impliesPublic,
+        comment,
+        collation,
+        tablespace,
+        group);
   }
 }

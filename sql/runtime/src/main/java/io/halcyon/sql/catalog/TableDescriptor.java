@@ -59,7 +59,9 @@ public record TableDescriptor(
     @JsonInclude(
             value = JsonInclude.Include.CUSTOM,
             valueFilter = TableReplication.OmitDefault.class)
-        TableReplication replication)
+        TableReplication replication,
+    @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = Placement.OmitDefault.class)
+        Placement placement)
     implements Descriptor, Relation {
   public TableDescriptor {
     // System columns stay last, so that the others usually have the same ordinals in partitions.
@@ -72,6 +74,7 @@ public record TableDescriptor(
     foreignKeys = List.copyOf(foreignKeys);
     security = Objects.requireNonNullElse(security, RowSecurity.NONE);
     replication = Objects.requireNonNullElse(replication, TableReplication.DEFAULT);
+    placement = Objects.requireNonNullElse(placement, Placement.DEFAULT);
     constraintComments =
         constraintComments == null || constraintComments.isEmpty()
             ? Map.of()
@@ -112,7 +115,8 @@ public record TableDescriptor(
         Map.of(),
         null,
         null,
-        TableReplication.DEFAULT);
+        TableReplication.DEFAULT,
+        Placement.DEFAULT);
   }
 
   private static Map<Integer, String> ofThose(
@@ -373,6 +377,12 @@ public record TableDescriptor(
     return builder.build();
   }
 
+  public TableDescriptor withPlacement(Placement other) {
+    Builder builder = new Builder(this);
+    builder.placement = other;
+    return builder.build();
+  }
+
   public TableDescriptor withChecks(List<CheckDescriptor> newChecks) {
     Builder builder = new Builder(this);
     builder.checks = newChecks;
@@ -415,12 +425,23 @@ public record TableDescriptor(
     return StoredKey.groupOf(storage);
   }
 
-  /// Returns the colocation group of its rows and indexes, or {@link ColocationGroups#NONE}.
+  /// Returns which shards have its rows.
+  public StorageLocation location() {
+    return StorageLocation.of(storage);
+  }
+
+  /// Returns which shards have the entries of one of its indexes. That is {@link #location()},
+  /// unless the index was built after the table's colocation group had run out of storage ids.
+  public StorageLocation location(IndexDescriptor index) {
+    return StorageLocation.of(index.storage() == 0 ? storage : index.storage());
+  }
+
+  /// Returns the colocation group of its rows, or {@link ColocationGroups#NONE}.
   public int colocationGroup() {
     return StoredKey.colocationGroupOf(storage);
   }
 
-  /// Returns whether one shard has all its rows and index entries.
+  /// Returns whether one shard has all its rows.
   public boolean colocated() {
     return colocationGroup() != ColocationGroups.NONE;
   }
@@ -513,6 +534,7 @@ public record TableDescriptor(
     private @Nullable PartitionKey partitionKey;
     private @Nullable Partition partition;
     private TableReplication replication;
+    private Placement placement;
 
     Builder(TableDescriptor from) {
       id = from.id;
@@ -534,6 +556,7 @@ public record TableDescriptor(
       partitionKey = from.partitionKey;
       partition = from.partition;
       replication = from.replication;
+      placement = from.placement;
     }
 
     TableDescriptor build() {
@@ -556,7 +579,8 @@ public record TableDescriptor(
           constraintComments,
           partitionKey,
           partition,
-          replication);
+          replication,
+          placement);
     }
   }
 }

@@ -149,7 +149,7 @@ public final class CatalogStore {
     return first;
   }
 
-  private static byte @Nullable [] locked(StorageTransaction transaction, byte[] key) {
+  static byte @Nullable [] locked(StorageTransaction transaction, byte[] key) {
     return transaction.lock(List.of(key), LockStrength.UPDATE, LockWait.WAIT).values().getFirst();
   }
 

@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.Optional;
@@ -16,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// @param shadowId the shadow storage id; 0 if the table is not pinned
 public record CheckpointKeys(int shadowId) {
   public static CheckpointKeys of(Storage storage, int group) {
-    return new CheckpointKeys(group == 0 ? 0 : StorageIdAllocator.allocateShadow(storage, group));
+    return new CheckpointKeys(
+        group == 0
+            ? 0
+            : StorageIdAllocator.allocateShadow(storage, StorageLocation.inGroup(group)));
   }
 
   /// Returns a checkpoint in the form that the transaction has to store; null if the shadow storage

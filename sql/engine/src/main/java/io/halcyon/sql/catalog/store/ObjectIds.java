@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog.store;
 
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.storage.Storage;
 
 /// Allocates ids for the objects that one transaction creates. The ids are taken in separate
@@ -13,6 +14,12 @@ public final class ObjectIds {
   private int end;
   private int used;
   private int expected;
+  // The preallocated storage ids for colocated tables, and the location that they were taken for.
+  private StorageLocation colocation = StorageLocation.SPREAD;
+  private int nextColocated;
+  private int endColocated;
+  private int usedColocated;
+  private boolean expectsColocated;
 
   public ObjectIds(Storage storage) {
     this.storage = storage;
@@ -27,12 +34,59 @@ public final class ObjectIds {
   public int take(int count) {
     if (end - next < count) {
       int taken = Math.max(count, Math.min(Math.max(used, expected), AHEAD_MAX));
-      next = storage.transact(transaction -> CatalogStore.allocateIds(transaction, taken));
+      int colocated = expectsColocated && nextColocated == endColocated ? colocatedAhead() : 0;
+      Firsts firsts =
+          storage.transact(transaction ->
+              new Firsts(
+                  CatalogStore.allocateIds(transaction, taken),
+                  colocated == 0
+                      ? nextColocated
+                      : StorageIdAllocator.allocate(transaction, colocation, colocated)));
+      next = firsts.object();
       end = next + taken;
+      if (colocated > 0) {
+        nextColocated = firsts.storage();
+        endColocated = nextColocated + colocated;
+      }
     }
+    expectsColocated = false;
     used += count;
     next += count;
     return next - count;
+  }
+
+  private record Firsts(int object, int storage) {}
+
+  /// Hints that a storage id for a colocated table will be needed after the next object id, so that
+  /// one transaction allocates both.
+  public void expectColocated(StorageLocation location) {
+    switchTo(location);
+    expectsColocated = true;
+  }
+
+  /// Allocates a storage id for a colocated table.
+  public int takeColocated(StorageLocation location) {
+    switchTo(location);
+    if (nextColocated == endColocated) {
+      int taken = colocatedAhead();
+      nextColocated =
+          storage.transact(
+              transaction -> StorageIdAllocator.allocate(transaction, location, taken));
+      endColocated = nextColocated + taken;
+    }
+    usedColocated++;
+    return nextColocated++;
+  }
+
+  private void switchTo(StorageLocation location) {
+    if (!location.equals(colocation)) {
+      colocation = location;
+      nextColocated = endColocated;
+    }
+  }
+
+  private int colocatedAhead() {
+    return Math.clamp(usedColocated, 1, AHEAD_MAX);
   }
 
   /// Discards the preallocated ids when the transaction switches to another catalog. A restored

@@ -5,9 +5,13 @@ import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.KeyType.Scalar;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SchemaConflicts;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -31,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// Keys, next to the catalog: `table 1 | index 8 | number (4) | index (4)`, with `kind (1) |
 /// timestamp (8)`; `table 1 | index 9`, with the next id (4); `table 1 | index 10 | number (4)` if
 /// a shadow id was abandoned. Index 0 stands for all keys of an id. A placement group has its own
-/// range of ids, with the next one under `table 1 | index 9 | group (4)`. Stateless.
+/// range of ids, with the next one under `table 1 | index 9 | group (4)`, and so has a colocation
+/// group, under `table 1 | index 9 | its lowest id (4)`. Stateless.
 public final class StorageIdAllocator {
 
   /// The first allocated storage id. Lower numbers are object ids.
@@ -74,16 +79,15 @@ public final class StorageIdAllocator {
 
   /// Allocates a shadow id in a separate transaction, so the id is never reused, even if the
   /// caller's transaction aborts.
-  ///
-  /// @param group the placement group of the keys
-  public static int allocateShadow(Storage storage, int group) {
-    return allocateShadows(storage, group, 1).getFirst();
+  public static int allocateShadow(Storage storage, StorageLocation location) {
+    return allocateShadows(storage, location, 1).getFirst();
   }
 
   /// Allocates several shadow ids in a separate transaction.
-  public static List<Integer> allocateShadows(Storage storage, int group, int count) {
+  public static List<Integer> allocateShadows(
+      Storage storage, StorageLocation location, int count) {
     return storage.transact(transaction -> {
-      int first = allocate(transaction, group, count);
+      int first = allocate(transaction, location, count);
       List<Integer> shadows = IntStream.range(first, first + count).boxed().toList();
       shadows.forEach(
           shadow -> transaction.put(key(shadow, 0), value(SHADOW, transaction.readTimestamp())));
@@ -93,28 +97,55 @@ public final class StorageIdAllocator {
 
   /// Allocates an id for a sequence's position, in a separate transaction. The position is written
   /// outside the transaction that creates the sequence, and survives its rollback.
-  public static int allocateForSequence(Storage storage) {
-    return storage.transact(transaction -> allocate(transaction, 0, 1));
+  public static int allocateForSequence(Storage storage, DatabaseDescriptor database) {
+    StorageLocation location =
+        storage.clusterVersion() < CatalogVersionGate.COLOCATION
+            ? StorageLocation.SPREAD
+            : StorageLocation.colocatedWith(database);
+    return storage.transact(transaction -> allocate(transaction, location, 1));
   }
 
   /// Allocates an id for a pinned table, in a separate transaction. An object id cannot be used,
   /// because it encodes no placement group.
   public static int allocatePinned(Storage storage, int group) {
-    return storage.transact(transaction -> allocate(transaction, group, 1));
+    return storage.transact(transaction -> allocateSpread(transaction, group, 1));
+  }
+
+  /// Allocates consecutive ids, and returns the first. A colocation group whose ids are used up
+  /// passes the request to the next one, and the last of them to the spread ids. That costs only
+  /// speed, because every key is routed by its own id.
+  static int allocate(StorageTransaction transaction, StorageLocation location, int count) {
+    for (int step = 0; location.colocated() && step < ColocationGroups.COUNT; step++) {
+      int lowest =
+          StoredKey.firstColocatedStorageId(
+              (location.colocationGroup() + step) % ColocationGroups.COUNT);
+      byte[] key = counterKey(lowest);
+      byte[] value = CatalogStore.locked(transaction, key);
+      int serial = value == null ? 1 : ByteBuffer.wrap(value).getInt();
+      if (serial + count <= StoredKey.COLOCATION_GROUP_STORAGE_IDS) {
+        transaction.put(key, ByteBuffer.allocate(Integer.BYTES).putInt(serial + count).array());
+        return lowest + serial;
+      }
+    }
+    return allocateSpread(transaction, location.group(), count);
+  }
+
+  /// @param range a placement group, or the lowest id of a colocation group
+  static byte[] counterKey(int range) {
+    KeyEncoder counter = CatalogIndex.NEXT_NUMBER.key();
+    return (range == 0 ? counter : counter.appendInt4(range, KeyOrder.ASC_NULLS_LAST))
+        .distributedBy(0, 0)
+        .toBytes();
   }
 
   /// The first id of a group is reserved for {@link CatalogIndex#keyIn}.
-  private static int allocate(StorageTransaction transaction, int group, int count) {
-    KeyEncoder counter = CatalogIndex.NEXT_NUMBER.key();
-    byte[] key =
-        (group == 0 ? counter : counter.appendInt4(group, KeyOrder.ASC_NULLS_LAST))
-            .distributedBy(0, 0)
-            .toBytes();
+  private static int allocateSpread(StorageTransaction transaction, int group, int count) {
+    byte[] key = counterKey(group);
     int first =
         group == 0
             ? CatalogStore.allocate(transaction, key, FIRST, count)
             : StoredKey.firstStorageId(group) + CatalogStore.allocate(transaction, key, 1, count);
-    if (StoredKey.groupOf(first + count) != group) {
+    if (!StorageLocation.of(first + count).equals(StorageLocation.inGroup(group))) {
       throw new SqlError(
               SqlState.PROGRAM_LIMIT_EXCEEDED, "the tablespace's storage IDs are exhausted")
           .withHint("Move the table to a new tablespace.");

@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.PlacementOptions;
 import io.halcyon.sql.catalog.SchemaConflicts;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -35,7 +36,7 @@ public record TablespaceRules(Storage storage) {
   ///
   /// @throws SqlError 22023 if the cluster cannot satisfy the rule
   public TablespaceDescriptor create(int id, String name, PlacementOptions options) {
-    int reservation = StorageIdAllocator.allocateShadow(storage, 0);
+    int reservation = StorageIdAllocator.allocateShadow(storage, StorageLocation.SPREAD);
     try {
       int group = storage.placement().define(ruleName(name, reservation), 0, options);
       storage.update(transaction -> StorageIdAllocator.reuseGroup(transaction, group));

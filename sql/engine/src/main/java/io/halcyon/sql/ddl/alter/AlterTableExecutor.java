@@ -36,6 +36,7 @@ import io.halcyon.sql.ddl.relation.PartitionRecursion;
 import io.halcyon.sql.ddl.routine.EnableTriggerExecutor;
 import io.halcyon.sql.ddl.routine.PolicyDdlExecutor;
 import io.halcyon.sql.ddl.storage.StorageHints;
+import io.halcyon.sql.ddl.storage.TableColocation;
 import io.halcyon.sql.ddl.storage.TablePlacement;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -144,6 +145,9 @@ public final class AlterTableExecutor {
           var _ = ObjectLookup.requireColumn(table, change.column());
         }
         new StorageHints(editor).validate(hint, table);
+        if (hint instanceof AlterAction.Options options) {
+          new TableColocation(editor).alter(table, options, alter.only());
+        }
       }
       case AlterAction.ColumnChange change -> change(table, change);
       case AlterAction.AlterConstraint(_, String name, var attributes) ->

@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
@@ -64,7 +65,7 @@ public final class CatalogEditor {
         transaction,
         session,
         storage,
-        () -> StorageIdAllocator.allocateForSequence(storage),
+        () -> StorageIdAllocator.allocateForSequence(storage, transaction.snapshot().database()),
         subcommand -> {
           throw new IllegalStateException("unexpected subcommand: " + subcommand);
         });
@@ -128,15 +129,20 @@ public final class CatalogEditor {
 
   /// Allocates a new storage id for a table.
   public int newStorageId(TableDescriptor table) {
-    return newStorageId(table, table.group());
+    return newStorageId(table, table.location());
   }
 
-  /// Allocates a new storage id for a table in the given placement group.
-  public int newStorageId(TableDescriptor table, int group) {
+  /// Allocates a new storage id for a table in the given location.
+  public int newStorageId(TableDescriptor table, StorageLocation location) {
     if (table.temporary()) {
       return transaction.temporary().nextNumber();
     }
-    return group == 0 ? newId() : StorageIdAllocator.allocatePinned(storage, group);
+    if (location.colocated()) {
+      return transaction.ids().takeColocated(location);
+    }
+    return location.pinned()
+        ? StorageIdAllocator.allocatePinned(storage, location.group())
+        : newId();
   }
 
   /// Returns the statement's plan for a table's rows. The first call must precede any change to the

@@ -3,6 +3,7 @@ package io.halcyon.sql.ddl.edit;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.expression.ImmutableExpressions;
 import io.halcyon.sql.ddl.expression.StoredCollations;
@@ -20,12 +21,12 @@ public final class TableRewritePlan {
   private final Map<Integer, BoundExpression> values = new HashMap<>();
   private final Set<Integer> converted = new HashSet<>();
   private boolean rewrites;
-  private int group;
+  private StorageLocation target;
 
   /// @param before the table before the statement
   TableRewritePlan(TableLayout before) {
     this.before = before;
-    this.group = before.table().group();
+    this.target = before.table().location();
   }
 
   /// Returns the table as it was before the statement.
@@ -49,17 +50,22 @@ public final class TableRewritePlan {
     rewrites = true;
   }
 
-  /// Plans to move the rows and index entries to a placement group.
-  public void moveTo(int target) {
-    rewrites |= target != group;
-    group = target;
+  /// Plans to move the rows and index entries to other shards.
+  public void moveTo(StorageLocation location) {
+    rewrites |= !location.equals(target);
+    target = location;
+  }
+
+  /// Returns where the rows will be after the actions so far.
+  public StorageLocation target() {
+    return target;
   }
 
   /// Gives the table a new storage id if it is to be rewritten. Called after all actions.
   public void assignStorageId(CatalogEditor editor) {
     if (rewrites) {
       TableDescriptor table = editor.snapshot().table(before().id());
-      editor.put(StoredCollations.refreshed(table).stored(editor.newStorageId(table, group)));
+      editor.put(StoredCollations.refreshed(table).stored(editor.newStorageId(table, target)));
     }
   }
 

@@ -31,6 +31,7 @@ import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.publication.UnloggedTables;
 import io.halcyon.sql.ddl.storage.StorageHints;
+import io.halcyon.sql.ddl.storage.TableColocation;
 import io.halcyon.sql.ddl.storage.TablePlacement;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
@@ -75,6 +76,9 @@ public final class CreateTableExecutor {
     String name = create.name().last();
     // Ids for the table, its primary index, and some sequences and constraints.
     editor.transaction().ids().expect(Math.min(IDS_EXPECTED_MAX, 2 + 2 * create.elements().size()));
+    if (!SchemaDescriptor.isTemporary(place)) {
+      new TableColocation(editor).expectNewTable();
+    }
     int id = editor.newId();
     TableStatement.PartitionOf of = create.partitionOf();
     PartitionDdlExecutor partition =
@@ -108,7 +112,7 @@ public final class CreateTableExecutor {
     TableDescriptor table =
         withStorageId(
             new TableDescriptor(id, place.id(), name, columns),
-            create.parameters().onCommit(),
+            create.parameters(),
             create.parameters().tablespace(),
             partition == null ? null : partition.parent());
     table = new UnloggedTables(editor).declared(table, create.persistence());
@@ -347,14 +351,16 @@ public final class CreateTableExecutor {
   }
 
   /// Returns a new table with the storage id for its location: session storage if it is temporary,
-  /// otherwise its placement group.
+  /// otherwise its placement group or colocation group.
   private TableDescriptor withStorageId(
       TableDescriptor made,
-      TableStatement.OnCommit onCommit,
+      TableStatement.TableParameters parameters,
       @Nullable String tablespace,
       @Nullable TableDescriptor parent) {
+    TableStatement.OnCommit onCommit = parameters.onCommit();
     if (SchemaDescriptor.isTemporary(made)) {
       TablePlacement.requireNoneOfTemporary(tablespace);
+      new TableColocation(editor).ignoreOfTemporary(parameters.options());
       editor.transaction().temporary().atCommit(made, onCommit);
       return made.stored(editor.transaction().temporary().nextNumber());
     }
@@ -363,7 +369,8 @@ public final class CreateTableExecutor {
           SqlState.INVALID_TABLE_DEFINITION, "ON COMMIT can only be used on temporary tables");
     }
     int group = new TablePlacement(editor).ofNew(tablespace, parent, made.uses());
-    return group == 0 ? made : made.stored(editor.newStorageId(made, group));
+    return new TableColocation(editor)
+        .placed(made, group, parameters.options(), !parameters.distributeBy().isEmpty(), parent);
   }
 
   /// Builds a table without constraints.
@@ -380,7 +387,7 @@ public final class CreateTableExecutor {
     TableDescriptor table =
         withStorageId(
             view == null ? plain : plain.materializing(view),
-            parameters.onCommit(),
+            parameters,
             new TablePlacement(editor).ignores(parameters.tablespace())
                 ? null
                 : parameters.tablespace(),

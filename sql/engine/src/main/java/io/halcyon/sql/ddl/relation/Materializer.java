@@ -244,6 +244,7 @@ public final class Materializer {
   /// @throws SqlError 42809 if the action would make such a change
   public static void requireAlterable(TableDescriptor table, AlterAction action) {
     if (table.materialized() == null
+        || action instanceof AlterAction.Options
         || (action instanceof AlterAction.Simple simple
             && (simple.action().equals("SET TABLESPACE")
                 || simple.action().contains("CLUSTER")

@@ -31,7 +31,10 @@ public record StorageHints(CatalogEditor editor) {
   /// Validates an action for which {@link #isHint} holds; a column that it names must exist.
   public void validate(AlterAction action, TableDescriptor table) {
     switch (action) {
-      case AlterAction.Options given when given.reset() -> reset(given.options());
+      case AlterAction.Options given when given.reset() -> {
+        StorageParameter.requireNoValues(given.options());
+        noticeNoEffect(withoutPlacement(given.options()));
+      }
       case AlterAction.Options given -> validateTableOptions(given.options(), table.partitioned());
       case AlterAction.ColumnChange change ->
           validateColumnOption(
@@ -49,8 +52,14 @@ public record StorageHints(CatalogEditor editor) {
       }
     }
     List<Option> given = Lists.filter(options, option -> !option.name().equals("oids"));
-    StorageParameter.requireOfTable(given, partitioned);
-    noticeNoEffect(given);
+    StorageParameter.require(
+        Lists.filter(given, TableColocation::isParameter), List.of(TableColocation.PARAMETER));
+    StorageParameter.requireOfTable(withoutPlacement(given), partitioned);
+    noticeNoEffect(withoutPlacement(given));
+  }
+
+  private static List<Option> withoutPlacement(List<Option> options) {
+    return Lists.filter(options, option -> !TableColocation.isParameter(option));
   }
 
   public void set(List<Option> options, List<StorageParameter> known) {

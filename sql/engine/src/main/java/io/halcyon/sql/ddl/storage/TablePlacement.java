@@ -5,11 +5,14 @@ import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.Tablespaces;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.ddl.edit.TableRewritePlan;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -144,7 +147,16 @@ public record TablePlacement(CatalogEditor editor) {
   }
 
   private void move(List<TableDescriptor> tables, int group) {
-    tables.forEach(table -> editor.rewritePlanFor(table).moveTo(group));
+    for (TableDescriptor table : tables) {
+      TableRewritePlan plan = editor.rewritePlanFor(table);
+      // A table that leaves a tablespace may be large, so it is spread.
+      if (plan.target().group() != group) {
+        plan.moveTo(StorageLocation.inGroup(group));
+      }
+      if (group != 0 && table.placement().mode() == Placement.Mode.COLOCATED) {
+        editor.put(editor.snapshot().table(table.id()).withPlacement(Placement.DEFAULT));
+      }
+    }
     if (group != 0) {
       warnOfCopies(tables, group);
     }

@@ -295,7 +295,7 @@ public final class RowLoad implements AutoCloseable {
   private void begin() {
     transaction.storage().markBulk();
     TableDescriptor before = transaction.snapshot().table(table);
-    int number = StorageIdAllocator.allocateShadow(storage, before.group());
+    int number = StorageIdAllocator.allocateShadow(storage, before.location());
     TableDescriptor after =
         index == IndexDescriptor.PRIMARY
             ? before.stored(number)

@@ -80,7 +80,7 @@ public final class Backfills {
     List<Integer> shadowIds =
         from == null
             ? StorageIdAllocator.allocateShadows(
-                storage, backfill.after().group(), backfill.shadowIdCount())
+                storage, backfill.after().location(), backfill.shadowIdCount())
             : from.drafts();
     BackfillRowProcessor processor = processor(backfill, backfill.storedUnder(shadowIds), session);
     if (training != null) {

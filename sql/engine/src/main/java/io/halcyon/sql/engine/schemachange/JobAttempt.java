@@ -196,7 +196,9 @@ public final class JobAttempt implements AutoCloseable {
       CatalogSnapshot before = transaction.snapshot();
       SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement);
       BackfillPlan backfill =
-          runner.applyToCatalog(openSession(transaction::snapshot), true, positions()).backfill();
+          runner
+              .applyToCatalog(openSession(transaction::snapshot), true, positions(transaction))
+              .backfill();
       return backfill != null && runner.isOnline(backfill)
           ? new DryRun(
               backfill,
@@ -310,7 +312,7 @@ public final class JobAttempt implements AutoCloseable {
       CatalogSnapshot before = transaction.snapshot();
       SessionContext session = openSession(transaction::snapshot);
       SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement);
-      DdlExecutor.DdlResult changed = runner.applyToCatalog(session, true, positions());
+      DdlExecutor.DdlResult changed = runner.applyToCatalog(session, true, positions(transaction));
       BackfillPlan backfill = changed.backfill();
       if (dryRun != null && backfill != null && !backfill.digest(before).equals(dryRun.digest())) {
         throw new Outdated("its names now resolve to different objects");
@@ -355,11 +357,12 @@ public final class JobAttempt implements AutoCloseable {
 
   /// Supplies the storage ids of new sequences, so that every run of the statement gets the same
   /// ones.
-  private IntSupplier positions() {
+  private IntSupplier positions(EngineTransaction transaction) {
     AtomicInteger taken = new AtomicInteger();
     return () -> {
       if (taken.get() == positions.size()) {
-        positions.add(StorageIdAllocator.allocateForSequence(storage));
+        positions.add(
+            StorageIdAllocator.allocateForSequence(storage, transaction.snapshot().database()));
       }
       return positions.get(taken.getAndIncrement());
     };

@@ -70,7 +70,8 @@ record DdlRunner(
                         context,
                         state.get().isImplicit(),
                         () ->
-                            StorageIdAllocator.allocateForSequence(transaction.engineStorage()))));
+                            StorageIdAllocator.allocateForSequence(
+                                transaction.engineStorage(), transaction.snapshot().database()))));
     CatalogSnapshot before = applied.before();
     DdlExecutor.DdlResult changed = applied.result();
     // A function that the statement has just called may have added statements to the transaction.

@@ -7,6 +7,7 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.catalog.store.StorageIdAllocator.UnreferencedStorage;
@@ -191,7 +192,7 @@ class RowLoadTest {
   void aDraftIsKeptWhileItsTransactionRenewsIt() {
     try (ShadowStorageLeases shadowStorage =
         new ShadowStorageLeases(sql.storage, sql.engine.memory())) {
-      shadowStorage.add(StorageIdAllocator.allocateShadow(sql.storage, 0));
+      shadowStorage.add(StorageIdAllocator.allocateShadow(sql.storage, StorageLocation.SPREAD));
       for (int i = 0; i < 3; i++) {
         shadowStorage.renew();
         sql.storage.now += HlcTimestamp.packMillis(StorageIdAllocator.LIFETIME_MILLIS - 1);
@@ -226,7 +227,7 @@ class RowLoadTest {
 
   @Test
   void aDraftThatWasGivenUpCannotBeCommitted() {
-    int number = StorageIdAllocator.allocateShadow(sql.storage, 0);
+    int number = StorageIdAllocator.allocateShadow(sql.storage, StorageLocation.SPREAD);
     UnreferencedStorage draft = unused().getFirst();
     sql.storage.update(transaction -> StorageIdAllocator.abandon(transaction, draft));
     assertThatThrownBy(() ->

@@ -4,6 +4,7 @@ import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.JoinKey;
@@ -18,8 +19,8 @@ import java.util.stream.IntStream;
 ///
 /// @param parts empty if the index does not begin with its shard key, or if equal shard key values
 ///   may be encoded differently
-/// @param group the placement group; different groups have no shard in common
-record Distribution(int group, List<Part> parts) {
+/// @param location equal shard keys are on one shard only if their locations are equal
+record Distribution(StorageLocation location, List<Part> parts) {
   /// @param columns the plan's columns that all have this part's value
   record Part(SqlType type, KeyOrder order, Set<Integer> columns) {
     boolean is(BoundExpression key) {
@@ -44,7 +45,7 @@ record Distribution(int group, List<Part> parts) {
             ? index.parts().subList(0, index.partCount())
             : List.of();
     return new Distribution(
-        table.group(),
+        table.location(index),
         Lists.any(
                 key,
                 part ->
@@ -75,13 +76,13 @@ record Distribution(int group, List<Part> parts) {
           .findFirst()
           .ifPresent(found::add);
     }
-    return group == right.group && found.size() == parts.size() ? found : List.of();
+    return location.equals(right.location) && found.size() == parts.size() ? found : List.of();
   }
 
   /// Adds the right columns that an inner join makes equal to the shard key.
   Distribution joined(List<JoinKey> keys, int leftWidth) {
     return new Distribution(
-        group,
+        location,
         Lists.map(
             parts,
             part ->
@@ -99,7 +100,7 @@ record Distribution(int group, List<Part> parts) {
 
   Distribution rearranged(List<Integer> places) {
     return new Distribution(
-        group,
+        location,
         Lists.map(
             parts,
             part ->
