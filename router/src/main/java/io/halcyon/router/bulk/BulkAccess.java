@@ -27,6 +27,7 @@ import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.WritePage;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -153,18 +154,18 @@ public final class BulkAccess {
 
   /// The key range and timestamp of a scan.
   ///
-  /// @param part the distribution part that all keys in the range share, so that only one shard is
-  ///   read; null to read all shards
+  /// @param tokens those that keys in the range may have, so that only their shards are read; null
+  ///   to read all shards
   /// @param readAt a timestamp at which a transaction has read the range
   /// @param followerRead whether the nearest replica is tried first
   public record Range(
-      byte[] start, byte[] end, byte @Nullable [] part, long readAt, boolean followerRead) {
+      byte[] start, byte[] end, long @Nullable [] tokens, long readAt, boolean followerRead) {
     // Not compact: javac drops the annotation of an array parameter of a compact constructor.
     public Range(
-        byte[] start, byte[] end, byte @Nullable [] part, long readAt, boolean followerRead) {
+        byte[] start, byte[] end, long @Nullable [] tokens, long readAt, boolean followerRead) {
       this.start = start;
       this.end = end;
-      this.part = part;
+      this.tokens = tokens;
       this.readAt = readAt;
       this.followerRead = followerRead;
     }
@@ -185,11 +186,11 @@ public final class BulkAccess {
       BooleanSupplier isBulk,
       Consumer<List<byte[]>> pusher) {
     ShardMap map = calls.map();
-    byte[] part = range.part();
+    long[] tokens = range.tokens();
     List<Integer> shards =
-        part == null
+        tokens == null
             ? map.shardsOf(range.start(), range.end())
-            : List.of(map.ownerOf(StoredKey.partToken(range.start(), part)));
+            : Arrays.stream(tokens).mapToObj(map::ownerOf).distinct().sorted().toList();
     return new RunningScan(
         calls,
         map,

@@ -145,9 +145,9 @@ public final class BlockingTxnClient {
     return true;
   }
 
-  /// Declares, for later commands, that all possible keys in a span have one token.
-  public void colocated(Span span, long token) {
-    driver.strand().execute(() -> driver.colocated(span, token));
+  /// Declares, for later commands, that all possible keys in a span have one of some tokens.
+  public void colocated(Span span, long... tokens) {
+    driver.strand().execute(() -> driver.colocated(span, tokens));
   }
 
   /// Runs a command that returns nothing.

@@ -290,9 +290,9 @@ public final class TransactionDriver {
     ownsSpan = true;
   }
 
-  /// Declares that all possible keys in a span have one token.
-  void colocated(Span span, long token) {
-    routing.colocated(span, token);
+  /// Declares that all possible keys in a span have one of some tokens.
+  void colocated(Span span, long... tokens) {
+    routing.colocated(span, tokens);
   }
 
   /// Returns the memory to [#reserve] for a write.

@@ -174,7 +174,7 @@ final class ReadTask {
     reset(next -> scan(next, scan));
     Map<ShardId, @Nullable Span> rest = new LinkedHashMap<>();
     Collection<ShardId> shards = context.routing().shardsOf(scan.span());
-    int wanted = ShardScans.firstLimit(scan.limit(), shards.size());
+    int wanted = ShardScans.firstLimit(scan, shards.size());
     join = ShardScans.join(scan.join(), scan.limit(), shards.size());
     for (ShardId shard : shards) {
       rest.put(shard, null);

@@ -19,9 +19,9 @@ final class ShardScans {
   private ShardScans() {}
 
   /// Returns the row limit of the first request to each shard.
-  static int firstLimit(int limit, int shards) {
-    long share = limit / Math.max(1, shards);
-    return (int) Math.min(limit, share + share / 4 + EXTRA_ROWS);
+  static int firstLimit(TxnCommand.Scan scan, int shards) {
+    long share = scan.limit() / Math.max(1, shards);
+    return (int) Math.min(scan.limit(), share + share / 4 + EXTRA_ROWS + scan.run());
   }
 
   /// Returns the index join for each shard. A shard with more than its share of the entries cannot

@@ -131,7 +131,7 @@ public final class SnapshotReader {
     List<Effect.Send> sends =
         sends(
             byShard,
-            ShardScans.firstLimit(scan.limit(), byShard.size()),
+            ShardScans.firstLimit(scan, byShard.size()),
             scan.reverse(),
             ShardScans.join(scan.join(), scan.limit(), byShard.size()));
     return sends == null ? null : new Round(sends, pages -> range(scan, pages), scan.bytesMax());

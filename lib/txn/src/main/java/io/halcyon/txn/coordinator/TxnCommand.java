@@ -57,6 +57,8 @@ public sealed interface TxnCommand {
   ///   other means at the same snapshot; all its shards have recorded the read. Each shard is asked
   ///   only once, so the result may lack rows
   /// @param join as in `Get`
+  /// @param run how many rows one shard may have beyond its share, because consecutive keys have
+  ///   one token; it changes no result
   record Scan(
       Span span,
       int limit,
@@ -64,8 +66,20 @@ public sealed interface TxnCommand {
       long bytesMax,
       boolean validated,
       boolean whole,
-      @Nullable IndexJoin join)
+      @Nullable IndexJoin join,
+      int run)
       implements TxnCommand {
+    public Scan(
+        Span span,
+        int limit,
+        boolean reverse,
+        long bytesMax,
+        boolean validated,
+        boolean whole,
+        @Nullable IndexJoin join) {
+      this(span, limit, reverse, bytesMax, validated, whole, join, 0);
+    }
+
     public Scan(
         Span span, int limit, boolean reverse, long bytesMax, boolean validated, boolean whole) {
       this(span, limit, reverse, bytesMax, validated, whole, null);

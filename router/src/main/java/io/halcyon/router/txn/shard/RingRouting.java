@@ -11,6 +11,7 @@ import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txnwire.LoadClass;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,21 +24,22 @@ import org.jspecify.annotations.Nullable;
 /// when the command began, and carry that map's epoch. If the ring changed between two parts of one
 /// scan, keys could be missed silently, so the shard rejects the old epoch instead.
 ///
-/// A span that is declared {@link #colocated}, and any part of it, maps to one shard.
+/// A span that is declared {@link #colocated}, and any part of it, maps only to the shards of its
+/// tokens.
 ///
 /// Owned by the transaction's strand.
 public final class RingRouting implements Routing {
   private static final int COLOCATED_MAX = 10_000;
 
   private final ClusterView view;
-  // Spans on one shard, by their start, with the token of all their keys.
+  // Spans on few shards, by their start, with the tokens of all their keys.
   private final NavigableMap<Key, Colocated> colocated = new TreeMap<>();
   private ShardMap commandMap;
   private ShardMap stepMap;
   private volatile boolean markKeysAsSql;
 
-  /// The keys up to `end` have `token`.
-  private record Colocated(@Nullable Key end, long token) {}
+  /// The keys up to `end` have one of the `tokens`.
+  private record Colocated(@Nullable Key end, long[] tokens) {}
 
   /// @param view must have a ring
   RingRouting(ClusterView view) {
@@ -69,12 +71,23 @@ public final class RingRouting implements Routing {
     }
     Colocated known = enclosing(span);
     if (known != null) {
-      return List.of(new ShardId(commandMap.ownerOf(known.token())));
+      return ownersOf(known.tokens());
     }
     Key end = span.end();
     return commandMap.shardsOf(span.start().bytes(), end == null ? null : end.bytes()).stream()
         .map(ShardId::new)
         .toList();
+  }
+
+  private List<ShardId> ownersOf(long[] tokens) {
+    List<ShardId> owners = new ArrayList<>(tokens.length);
+    for (long token : tokens) {
+      ShardId owner = new ShardId(commandMap.ownerOf(token));
+      if (!owners.contains(owner)) {
+        owners.add(owner);
+      }
+    }
+    return owners;
   }
 
   private @Nullable Colocated enclosing(Span span) {
@@ -100,13 +113,13 @@ public final class RingRouting implements Routing {
     return end == null || (last != null && last.compareTo(end) <= 0);
   }
 
-  /// Declares that all possible keys in a span have one token. If too many spans are declared, the
-  /// earlier ones are dropped and map to all shards again.
-  public void colocated(Span span, long token) {
+  /// Declares that all possible keys in a span have one of some tokens. If too many spans are
+  /// declared, the earlier ones are dropped and map to all shards again.
+  public void colocated(Span span, long... tokens) {
     if (colocated.size() >= COLOCATED_MAX) {
       colocated.clear();
     }
-    colocated.put(span.start(), new Colocated(span.end(), token));
+    colocated.put(span.start(), new Colocated(span.end(), tokens));
   }
 
   /// Returns the epoch to send a request under.

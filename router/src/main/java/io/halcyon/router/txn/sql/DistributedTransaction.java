@@ -228,9 +228,10 @@ final class DistributedTransaction implements StorageTransaction {
     return txnClient.isRejection(result) && keys.size() > 1;
   }
 
-  private void colocated(Span span, byte @Nullable [] part) {
-    if (part != null) {
-      txnClient.colocated(span, StoredKey.partToken(span.start().bytes(), part));
+  private void colocated(Span span, KeyRange range) {
+    long[] tokens = range.tokens();
+    if (tokens != null) {
+      txnClient.colocated(span, tokens);
     }
   }
 
@@ -239,7 +240,7 @@ final class DistributedTransaction implements StorageTransaction {
     List<Span> spans = new ArrayList<>(request.ranges().size());
     for (KeyRange range : request.ranges()) {
       Span span = new Span(new Key(range.start()), new Key(range.toBefore()));
-      colocated(span, range.part());
+      colocated(span, range);
       spans.add(span);
     }
     TxnResult.Rows answer =
@@ -274,7 +275,7 @@ final class DistributedTransaction implements StorageTransaction {
       if (left < answer.rest().size() && spans.get(i).contains(answer.rest().get(left).start())) {
         Span unread = answer.rest().get(left++);
         Key end = Objects.requireNonNull(unread.end());
-        rest = new KeyRange(unread.start().bytes(), end.bytes(), ranges.get(i).part());
+        rest = ranges.get(i).between(unread.start().bytes(), end.bytes());
       }
       parts.add(new RangePart(keys, values, rest));
     }
@@ -331,7 +332,7 @@ final class DistributedTransaction implements StorageTransaction {
             new BulkAccess.Range(
                 firstRange.start(),
                 firstRange.toBefore(),
-                firstRange.part(),
+                firstRange.tokens(),
                 readTimestamp,
                 driver.metadata().staleMillis() > 0),
             fragment,
@@ -365,7 +366,7 @@ final class DistributedTransaction implements StorageTransaction {
 
   private void markRead(KeyRange range) {
     Span span = new Span(new Key(range.start()), new Key(range.toBefore()));
-    colocated(span, range.part());
+    colocated(span, range);
     // Every shard records the range in its timestamp cache, so no later write lands there at or
     // below the snapshot.
     TxnResult.Rows rows =
@@ -378,7 +379,7 @@ final class DistributedTransaction implements StorageTransaction {
   @Override
   public ScanPage scan(ScanRequest request) {
     TxnCommand.Scan scan = SqlReads.scan(request, validating);
-    colocated(scan.span(), request.part());
+    colocated(scan.span(), request.range());
     TxnResult.Rows rows = txnClient.read(scan);
     readTimestamp = rows.readAt();
     report(rows.rows());

@@ -2,7 +2,6 @@ package io.halcyon.router.txn.sql;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.key.StoredKey;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
@@ -116,9 +115,9 @@ final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
   public ScanPage scan(ScanRequest request) {
     pinned = true;
     TxnCommand.Scan scan = SqlReads.scan(request, false);
-    byte[] part = request.part();
-    if (part != null) {
-      routing.colocated(scan.span(), StoredKey.partToken(scan.span().start().bytes(), part));
+    long[] tokens = request.range().tokens();
+    if (tokens != null) {
+      routing.colocated(scan.span(), tokens);
     }
     TxnResult.Rows rows = read(scan);
     return rows == null ? coordinated().scan(request) : SqlReads.page(request, rows);

@@ -53,7 +53,8 @@ final class SqlReads {
         TransactionDriver.READ_BYTES_MAX,
         validated,
         false,
-        join(request.rows()));
+        join(request.rows()),
+        request.run());
   }
 
   static ScanPage page(ScanRequest request, TxnResult.Rows rows) {

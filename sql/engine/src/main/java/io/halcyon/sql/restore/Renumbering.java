@@ -294,7 +294,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         old.partitionKey() == null ? null : old.partitionKey().renumbered(this::id),
         old.partition() == null ? null : old.partition().renumbered(this::id),
         old.replication().renumbered(this::id, old.indexes()),
-        old.placement());
+        old.placement(),
+        old.keyBlocks());
   }
 
   private ColumnDescriptor column(ColumnDescriptor old) {

@@ -105,7 +105,7 @@ public interface StorageTransaction {
 
   /// Like the other `scanAtShards`, for a range without buffered writes.
   ///
-  /// @param part as in {@link ScanRequest}
+  /// @param part as in {@link KeyRange}
   default ShardScan scanAtShards(
       byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
     return scanAtShards(List.of(new KeyRange(start, end, part)), fragment, List.of());
@@ -326,21 +326,24 @@ public interface StorageTransaction {
 
   /// A range to read.
   ///
-  /// @param start the inclusive start
-  /// @param end the exclusive end
-  /// @param part the distribution part of all keys in the range, so that only one shard is read;
-  ///   null to read all shards
-  /// @param limit the maximum number of rows
-  record ScanRequest(
-      byte[] start,
-      byte[] end,
-      byte @Nullable [] part,
-      int limit,
-      boolean reverse,
-      @Nullable RowHint rows) {
+  /// @param range not a single key
+  /// @param limit the maximum number of rows; 0 only asks whether there are any
+  /// @param run how many consecutive rows are expected on one shard; it changes no result
+  record ScanRequest(KeyRange range, int limit, boolean reverse, @Nullable RowHint rows, int run) {
+    /// @param part as in {@link KeyRange}
     public ScanRequest(
         byte[] start, byte[] end, byte @Nullable [] part, int limit, boolean reverse) {
-      this(start, end, part, limit, reverse, null);
+      this(new KeyRange(start, end, part), limit, reverse, null, 0);
+    }
+
+    /// Returns the inclusive start.
+    public byte[] start() {
+      return range.start();
+    }
+
+    /// Returns the exclusive end.
+    public byte[] end() {
+      return range.toBefore();
     }
   }
 

@@ -314,6 +314,14 @@ public final class InMemoryStorage implements Storage {
       return get(keys);
     }
 
+    /// A cluster would miss a key whose token its range does not name.
+    private static void requireRouted(KeyRange range, byte[] key) {
+      long[] tokens = range.tokens();
+      if (tokens != null && Arrays.stream(tokens).noneMatch(each -> each == StoredKey.token(key))) {
+        throw new AssertionError("a range is not read at the shard of one of its keys");
+      }
+    }
+
     private void requireWriter() {
       if (readOnly) {
         throw new AssertionError("the transaction of a pure query writes or locks");
@@ -383,6 +391,7 @@ public final class InMemoryStorage implements Storage {
         }
         rowsRead.incrementAndGet();
         COUNTS.get().rowsRead++;
+        requireRouted(request.range(), entry.getKey());
         join(request.rows(), entry.getKey(), entry.getValue());
         keys.add(entry.getKey());
         values.add(entry.getValue());
@@ -408,6 +417,7 @@ public final class InMemoryStorage implements Storage {
                 enough || keys.isEmpty() ? rest : range.behind(keys.getLast(), request.reverse());
             break;
           }
+          requireRouted(range, entry.getKey());
           keys.add(entry.getKey());
           values.add(entry.getValue());
         }

@@ -191,7 +191,9 @@ public final class CatalogVersionGate {
   static int requiredVersion(Descriptor object) {
     return switch (object) {
       case TableDescriptor table
-          when table.colocated() || !table.placement().equals(Placement.DEFAULT) ->
+          when table.colocated()
+              || !table.placement().equals(Placement.DEFAULT)
+              || table.keyBlocks() != KeyBlocks.NONE ->
           COLOCATION;
       case SequenceDescriptor sequence when StorageLocation.of(sequence.position()).colocated() ->
           COLOCATION;

@@ -61,7 +61,9 @@ public record TableDescriptor(
             valueFilter = TableReplication.OmitDefault.class)
         TableReplication replication,
     @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = Placement.OmitDefault.class)
-        Placement placement)
+        Placement placement,
+    @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = KeyBlocks.OmitNone.class)
+        KeyBlocks keyBlocks)
     implements Descriptor, Relation {
   public TableDescriptor {
     // System columns stay last, so that the others usually have the same ordinals in partitions.
@@ -75,6 +77,7 @@ public record TableDescriptor(
     security = Objects.requireNonNullElse(security, RowSecurity.NONE);
     replication = Objects.requireNonNullElse(replication, TableReplication.DEFAULT);
     placement = Objects.requireNonNullElse(placement, Placement.DEFAULT);
+    keyBlocks = Objects.requireNonNullElse(keyBlocks, KeyBlocks.NONE);
     constraintComments =
         constraintComments == null || constraintComments.isEmpty()
             ? Map.of()
@@ -116,7 +119,8 @@ public record TableDescriptor(
         null,
         null,
         TableReplication.DEFAULT,
-        Placement.DEFAULT);
+        Placement.DEFAULT,
+        KeyBlocks.NONE);
   }
 
   private static Map<Integer, String> ofThose(
@@ -383,6 +387,43 @@ public record TableDescriptor(
     return builder.build();
   }
 
+  /// Returns a copy with another choice of blocks. Its rows are to be rewritten if {@link
+  /// #hasKeyBlocks} changes.
+  public TableDescriptor withKeyBlocks(KeyBlocks other) {
+    Builder builder = new Builder(this);
+    builder.keyBlocks = other;
+    return builder.build();
+  }
+
+  /// Returns whether its keys are laid out in blocks. The tokens of a colocated table ignore them.
+  public boolean hasKeyBlocks() {
+    List<IndexDescriptor.Part> key = primary().parts();
+    return keyBlocks.enabled() && key.size() == 1 && key.getFirst().typeIn(this).isInteger();
+  }
+
+  /// Returns whether an index has the table's blocks, because the primary key's column determines
+  /// its shards. Inverted and local indexes have that column after their parts.
+  public boolean hasKeyBlocks(IndexDescriptor index) {
+    return hasKeyBlocks()
+        && !index.excludes()
+        && (index.inverted()
+            || index.partFrom() >= index.parts().size()
+            || index.parts().get(index.partFrom()).column()
+                == primary().parts().getFirst().column());
+  }
+
+  /// Returns the parameters that statements gave, by name.
+  public Map<String, String> declaredParameters() {
+    Map<String, String> declared = new TreeMap<>();
+    if (placement.declared()) {
+      declared.put(Placement.PARAMETER, placement.mode().word());
+    }
+    if (keyBlocks.declared()) {
+      declared.put(KeyBlocks.PARAMETER, keyBlocks.enabled() ? "on" : "off");
+    }
+    return declared;
+  }
+
   public TableDescriptor withChecks(List<CheckDescriptor> newChecks) {
     Builder builder = new Builder(this);
     builder.checks = newChecks;
@@ -535,6 +576,7 @@ public record TableDescriptor(
     private @Nullable Partition partition;
     private TableReplication replication;
     private Placement placement;
+    private KeyBlocks keyBlocks;
 
     Builder(TableDescriptor from) {
       id = from.id;
@@ -557,6 +599,7 @@ public record TableDescriptor(
       partition = from.partition;
       replication = from.replication;
       placement = from.placement;
+      keyBlocks = from.keyBlocks;
     }
 
     TableDescriptor build() {
@@ -580,7 +623,8 @@ public record TableDescriptor(
           partitionKey,
           partition,
           replication,
-          placement);
+          placement,
+          keyBlocks);
     }
   }
 }

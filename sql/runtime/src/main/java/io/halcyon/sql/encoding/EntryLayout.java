@@ -66,6 +66,7 @@ public final class EntryLayout {
   private final List<KeyPart> suffix;
   private final List<KeyPart> keyParts;
   private final List<KeyPart> order;
+  private final BlockLayout blocks;
   private final boolean[] stored;
   private final boolean[] held;
 
@@ -79,6 +80,7 @@ public final class EntryLayout {
     this.suffix = index.primary() ? List.of() : suffix(table, parts, index.repeatedColumns());
     this.keyParts = Stream.concat(parts.stream(), suffix.stream()).toList();
     this.order = Stream.concat(parts.stream(), suffix(table, parts, 0).stream()).toList();
+    this.blocks = blocks(table, index, parts.getFirst());
     this.stored = new boolean[table.columns().size()];
     this.held = new boolean[stored.length];
     hold();
@@ -113,6 +115,16 @@ public final class EntryLayout {
       }
     }
     return List.copyOf(suffix);
+  }
+
+  private static BlockLayout blocks(TableDescriptor table, IndexDescriptor index, KeyPart first) {
+    if (!table.hasKeyBlocks(index)) {
+      return BlockLayout.NONE;
+    }
+    if (index.partFrom() > 0) {
+      return BlockLayout.TRAILING;
+    }
+    return first.keyType() == KeyType.Scalar.INT8 ? BlockLayout.INT8 : BlockLayout.INT4;
   }
 
   private void hold() {
@@ -154,6 +166,10 @@ public final class EntryLayout {
 
   public TableDescriptor table() {
     return table;
+  }
+
+  public BlockLayout blocks() {
+    return blocks;
   }
 
   public OutOfLineValues outOfLine() {
@@ -204,7 +220,7 @@ public final class EntryLayout {
 
   /// Returns the range of all keys.
   public KeyRange all() {
-    return KeyRange.of(prefix().toBytes());
+    return KeyRange.of(prefix().toBytes()).in(blocks);
   }
 
   /// Returns the key of a row's entry.
@@ -246,7 +262,7 @@ public final class EntryLayout {
           partEnd = key.length() - start;
         }
       }
-      return key.distributedBy(partStart, partEnd - partStart).toBytes();
+      return key.distributedBy(partStart, blocks.partBytes(partEnd - partStart)).toBytes();
     } catch (KeyCodecException e) {
       throw tooLarge(e);
     }

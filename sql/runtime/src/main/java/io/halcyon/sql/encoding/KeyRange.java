@@ -12,7 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// @param end the exclusive end; null for a single key
 /// @param part the encoded shard key common to all its keys, so that only one shard is read; null
 ///   if unknown
-public record KeyRange(byte[] start, byte @Nullable [] end, byte @Nullable [] part) {
+/// @param blocks those of the index; `NONE` is always correct, but may read more shards
+public record KeyRange(
+    byte[] start, byte @Nullable [] end, byte @Nullable [] part, BlockLayout blocks) {
+  public KeyRange(byte[] start, byte @Nullable [] end, byte @Nullable [] part) {
+    this(start, end, part, BlockLayout.NONE);
+  }
+
   /// Returns the range of all keys with a prefix, on all shards.
   public static KeyRange of(byte[] prefix) {
     return new KeyRange(prefix, StoredKey.prefixEnd(prefix), null);
@@ -37,8 +43,33 @@ public record KeyRange(byte[] start, byte @Nullable [] end, byte @Nullable [] pa
   /// @param reverse whether the scan is in reverse order
   public KeyRange behind(byte[] last, boolean reverse) {
     return reverse
-        ? new KeyRange(start, last, part)
-        : new KeyRange(Arrays.copyOf(last, last.length + 1), end, part);
+        ? between(start, last)
+        : between(Arrays.copyOf(last, last.length + 1), toBefore());
+  }
+
+  /// Returns a subrange.
+  public KeyRange between(byte[] from, byte[] before) {
+    return new KeyRange(from, before, part, blocks);
+  }
+
+  /// Returns the same keys of an index with blocks.
+  public KeyRange in(BlockLayout layout) {
+    return new KeyRange(start, end, part, layout);
+  }
+
+  /// Returns whether its {@link #tokens} are known.
+  public boolean isRouted() {
+    return part != null
+        || (blocks.leads()
+            && blocks.lastBlock(this) - blocks.block(start) < BlockLayout.ROUTED_MAX);
+  }
+
+  /// Returns the tokens that its keys may have, at least one; null if all shards must be read.
+  public long @Nullable [] tokens() {
+    if (part != null) {
+      return new long[] {StoredKey.partToken(start, part)};
+    }
+    return isRouted() ? blocks.tokens(this) : null;
   }
 
   /// Returns the exclusive end of this range.

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Layout, in varints: `table | count of shard key columns | count | columns of the entry's key |
 /// count | columns of the primary key`. A column is `type | order`. One of the primary key is
 /// followed by its source: its position in the entry's key, or the negated id of its field in the
-/// entry's value. Thread-safe.
+/// entry's value. A last byte, 1, follows if the rows have key blocks. Thread-safe.
 public final class RowKeyMapping {
   private static final int COLUMNS_MAX = 4_096;
 
@@ -45,6 +45,7 @@ public final class RowKeyMapping {
   private final List<Column> entryColumns = new ArrayList<>();
   private final List<Column> rowColumns = new ArrayList<>();
   private final long[] sources;
+  private final boolean hasBlocks;
 
   /// @throws SqlError if the bytes are not a valid mapping
   public RowKeyMapping(byte[] encoded) {
@@ -65,6 +66,7 @@ public final class RowKeyMapping {
       }
       sources[i] = source;
     }
+    hasBlocks = in.remaining() > 0 && in.octet() == 1;
   }
 
   /// Returns the mapping from the entries of an ordered secondary index to the table's rows.
@@ -82,6 +84,9 @@ public final class RowKeyMapping {
       write(part, out);
       int position = Lists.map(inKey, part::encodesLike).indexOf(true);
       out.signed(position >= 0 ? position : -rows.table().columns().get(part.ordinal()).id());
+    }
+    if (rows.blocks() != BlockLayout.NONE) {
+      out.octet(1);
     }
     return out.toBytes();
   }
@@ -130,7 +135,7 @@ public final class RowKeyMapping {
               : KeyColumns.toKey(column.type(), field(entryValue, -sources[i], column.type()));
       key.append(column.keyType(), value, column.order());
       if (i < shardKeyColumns) {
-        shardKeyBytes = key.length() - start;
+        shardKeyBytes = key.length() - start - (hasBlocks ? 1 : 0);
       }
     }
     return key.distributedBy(0, shardKeyBytes).toBytes();

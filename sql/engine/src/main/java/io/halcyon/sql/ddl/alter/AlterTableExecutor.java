@@ -37,6 +37,7 @@ import io.halcyon.sql.ddl.routine.EnableTriggerExecutor;
 import io.halcyon.sql.ddl.routine.PolicyDdlExecutor;
 import io.halcyon.sql.ddl.storage.StorageHints;
 import io.halcyon.sql.ddl.storage.TableColocation;
+import io.halcyon.sql.ddl.storage.TableKeyBlocks;
 import io.halcyon.sql.ddl.storage.TablePlacement;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -147,6 +148,7 @@ public final class AlterTableExecutor {
         new StorageHints(editor).validate(hint, table);
         if (hint instanceof AlterAction.Options options) {
           new TableColocation(editor).alter(table, options, alter.only());
+          new TableKeyBlocks(editor).alter(table, options, alter.only());
         }
       }
       case AlterAction.ColumnChange change -> change(table, change);

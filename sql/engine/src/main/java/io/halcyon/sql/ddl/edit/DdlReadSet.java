@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.edit;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.DataStatement;
@@ -13,6 +14,7 @@ import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.KeyBlocks;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import java.util.List;
@@ -98,7 +100,8 @@ public final class DdlReadSet {
       case AlterAction.Simple simple ->
           simple.action().equals("VALIDATE CONSTRAINT") || simple.action().contains(" TRIGGER");
       case AlterAction.ColumnChange change -> change.action().matches("RESET|SET( STATISTICS)?");
-      case AlterAction.Options _ -> true;
+      case AlterAction.Options set ->
+          !Lists.any(set.options(), option -> option.name().equals(KeyBlocks.PARAMETER));
       default -> false;
     };
   }

@@ -3,6 +3,7 @@ package io.halcyon.sql.ddl.edit;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.KeyBlocks;
 import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.expression.ImmutableExpressions;
@@ -63,8 +64,13 @@ public final class TableRewritePlan {
 
   /// Gives the table a new storage id if it is to be rewritten. Called after all actions.
   public void assignStorageId(CatalogEditor editor) {
+    TableDescriptor table = editor.snapshot().table(before().id());
+    // A table of an earlier cluster version that is colocated now spreads like a new one.
+    if (rewrites && target.colocated() && table.keyBlocks() == KeyBlocks.NONE) {
+      table = table.withKeyBlocks(KeyBlocks.DEFAULT);
+    }
+    rewrites |= table.hasKeyBlocks() != before().hasKeyBlocks();
     if (rewrites) {
-      TableDescriptor table = editor.snapshot().table(before().id());
       editor.put(StoredCollations.refreshed(table).stored(editor.newStorageId(table, target)));
     }
   }

@@ -32,6 +32,7 @@ import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.publication.UnloggedTables;
 import io.halcyon.sql.ddl.storage.StorageHints;
 import io.halcyon.sql.ddl.storage.TableColocation;
+import io.halcyon.sql.ddl.storage.TableKeyBlocks;
 import io.halcyon.sql.ddl.storage.TablePlacement;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
@@ -123,7 +124,13 @@ public final class CreateTableExecutor {
       distribution =
           distribution.isEmpty() ? PartitionIndexes.distribution(partition.parent()) : distribution;
     }
-    table = withConstraints(table, constraints, distribution);
+    table =
+        new TableKeyBlocks(editor)
+            .ofNew(
+                withConstraints(table, constraints, distribution),
+                create.parameters().options(),
+                !create.parameters().distributeBy().isEmpty() || likeClauses.copiesDistribution(),
+                partition == null ? null : partition.parent());
     if (create.partitionBy() != null) {
       constraints.forEach(PartitionRecursion::requireInheritable);
       table = table.partitionedBy(new PartitionKeys(editor, table).bind(create.partitionBy()));
@@ -394,7 +401,7 @@ public final class CreateTableExecutor {
             null);
     ConstraintBuilder builder = new ConstraintBuilder(editor, table);
     builder.addPrimaryKey(List.of(), List.of());
-    return builder.table();
+    return new TableKeyBlocks(editor).ofNew(builder.table(), parameters.options(), false, null);
   }
 
   /// Returns the hidden key column for a table without a primary key.

@@ -63,6 +63,11 @@ final class LikeClauseExpander {
     return false;
   }
 
+  /// Returns whether a primary key is copied from a table that has `DISTRIBUTE BY`.
+  boolean copiesDistribution() {
+    return sources.stream().anyMatch(TableDeparser::isDistributed);
+  }
+
   /// Returns the `DISTRIBUTE BY` columns, or else the shard key of a copied primary key.
   List<String> distribution(List<String> written) {
     return written.isEmpty()

@@ -53,13 +53,18 @@ public record StorageHints(CatalogEditor editor) {
     }
     List<Option> given = Lists.filter(options, option -> !option.name().equals("oids"));
     StorageParameter.require(
-        Lists.filter(given, TableColocation::isParameter), List.of(TableColocation.PARAMETER));
+        Lists.filter(given, StorageHints::isOfPlacement),
+        List.of(TableColocation.PARAMETER, TableKeyBlocks.PARAMETER));
     StorageParameter.requireOfTable(withoutPlacement(given), partitioned);
     noticeNoEffect(withoutPlacement(given));
   }
 
   private static List<Option> withoutPlacement(List<Option> options) {
-    return Lists.filter(options, option -> !TableColocation.isParameter(option));
+    return Lists.filter(options, option -> !isOfPlacement(option));
+  }
+
+  private static boolean isOfPlacement(Option option) {
+    return TableColocation.isParameter(option) || TableKeyBlocks.isParameter(option);
   }
 
   public void set(List<Option> options, List<StorageParameter> known) {

@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.KeyBlocks;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.lexer.QuotedName;
@@ -86,6 +87,11 @@ public final class TableDeparser {
         .limit(key.partCount())
         .map(id -> table.columnById(id).name())
         .toList();
+  }
+
+  /// Returns whether the {@link #distribution} was declared.
+  public boolean isDistributed() {
+    return table.keyBlocks() == KeyBlocks.DISTRIBUTED && !distribution().isEmpty();
   }
 
   private List<IndexDescriptor> indexes() {

@@ -139,6 +139,7 @@ final class PgRelations {
         rows.set("relam", HEAP)
             .set("reltablespace", PgTablespaces.oid(table, catalog))
             .set("reltuples", known == null ? -1.0 : (double) (float) known.rows())
+            .set("reloptions", DatabaseRows.config(table.declaredParameters()))
             .set("relispopulated", view == null || view.populated())
             .set("relreplident", String.valueOf(table.replication().identity().code()))
             .set("relrowsecurity", table.security().enabled())

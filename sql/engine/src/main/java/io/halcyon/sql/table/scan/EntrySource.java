@@ -1,7 +1,10 @@
 package io.halcyon.sql.table.scan;
 
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.sql.access.AccessCosts;
 import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.encoding.BlockLayout;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -16,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the index entries in a list of key ranges, a page at a time. Points and short ranges are
@@ -65,6 +69,8 @@ public final class EntrySource {
   private final RangeReadOptions options;
   private final @Nullable RowLock lock;
   private @Nullable Postings postings;
+  private @Nullable BlockReader blockReader;
+  private DoubleSupplier density = () -> 1;
   private boolean peeks;
   private @Nullable RowHint hint;
   private int pageRows;
@@ -104,6 +110,12 @@ public final class EntrySource {
   /// Makes this source read points without adding them to the read set that the commit validates.
   EntrySource peeking() {
     peeks = true;
+    return this;
+  }
+
+  /// Sets the estimate of how dense the keys in blocks are; see {@link BlockReader}.
+  EntrySource expecting(DoubleSupplier keyDensity) {
+    density = keyDensity;
     return this;
   }
 
@@ -250,9 +262,11 @@ public final class EntrySource {
   private Page range(KeyRange range) {
     int most = Math.min(pageRows, options.rowsEach());
     ScanPage page =
-        transaction.scan(
-            new ScanRequest(
-                range.start(), range.toBefore(), range.part(), most, options.reverse(), hint));
+        range.blocks() == BlockLayout.NONE
+                || range.part() != null
+                || StoredKey.colocationGroup(range.start()) != ColocationGroups.NONE
+            ? transaction.scan(new ScanRequest(range, most, options.reverse(), hint, 0))
+            : blockReader().read(range, most, options.reverse(), hint);
     if (page.more() && page.keys().size() < options.rowsEach()) {
       remaining.addFirst(range.behind(page.keys().getLast(), options.reverse()));
       rangeRows += page.keys().size();
@@ -261,6 +275,13 @@ public final class EntrySource {
       rangeRows = 0;
     }
     return new Page(page.keys(), page.values(), null);
+  }
+
+  private BlockReader blockReader() {
+    if (blockReader == null) {
+      blockReader = new BlockReader(transaction::scan, density.getAsDouble());
+    }
+    return blockReader;
   }
 
   private Page ranges(int count) {

@@ -47,11 +47,11 @@ final class JoinSegments {
         return null;
       }
       List<KeyRange> head =
-          Lists.map(rest, each -> new KeyRange(each.start(), keyIn(each, boundary), each.part()));
+          Lists.map(rest, each -> each.between(each.start(), keyIn(each, boundary)));
       if (!head.getFirst().isEmpty()) {
         segments.add(head);
       }
-      rest = Lists.map(rest, each -> new KeyRange(keyIn(each, boundary), each.end(), each.part()));
+      rest = Lists.map(rest, each -> each.between(keyIn(each, boundary), each.toBefore()));
       previous = boundary;
     }
     return segments;

@@ -4,6 +4,7 @@ import io.halcyon.core.key.KeyCodecException;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.encoding.BlockLayout;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.encoding.KeyRange;
@@ -34,6 +35,8 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
   private static final byte VALUE_MARKER = 2;
 
   /// A key prefix under construction.
+  ///
+  /// @param partEnd the end of the bytes that determine the token; -1 until they are complete
   private record Prefix(byte[] bytes, int partStart, int partEnd) {}
 
   public static KeyRanges of(IndexMatch match, EvaluationContext context) {
@@ -88,6 +91,9 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
       } else {
         ranges.add(new KeyRange(prefix.bytes(), end(prefix.bytes()), part));
       }
+    }
+    if (!point && layout.blocks() != BlockLayout.NONE) {
+      ranges.replaceAll(range -> range.in(layout.blocks()));
     }
     boolean mayBeWidened =
         lower != null
@@ -174,11 +180,9 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
         if (longer.length + StoredKey.SQL_TRAILER_BYTES > StoredKey.KEY_BYTES_MAX) {
           continue; // No key can have this prefix.
         }
-        extended.add(
-            new Prefix(
-                longer,
-                at == from ? prefix.bytes().length : prefix.partStart(),
-                at == last ? longer.length : prefix.partEnd()));
+        int partStart = at == from ? prefix.bytes().length : prefix.partStart();
+        int partEnd = partStart + layout.blocks().partBytes(longer.length - partStart);
+        extended.add(new Prefix(longer, partStart, at == last ? partEnd : prefix.partEnd()));
       }
     }
     return extended;

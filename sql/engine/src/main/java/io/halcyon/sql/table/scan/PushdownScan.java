@@ -244,7 +244,7 @@ final class PushdownScan implements BatchSource {
     WritePage page = transaction.writesIn(unread, segmentWrites, SEGMENT_BYTES_MAX);
     segmentWrites = Math.min(SEGMENT_WRITES_MAX, 4 * segmentWrites);
     byte[] next = page.next();
-    rest = next == null ? null : new KeyRange(next, unread.end(), unread.part());
+    rest = next == null ? null : unread.between(next, unread.toBefore());
     List<Write> skipped = new ArrayList<>();
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
@@ -259,7 +259,7 @@ final class PushdownScan implements BatchSource {
     ownRows = keys.isEmpty() ? null : new EntrySource.Page(keys, values, null);
     scan =
         transaction.scanAtShards(
-            List.of(next == null ? unread : new KeyRange(unread.start(), next, unread.part())),
+            List.of(next == null ? unread : unread.between(unread.start(), next)),
             ranges.size() == 1 ? bytes : new MultiRangeFragment(ranges, bytes).toBytes(),
             skipped);
     scan.onPage(counter::evaluated);

@@ -46,6 +46,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
+import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
@@ -322,10 +323,14 @@ public final class TableReader implements Tables {
     RangeReadOptions options =
         new RangeReadOptions(
             path.reverse(), deferred ? Math.max(rowsMax, SPARE_ROWS) : rowsMax, rowsEach);
+    DoubleSupplier density =
+        () -> BlockReader.density(layout.table(), statistics.of(layout.table().id()));
     boolean atShards = inAnyOrder && (access.rowsMax() > SHARD_ROWS_MIN || !exact);
     if (requestedLock == null || deferred) {
       EntrySource entries =
-          byTerms == null ? new EntrySource(reader, inOrder, options, null) : byTerms.apply(reader);
+          byTerms == null
+              ? new EntrySource(reader, inOrder, options, null).expecting(density)
+              : byTerms.apply(reader);
       RowSource found =
           new RowSource(reader, layout, index.entries(), entries, access.locking(null), context)
               .countedBy(counter)
@@ -354,7 +359,7 @@ public final class TableReader implements Tables {
 
     EntrySource entries =
         byTerms == null
-            ? new EntrySource(transaction, inOrder, options, onRead)
+            ? new EntrySource(transaction, inOrder, options, onRead).expecting(density)
             : byTerms.apply(transaction);
     RowSource rows =
         lockingSource(index.entries(), entries, access, context)

@@ -22,7 +22,8 @@ import java.util.stream.IntStream;
 /// @param location equal shard keys are on one shard only if their locations are equal
 record Distribution(StorageLocation location, List<Part> parts) {
   /// @param columns the plan's columns that all have this part's value
-  record Part(SqlType type, KeyOrder order, Set<Integer> columns) {
+  /// @param blocks whether consecutive values share a token
+  record Part(SqlType type, KeyOrder order, boolean blocks, Set<Integer> columns) {
     boolean is(BoundExpression key) {
       return columns.contains(Comparisons.columnIndex(key))
           && Comparisons.keepsEquality(key)
@@ -30,11 +31,14 @@ record Distribution(StorageLocation location, List<Part> parts) {
     }
 
     boolean isEncodedLike(Part other) {
-      return type.equals(other.type) && type.collatesLike(other.type) && order.equals(other.order);
+      return type.equals(other.type)
+          && type.collatesLike(other.type)
+          && order.equals(other.order)
+          && blocks == other.blocks;
     }
 
     Part in(IntStream others) {
-      return new Part(type, order, Set.copyOf(others.boxed().toList()));
+      return new Part(type, order, blocks, Set.copyOf(others.boxed().toList()));
     }
   }
 
@@ -44,6 +48,7 @@ record Distribution(StorageLocation location, List<Part> parts) {
         index.partFrom() == 0 && index.partCount() <= index.parts().size()
             ? index.parts().subList(0, index.partCount())
             : List.of();
+    boolean blocks = table.hasKeyBlocks(index) && !table.location(index).colocated();
     return new Distribution(
         table.location(index),
         Lists.any(
@@ -57,7 +62,10 @@ record Distribution(StorageLocation location, List<Part> parts) {
                 key,
                 part ->
                     new Part(
-                        part.typeIn(table), part.order(), Set.of(table.ordinal(part.column())))));
+                        part.typeIn(table),
+                        part.order(),
+                        blocks,
+                        Set.of(table.ordinal(part.column())))));
   }
 
   /// Returns the keys of a join that equate this shard key with that of its right input, in the
