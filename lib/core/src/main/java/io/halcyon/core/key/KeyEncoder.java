@@ -128,6 +128,15 @@ public final class KeyEncoder {
     return this;
   }
 
+  /// Ends a key of a SQL table with a part that is no column, and that determines the shard.
+  public KeyEncoder distributedBy(byte[] part) {
+    int offset = length - StoredKey.SQL_PREFIX_BYTES;
+    for (byte each : part) {
+      putByte(each);
+    }
+    return distributedBy(offset, part.length);
+  }
+
   /// Returns the key's length so far, in bytes.
   public int length() {
     return length;

@@ -234,6 +234,13 @@ public final class StoredKey {
     return Arrays.copyOfRange(stored, from, from + length);
   }
 
+  /// Returns the part that gives a spread key of the same placement group the token of a
+  /// well-formed SQL key.
+  public static byte[] routingPart(byte[] stored) {
+    int colocation = colocationGroup(stored);
+    return colocation == ColocationGroups.NONE ? part(stored) : ColocationGroups.part(colocation);
+  }
+
   /// Returns the token of a stored key.
   public static long token(byte[] stored) {
     return token(stored, 0, stored.length);

@@ -14,6 +14,9 @@ public final class ColocationGroups {
   /// Stands for the group of keys that are not colocated.
   public static final int NONE = -1;
 
+  /// The length of a {@link #part}.
+  public static final int PART_BYTES = Long.BYTES + Integer.BYTES;
+
   /// Keeps the tokens apart from those of small integer keys. "colocate" in ASCII.
   private static final long SALT = 0x636F_6C6F_6361_7465L;
 
@@ -29,9 +32,13 @@ public final class ColocationGroups {
     return TOKENS[group];
   }
 
+  /// Returns a distribution part that gives any spread key the token of a group. It places a key of
+  /// the catalog's table with the rows that it describes.
+  public static byte[] part(int group) {
+    return ByteBuffer.allocate(PART_BYTES).putLong(SALT).putInt(group).array();
+  }
+
   private static long hash(int group) {
-    byte[] name =
-        ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(SALT).putInt(group).array();
-    return Tokens.of(name, 0, name.length);
+    return Tokens.of(part(group), 0, PART_BYTES);
   }
 }

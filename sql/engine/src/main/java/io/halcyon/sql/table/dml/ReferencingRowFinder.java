@@ -1,6 +1,8 @@
 package io.halcyon.sql.table.dml;
 
+import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.AccessPathEnumerator;
 import io.halcyon.sql.bound.BoundExpression;
@@ -142,17 +144,17 @@ final class ReferencingRowFinder {
   /// because of the children that another has changed.
   void awaitOtherCommits(SortedSet<Integer> tables) {
     if (!tables.isEmpty()) {
-      List<byte[]> keys = tables.stream().map(ReferencingRowFinder::commitLockKey).toList();
+      List<byte[]> keys = tables.stream().map(this::commitLockKey).toList();
       var _ = tableModifier.transaction().lock(keys, LockStrength.NO_KEY_UPDATE, LockWait.WAIT);
     }
   }
 
-  private static byte[] commitLockKey(int table) {
-    return CatalogIndex.SCRATCH
-        .key()
-        .appendInt8(table, KeyOrder.ASC_NULLS_LAST)
-        .distributedBy(0, Long.BYTES)
-        .toBytes();
+  /// The lock of a colocated table is on the table's shard, so it adds none to the commit.
+  private byte[] commitLockKey(int table) {
+    KeyEncoder key = CatalogIndex.SCRATCH.key().appendInt8(table, KeyOrder.ASC_NULLS_LAST);
+    return tableModifier.catalog().find(table) instanceof TableDescriptor child && child.colocated()
+        ? key.distributedBy(ColocationGroups.part(child.colocationGroup())).toBytes()
+        : key.distributedBy(0, Long.BYTES).toBytes();
   }
 
   private TableAccess firstChild(List<Check> checks) {

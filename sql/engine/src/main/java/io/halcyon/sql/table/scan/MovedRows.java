@@ -5,6 +5,7 @@ import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.KeyType;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// Key: `table 1 | index 17 | table id (4) | hash of the old key (16)`, distributed by the table
 /// id. Value: `transaction (8) | step (4) | new key`. A transaction that moves very many rows
 /// writes one record for their table instead. Records expire, and are stored in their table's
-/// placement group. Owned by the session's thread.
+/// placement group. For a colocated table the key ends with the group's part, and is distributed by
+/// that. Owned by the session's thread.
 public final class MovedRows {
   /// The time to live of a record: the default limit on how long a statement may read.
   private static final Duration TIME_TO_LIVE = Duration.ofDays(1);
@@ -141,7 +143,7 @@ public final class MovedRows {
       int table =
           (Integer)
               Objects.requireNonNull(columns.next(KeyType.Scalar.INT4, KeyOrder.ASC_NULLS_LAST));
-      byte[] ofTable = key(StoredKey.group(key), table, new byte[0]);
+      byte[] ofTable = key(StoredKey.group(key), colocationPart(key), table, new byte[0]);
       if (!Arrays.equals(key, ofTable)) {
         transaction.delete(key);
         transaction.putWithTtl(ofTable, moves.value(new byte[0]), TIME_TO_LIVE);
@@ -160,11 +162,18 @@ public final class MovedRows {
   }
 
   private static byte[] key(TableDescriptor table, byte[] row) {
-    return key(table.group(), table.id(), row);
+    byte[] colocation = table.colocated() ? ColocationGroups.part(table.colocationGroup()) : null;
+    return key(table.group(), colocation, table.id(), row);
+  }
+
+  /// Returns null for the record of a spread table.
+  private static byte @Nullable [] colocationPart(byte[] key) {
+    byte[] part = StoredKey.part(key);
+    return part.length == ColocationGroups.PART_BYTES ? part : null;
   }
 
   /// The primary key is hashed, because it may already have the maximum key length.
-  private static byte[] key(int group, int table, byte[] row) {
+  private static byte[] key(int group, byte @Nullable [] colocation, int table, byte[] row) {
     ByteBuffer hash;
     try {
       hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(row));
@@ -174,9 +183,10 @@ public final class MovedRows {
     KeyEncoder key = CatalogIndex.MOVED_ROWS.keyIn(group);
     int prefix = key.length();
     int part = key.appendInt4(table, KeyOrder.ASC_NULLS_LAST).length() - prefix;
-    return key.appendInt8(hash.getLong(), KeyOrder.ASC_NULLS_LAST)
-        .appendInt8(hash.getLong(), KeyOrder.ASC_NULLS_LAST)
-        .distributedBy(0, part)
+    var _ =
+        key.appendInt8(hash.getLong(), KeyOrder.ASC_NULLS_LAST)
+            .appendInt8(hash.getLong(), KeyOrder.ASC_NULLS_LAST);
+    return (colocation == null ? key.distributedBy(0, part) : key.distributedBy(colocation))
         .toBytes();
   }
 }

@@ -120,7 +120,7 @@ public final class ChangeRecorder {
     byte[] key = (now.isEmpty() ? old : now).getFirst().key();
     describeCatalog();
     boolean first = records == 0 && buffer == null;
-    add(new ChangeRecords.Rows(table.id(), old, now), table.group(), StoredKey.part(key));
+    add(new ChangeRecords.Rows(table.id(), old, now), table.group(), StoredKey.routingPart(key));
     evident =
         first
             && Math.max(old.size(), now.size()) == 1
