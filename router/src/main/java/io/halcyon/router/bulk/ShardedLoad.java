@@ -14,6 +14,7 @@ import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.sql.storage.KeyLoad;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,6 +52,8 @@ final class ShardedLoad implements KeyLoad {
   private final boolean visible;
   private final Map<Integer, Batch> gathered = new HashMap<>();
   private final Deque<Sent> inFlight = new ArrayDeque<>();
+  // The shards that have been sent batches; only one for a colocated table.
+  private final BitSet targets = new BitSet();
 
   /// The pairs of batches that were rejected because their shards no longer own them.
   private final Deque<byte[]> refused = new ArrayDeque<>();
@@ -123,7 +126,8 @@ final class ShardedLoad implements KeyLoad {
             .setVisible(visible)
             .build();
     send(request, shard);
-    while (inFlight.size() > IN_FLIGHT_PER_SHARD * map.ringShards().size()
+    targets.set(shard);
+    while (inFlight.size() > IN_FLIGHT_PER_SHARD * targets.cardinality()
         || (!inFlight.isEmpty() && inFlight.element().answer.isDone())) {
       settle(inFlight.remove());
     }
