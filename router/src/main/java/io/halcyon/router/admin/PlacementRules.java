@@ -2,20 +2,25 @@ package io.halcyon.router.admin;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.v1.ChangePlacementRequest;
 import io.halcyon.proto.v1.ChangePlacementResponse;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.PlacementRule;
+import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.state.Placements;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
-/// Defines and drops the placement rules behind SQL's tablespaces.
+/// Defines and drops the placement rules behind SQL's tablespaces, and locates colocation groups.
 ///
 /// Thread-safe; blocks. Methods throw `HalcyonException`: `Invalid` means that the request is
 /// rejected, and any other failure may be retried.
@@ -78,6 +83,25 @@ public final class PlacementRules {
                 rule.getLabelsMap(),
                 rule.getLeaderZone(),
                 Placements.problem(state, rule).orElse("")));
+  }
+
+  /// Returns the shard of each colocation group, by the group's number.
+  public List<Integer> colocationShards() {
+    ShardMap map = view.current();
+    return IntStream.range(0, ColocationGroups.COUNT)
+        .mapToObj(group -> map.ownerOf(ColocationGroups.token(group)))
+        .toList();
+  }
+
+  /// Asks the nodes for the sizes of the colocation groups that have data.
+  public Map<Integer, Long> colocatedBytes() {
+    Map<Integer, Long> sizes = new HashMap<>();
+    for (ReplicaStatus replica : admin.cluster().getReplicasList()) {
+      replica
+          .getColocatedBytesMap()
+          .forEach((group, bytes) -> sizes.merge(group, bytes, Math::max));
+    }
+    return sizes;
   }
 
   private int change(ChangePlacementRequest request) {

@@ -7,6 +7,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.ClusterPlacement;
 import java.util.List;
+import java.util.Map;
 
 /// The cluster's placement rules as SQL sees them. Thread-safe; blocks.
 public record SqlPlacement(PlacementRules cluster) implements ClusterPlacement {
@@ -20,6 +21,16 @@ public record SqlPlacement(PlacementRules cluster) implements ClusterPlacement {
                 new PlacementOptions(rule.labels(), rule.leaderZone()),
                 rule.problem()))
         .toList();
+  }
+
+  @Override
+  public List<Integer> colocationShards() {
+    return cluster.colocationShards();
+  }
+
+  @Override
+  public Map<Integer, Long> colocatedBytes() {
+    return cluster.colocatedBytes();
   }
 
   @Override

@@ -2,9 +2,10 @@ package io.halcyon.sql.storage;
 
 import io.halcyon.sql.catalog.PlacementOptions;
 import java.util.List;
+import java.util.Map;
 
-/// The cluster's placement groups. Thread-safe. Calls block, and throw `HalcyonException` if the
-/// cluster does not respond in time.
+/// The cluster's placement groups and colocation groups. Thread-safe. Calls block, and throw
+/// `HalcyonException` if the cluster does not respond in time.
 public interface ClusterPlacement {
   /// The placement rule of one group.
   ///
@@ -13,6 +14,14 @@ public interface ClusterPlacement {
 
   /// Returns this process's cached copy of the rules. Never blocks.
   List<Rule> rules();
+
+  /// Returns the shard of each colocation group, by the group's number, as this process knows it.
+  /// Never blocks.
+  List<Integer> colocationShards();
+
+  /// Returns the approximate size of the colocation groups that have data, by their numbers. The
+  /// groups of a node that does not respond within a second are left out.
+  Map<Integer, Long> colocatedBytes();
 
   /// @throws io.halcyon.sql.error.SqlError 22023 if the cluster's nodes cannot meet a rule
   void check(PlacementOptions options);

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.sql.catalog.PlacementOptions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 /// The placement rules of a cluster that has nodes in some regions.
 public final class InMemoryPlacement implements ClusterPlacement {
@@ -20,12 +22,28 @@ public final class InMemoryPlacement implements ClusterPlacement {
   /// Whether changes reach the cluster.
   public volatile boolean reachable = true;
 
+  /// Over how many shards the colocation groups are dealt out.
+  public volatile int shards = 1;
+
+  /// The sizes that the colocation groups report.
+  public final Map<Integer, Long> groupBytes = new ConcurrentSkipListMap<>();
+
   private final Map<Integer, Rule> rules = new ConcurrentSkipListMap<>();
   private final AtomicInteger lastGroup = new AtomicInteger();
 
   @Override
   public List<Rule> rules() {
     return List.copyOf(rules.values());
+  }
+
+  @Override
+  public List<Integer> colocationShards() {
+    return IntStream.range(0, ColocationGroups.COUNT).mapToObj(group -> group % shards).toList();
+  }
+
+  @Override
+  public Map<Integer, Long> colocatedBytes() {
+    return Map.copyOf(groupBytes);
   }
 
   @Override

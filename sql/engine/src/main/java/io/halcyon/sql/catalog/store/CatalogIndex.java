@@ -34,7 +34,7 @@ public enum CatalogIndex {
   SUBSCRIPTION_TABLES(32),
   SUBSCRIPTION_JOBS(33),
   /// Contains no keys. A router deletes keys in it during warm-up, and watches it for slots.
-  /// `sql.table.dml.ReferencingRowFinder` locks some.
+  /// `sql.table.dml.ReferencingRowFinder` and {@link ColocationGroupChooser} lock some.
   SCRATCH(16),
   /// See `sql.table.scan.MovedRows`.
   MOVED_ROWS(17),

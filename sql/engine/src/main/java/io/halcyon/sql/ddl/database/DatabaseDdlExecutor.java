@@ -5,6 +5,7 @@ import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.auth.privilege.SessionPrivileges;
 import io.halcyon.sql.auth.role.Owners;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -12,6 +13,7 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
+import io.halcyon.sql.catalog.store.ColocationGroupChooser;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.Sessions;
@@ -45,7 +47,14 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
         Owners.requireMembership(editor.snapshot(), editor.session(), options.owner(create.at()));
     int id = editor.transaction().ids().take(2);
     SchemaDescriptor first = SchemaDescriptor.publicOf(id, id + 1);
-    edit().put(options.applyTo(DatabaseDescriptor.of(id, create.name()), true));
+    DatabaseDescriptor database = options.applyTo(DatabaseDescriptor.of(id, create.name()), true);
+    if (editor.storage().clusterVersion() >= CatalogVersionGate.COLOCATION) {
+      database =
+          database.inColocationGroup(
+              ColocationGroupChooser.chooseInTurn(
+                  editor.storage(), editor.transaction().storage(), edit().base().whole(), id));
+    }
+    edit().put(database);
     edit().put(first);
     edit().put(editor.snapshot().publicRole().with(first.id(), Set.of(Privilege.USAGE)));
     Owners.transfer(edit(), Set.of(id, first.id()), owner);
