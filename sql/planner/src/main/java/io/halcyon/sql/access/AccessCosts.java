@@ -1,5 +1,7 @@
 package io.halcyon.sql.access;
 
+import io.halcyon.sql.index.IndexMatch;
+
 /// The costs of reading a table, in units of one entry that a scan sends to the router. Adaptive
 /// scans measure their progress in the same units.
 public final class AccessCosts {
@@ -7,7 +9,11 @@ public final class AccessCosts {
   static final double START = 10;
 
   /// The extra cost of a scan that reads from all shards.
-  static final double FAN_OUT = 20;
+  private static final double FAN_OUT = 20;
+
+  /// The extra cost of an unbounded scan of a colocated table. It conflicts with every writer, so a
+  /// lookup must win even where the statistics show only a few rows.
+  private static final double WHOLE_TABLE = FAN_OUT;
 
   /// The cost of a row that a shard evaluates.
   static final double SHARD_ROW = 1.0 / 16;
@@ -21,6 +27,14 @@ public final class AccessCosts {
   public static final int LONG_ROWS = 600;
 
   private AccessCosts() {}
+
+  /// Returns what a scan costs besides its start and its entries.
+  static double reach(IndexMatch match) {
+    if (!match.isSingleShard()) {
+      return FAN_OUT;
+    }
+    return match.isUnbounded() && !match.fixesShardKey() ? WHOLE_TABLE : 0;
+  }
 
   /// Returns the cost of one index entry.
   ///

@@ -184,7 +184,7 @@ public final class AccessPathEnumerator {
     boolean covering = estimate.covering();
     double cost =
         AccessCosts.START
-            + (match.isSingleShard() ? 0 : AccessCosts.FAN_OUT)
+            + AccessCosts.reach(match)
             + estimate.read() * AccessCosts.entry(covering);
     boolean canPushDown = covering && access.lock() == null && !match.isUnique();
     double atShards = canPushDown ? Math.max(0, estimate.read() - AccessCosts.LONG_ROWS) : 0;
@@ -228,7 +228,7 @@ public final class AccessPathEnumerator {
     // The posting lists are read first, and then the rows.
     double cost =
         2 * AccessCosts.START
-            + (keys.isSingleShard() ? 0 : AccessCosts.FAN_OUT)
+            + AccessCosts.reach(keys)
             + estimate.read() * AccessCosts.entry(false);
     return new AccessPath(
         "Inverted Index Scan using " + scan.index().index().name(),

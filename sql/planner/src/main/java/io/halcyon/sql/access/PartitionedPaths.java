@@ -59,6 +59,10 @@ public record PartitionedPaths(
     double opening = AccessCosts.PARTITION * Math.max(0, count - 1);
     String label =
         " (partitions: %s%s)".formatted(named(left), late.isEmpty() ? "" : ", pruned at run time");
+    // The plain paths assume the table's own location.
+    boolean alike =
+        left.stream()
+            .allMatch(at -> scheme.partition(at).colocationGroup() == table.colocationGroup());
     List<AccessPath> paths = new ArrayList<>();
     for (AccessPath path : plain) {
       List<SortKey> order =
@@ -82,7 +86,7 @@ public record PartitionedPaths(
               path.guessed(),
               ordered ? order : List.of(),
               path.orderedPerValue(),
-              path.oneShard(),
+              path.oneShard() && alike,
               path.points(),
               path.rowsEach()));
     }

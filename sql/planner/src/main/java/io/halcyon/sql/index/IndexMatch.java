@@ -145,6 +145,11 @@ public record IndexMatch(
 
   /// Returns whether one shard has all the keys.
   public boolean isSingleShard() {
+    return layout.table().location(layout.index()).colocated() || fixesShardKey();
+  }
+
+  /// Returns whether all the keys have the same shard key.
+  public boolean fixesShardKey() {
     int from = layout.index().partFrom();
     int to = from + layout.index().partCount();
     if (equal.size() < to) {

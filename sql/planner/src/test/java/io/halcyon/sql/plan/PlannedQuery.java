@@ -63,7 +63,7 @@ public record PlannedQuery(PhysicalPlan plan, PlanNode root) {
     return Stream.of(
             Stream.of(lead + node.name()),
             node.details().entrySet().stream()
-                .filter(detail -> !detail.getKey().equals("Shards"))
+                .filter(detail -> !detail.getKey().matches("Shards|Placement"))
                 .map(detail ->
                     indent + detail.getKey() + ": " + String.join(", ", detail.getValue())),
             node.inputs().stream()

@@ -37,6 +37,11 @@ public record StorageLocation(int group, int colocationGroup) {
     return colocationGroup != ColocationGroups.NONE;
   }
 
+  /// Returns how `EXPLAIN` and the catalog name it.
+  public String word() {
+    return (colocated() ? Placement.Mode.COLOCATED : Placement.Mode.SPREAD).word();
+  }
+
   public boolean pinned() {
     return group != PlacementGroups.UNPINNED;
   }

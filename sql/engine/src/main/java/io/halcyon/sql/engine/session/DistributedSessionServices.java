@@ -25,6 +25,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.store.AdvisoryLockListing;
 import io.halcyon.sql.catalog.store.AdvisoryLockStore;
+import io.halcyon.sql.catalog.store.ColocationListing;
 import io.halcyon.sql.catalog.store.JobListing;
 import io.halcyon.sql.catalog.store.JobReport;
 import io.halcyon.sql.catalog.store.StatisticsCache;
@@ -82,7 +83,7 @@ import org.jspecify.annotations.Nullable;
 /// privileges. All other calls are delegated to the SQL session's services. Owned by the session's
 /// thread.
 public final class DistributedSessionServices extends CatalogServices
-    implements JobListing, SubscriptionReport.Listing, AdvisoryLockListing {
+    implements JobListing, ColocationListing, SubscriptionReport.Listing, AdvisoryLockListing {
   private static final long PAUSE_MILLIS_MAX = 50;
   private static final String SESSION_LOCKS = "it has changed session-level advisory locks";
 
@@ -326,6 +327,11 @@ public final class DistributedSessionServices extends CatalogServices
   public List<JobReport> jobs(String user) {
     requirePresent("access to jobs");
     return jobs.reports(Objects.requireNonNull(privilegeChecker), user);
+  }
+
+  @Override
+  public List<Integer> colocationShards() {
+    return storage.placement().colocationShards();
   }
 
   /// It needs no privilege, so a transaction that reads the past may ask too.

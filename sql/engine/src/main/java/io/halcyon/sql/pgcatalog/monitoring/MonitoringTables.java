@@ -18,6 +18,7 @@ public final class MonitoringTables implements SystemTableProvider {
             PgEmpty.tables(),
             PgLocks.tables(),
             JobRows.tables(),
+            TablePlacementRows.tables(),
             SubscriptionRows.tables(),
             ReplicationRows.tables(),
             ActivityRows.tables())

@@ -57,7 +57,7 @@ class RuleAnswersTest {
 
   private static String plan(String query) {
     return String.join("\n", SQL.run("explain (costs off) " + query))
-        .replaceAll("\n *Shards: \\w+", "");
+        .replaceAll("\n *(Shards|Placement): \\w+", "");
   }
 
   @Test

@@ -32,7 +32,8 @@ class ExplainTest {
             "Index Scan using users_pkey on users",
             "  Index Cond: (id = 7)",
             "  Filter: (age > 3)",
-            "  Shards: one");
+            "  Shards: one",
+            "  Placement: colocated");
   }
 
   @Test
@@ -50,7 +51,8 @@ class ExplainTest {
             "              Filter: (count(*) > 1)",
             "              ->  Seq Scan on users",
             "                    Filter: (name ~~ 'u%'::text)",
-            "                    Shards: all");
+            "                    Shards: one",
+            "                    Placement: colocated");
   }
 
   @Test
@@ -78,7 +80,8 @@ class ExplainTest {
             "Aggregate  (cost=C rows=1 width=8) (actual rows=1 loops=1)",
             "  ->  Seq Scan on users  (cost=C rows=300 width=0) (actual rows=4 loops=1)",
             "        Filter: (age < 5)",
-            "        Shards: all");
+            "        Shards: one",
+            "        Placement: colocated");
     assertThat(explain("(analyze) select 1"))
         .anyMatch(line -> line.startsWith("Planning Time: "))
         .anyMatch(line -> line.startsWith("Execution Time: "));
@@ -103,13 +106,15 @@ class ExplainTest {
         .containsExactly(
             "Index Scan using users_pkey on users (actual rows=2 loops=1)",
             "  Index Cond: (id < 3)",
-            "  Shards: all",
+            "  Shards: one",
+            "  Placement: colocated",
             "  SubPlan 1",
             "        ->  HashAggregate (actual rows=2 loops=1)",
             "              Group Key: user_id",
             "              ->  Index Scan using orders_user on orders (actual rows=6 loops=1)",
             "                    Index Cond: (user_id = ANY ($keys))",
-            "                    Shards: all");
+            "                    Shards: one",
+            "                    Placement: colocated");
   }
 
   @Test
@@ -123,10 +128,12 @@ class ExplainTest {
             "  Hash Cond: (user_id = id)",
             "  Join Filter: (id <> age)",
             "  ->  Seq Scan on users",
-            "        Shards: all",
+            "        Shards: one",
+            "        Placement: colocated",
             "  ->  Seq Scan on orders",
             "        Filter: (total > numeric(5))",
-            "        Shards: all");
+            "        Shards: one",
+            "        Placement: colocated");
     assertThat(
             explain(
                 "(costs off) select name from users u where u.id = 7"
@@ -137,9 +144,11 @@ class ExplainTest {
             "  ->  Index Scan using users_pkey on users",
             "        Index Cond: (id = 7)",
             "        Shards: one",
+            "        Placement: colocated",
             "  ->  Index Only Scan using orders_user on orders",
             "        Index Cond: (user_id = ANY ($keys))",
-            "        Shards: all");
+            "        Shards: one",
+            "        Placement: colocated");
   }
 
   @Test
@@ -155,12 +164,14 @@ class ExplainTest {
             "Hash Semi Join",
             "  Hash Cond: (user_id = id)",
             "  ->  Seq Scan on users",
-            "        Shards: all",
+            "        Shards: one",
+            "        Placement: colocated",
             "  ->  HashAggregate",
             "        Group Key: user_id",
             "        ->  Seq Scan on orders",
             "              Filter: (total > numeric(5))",
-            "              Shards: all");
+            "              Shards: one",
+            "              Placement: colocated");
   }
 
   @Test

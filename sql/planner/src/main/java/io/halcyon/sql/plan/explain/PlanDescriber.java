@@ -189,6 +189,9 @@ public final class PlanDescriber {
                 "Shards",
                 scan.path().oneShard() ? "one" : "all")
             .withIf(scan.path().reverse(), "Direction", "Backward");
+    if (!access.relation().kind().computed()) {
+      node = node.with("Placement", List.of(optimizer.placement(access.relation())));
+    }
     RowLock lock = access.lock();
     if (lock != null) {
       node = node.withIf(!lock.namedOnly(), "Lock", lock.words());

@@ -2,7 +2,10 @@ package io.halcyon.sql.plan.optimizer;
 
 import io.halcyon.sql.access.TableMetadata;
 import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.VolatileCalls;
+import io.halcyon.sql.catalog.PartitionScheme;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.plan.logical.Environment;
@@ -13,6 +16,7 @@ import io.halcyon.sql.plan.physical.BatchedSubquery;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +49,26 @@ public final class Optimizer {
     this.tables = tables;
     this.memoryBytes = memoryBytes;
     this.cache = cache;
+  }
+
+  /// Returns where the rows of a stored relation are, as `EXPLAIN` names it.
+  public String placement(RelationDescriptor relation) {
+    TableDescriptor table = tables.profile(relation).table();
+    if (table.temporary()) {
+      return "temporary";
+    }
+    Set<String> words = new HashSet<>();
+    addPlacements(table, words);
+    return words.size() > 1 ? "mixed" : words.iterator().next();
+  }
+
+  private void addPlacements(TableDescriptor table, Set<String> words) {
+    PartitionScheme scheme = table.partitioned() ? tables.partitions(table) : null;
+    if (scheme == null || scheme.size() == 0) {
+      words.add(table.location().word());
+    } else {
+      scheme.all().stream().forEach(at -> addPlacements(scheme.partition(at), words));
+    }
   }
 
   /// Returns how many plans this process has made.

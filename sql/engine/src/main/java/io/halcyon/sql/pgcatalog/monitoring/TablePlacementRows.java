@@ -1,0 +1,47 @@
+package io.halcyon.sql.pgcatalog.monitoring;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.ColocationListing;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.pgcatalog.SystemRows;
+import io.halcyon.sql.pgcatalog.SystemTable;
+import java.util.List;
+
+/// `halcyon_table_placement`: where the rows of each table of the database are. Stateless.
+final class TablePlacementRows {
+  private TablePlacementRows() {}
+
+  static List<SystemTable> tables() {
+    return List.of(
+        SystemTable.custom(
+            9_050,
+            "halcyon_table_placement",
+            "relid oid,schemaname name,tablename name,placement text,mode text,"
+                + "colocation_group int4,shard int4,tablespace name",
+            TablePlacementRows::fill));
+  }
+
+  private static void fill(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    List<Integer> shards =
+        session.services() instanceof ColocationListing listing ? listing.colocationShards() : null;
+    for (Descriptor descriptor : catalog.all()) {
+      if (descriptor instanceof TableDescriptor table && !table.temporary()) {
+        var _ =
+            rows.next()
+                .set("relid", (long) table.id())
+                .set("schemaname", catalog.schemaName(table.schema()))
+                .set("tablename", table.name())
+                .set("placement", table.location().word())
+                .set("mode", table.placement().mode().word())
+                .set("tablespace", catalog.tablespaces().nameOf(table.group()));
+        if (table.colocated()) {
+          var _ =
+              rows.set("colocation_group", table.colocationGroup())
+                  .set("shard", shards == null ? null : shards.get(table.colocationGroup()));
+        }
+      }
+    }
+  }
+}
