@@ -5,9 +5,13 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Placement;
+import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
+import io.halcyon.sql.catalog.store.ColocationGroupChooser;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.catalog.store.TablespaceRules;
 import io.halcyon.sql.error.SqlError;
@@ -17,19 +21,23 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// Decides which placement groups restored tables are loaded into. Group numbers differ between
-/// clusters, so tablespaces are matched by name and labels.
+/// Decides which placement groups and colocation groups restored tables are loaded into. Group
+/// numbers differ between clusters, so tablespaces are matched by name and labels.
 ///
 /// A restored tablespace has two entries in the restore's map of storage ids. One is its
 /// reservation. The other, under the tablespace's id, is a shadow id that encodes its new group.
 ///
 /// @param objects the objects to restore, as they are in the backup; only a whole catalog includes
 ///   tablespaces
-record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<Descriptor> objects) {
+/// @param whole whether they are the whole catalog
+record RestoredPlacement(
+    CatalogSnapshot backup, CatalogSnapshot target, List<Descriptor> objects, boolean whole) {
   /// Creates the groups of restored tablespaces, and allocates a shadow id for each needed storage
   /// id.
   ///
@@ -48,18 +56,102 @@ record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<De
           old.id(),
           StorageIdAllocator.allocateShadow(storage, StorageLocation.inGroup(created.group())));
     }
-    Map<Integer, Integer> groups = groups(storageIds);
+    Map<Integer, StorageLocation> locations = colocated(storage);
+    groups(storageIds)
+        .forEach((number, group) -> {
+          if (group != 0) {
+            locations.put(number, StorageLocation.inGroup(group));
+          }
+        });
     needed.stream()
         .filter(number -> !storageIds.containsKey(number))
-        .collect(Collectors.groupingBy(number -> groups.getOrDefault(number, 0)))
-        .forEach((group, own) -> {
+        .collect(
+            Collectors.groupingBy(number -> locations.getOrDefault(number, StorageLocation.SPREAD)))
+        .forEach((location, own) -> {
           Iterator<Integer> shadowIds =
-              StorageIdAllocator.allocateShadows(
-                      storage, StorageLocation.inGroup(group), own.size())
-                  .iterator();
+              StorageIdAllocator.allocateShadows(storage, location, own.size()).iterator();
           own.forEach(number -> storageIds.put(number, shadowIds.next()));
         });
     return storageIds;
+  }
+
+  /// Returns the new location for each colocated storage id of the backup. A restored database gets
+  /// a group as a new one does, because this cluster's ring and databases differ.
+  private Map<Integer, StorageLocation> colocated(Storage storage) {
+    Map<Integer, StorageLocation> databases = newGroups(storage);
+    Map<Integer, StorageLocation> locations = new HashMap<>();
+    for (Descriptor object : objects) {
+      for (int number : colocatedIds(object)) {
+        locations.put(
+            number,
+            databases.computeIfAbsent(
+                savedDatabase(object).id(),
+                _ -> StorageLocation.colocatedWith(existingDatabase(object))));
+      }
+    }
+    return locations;
+  }
+
+  /// Returns the locations of the restored databases, by their ids in the backup.
+  private Map<Integer, StorageLocation> newGroups(Storage storage) {
+    Map<Integer, StorageLocation> locations = new HashMap<>();
+    if (Lists.any(objects, DatabaseDescriptor.class::isInstance)
+        && Lists.any(objects, object -> !colocatedIds(object).isEmpty())) {
+      var chooser = new ColocationGroupChooser(storage.placement());
+      chooser.count(target.databases());
+      for (Descriptor object : objects) {
+        if (object instanceof DatabaseDescriptor database && !isDefault(database)) {
+          locations.put(database.id(), new StorageLocation(0, chooser.choose(database.id())));
+        }
+      }
+    }
+    return locations;
+  }
+
+  /// Returns whether a restored database replaces the cluster's first one, instead of being a copy.
+  private boolean isDefault(DatabaseDescriptor database) {
+    return database.id() == DatabaseDescriptor.FIRST_ID && whole;
+  }
+
+  /// Returns the ids of a table that is colocated in the backup, or of such a sequence.
+  private static List<Integer> colocatedIds(Descriptor object) {
+    return switch (object) {
+      case TableDescriptor table when table.colocated() ->
+          Stream.concat(
+                  Stream.of(table.storage()),
+                  table.indexes().stream().map(IndexDescriptor::storage).filter(id -> id != 0))
+              .toList();
+      case SequenceDescriptor sequence when StorageLocation.of(sequence.position()).colocated() ->
+          List.of(sequence.position());
+      default -> List.of();
+    };
+  }
+
+  /// Returns the restored objects with the colocation groups that their keys were loaded into.
+  List<Descriptor> located(Map<Integer, Integer> storageIds) {
+    Map<Integer, Integer> loaded = new HashMap<>();
+    for (Descriptor object : objects) {
+      for (int number : colocatedIds(object)) {
+        StorageLocation location = StorageLocation.of(storageIds.getOrDefault(number, 0));
+        if (location.colocated()) {
+          loaded.putIfAbsent(savedDatabase(object).id(), location.colocationGroup());
+        }
+      }
+    }
+    return Lists.map(
+        objects,
+        object ->
+            switch (object) {
+              case DatabaseDescriptor database
+                  when !isDefault(database) && loaded.containsKey(database.id()) ->
+                  database.inColocationGroup(loaded.get(database.id()));
+              // The target database's default tablespace takes precedence.
+              case TableDescriptor table
+                  when table.placement().mode() == Placement.Mode.COLOCATED
+                      && StorageLocation.of(storageIds.getOrDefault(table.storage(), 0)).pinned() ->
+                  table.withPlacement(Placement.DEFAULT);
+              default -> object;
+            });
   }
 
   private static void check(Storage storage, TablespaceDescriptor tablespace) {
@@ -122,14 +214,21 @@ record RestoredPlacement(CatalogSnapshot backup, CatalogSnapshot target, List<De
     if (ownDatabases) {
       return 0;
     }
+    return target.tablespaces().groupOf(existingDatabase(table));
+  }
+
+  private DatabaseDescriptor savedDatabase(Descriptor object) {
     // The restored descriptor may have been put into a schema that the backup lacks.
-    DatabaseDescriptor saved = backup.in(backup.databaseOf(backup.table(table.id()))).database();
-    return target
-        .tablespaces()
-        .groupOf(
-            saved.id() == DatabaseDescriptor.FIRST_ID
-                ? target.database()
-                : target.requireDatabase(saved.name()));
+    Descriptor saved = Objects.requireNonNull(backup.find(object.id()));
+    return backup.in(backup.databaseOf(saved)).database();
+  }
+
+  /// Returns the cluster's database that an object is restored into.
+  private DatabaseDescriptor existingDatabase(Descriptor object) {
+    DatabaseDescriptor saved = savedDatabase(object);
+    return saved.id() == DatabaseDescriptor.FIRST_ID
+        ? target.database()
+        : target.requireDatabase(saved.name());
   }
 
   private TablespaceDescriptor counterpart(TablespaceDescriptor old) {

@@ -80,7 +80,7 @@ public final class TableRestore {
     }
     List<Descriptor> objects = selectObjects(target).objects();
     CatalogVersionGate.require(storage, target, objects);
-    return new RestoredPlacement(saved.snapshot(), target, objects)
+    return new RestoredPlacement(saved.snapshot(), target, objects, scope.isAll())
         .allocateShadowIds(storage, storageIds(objects));
   }
 
@@ -176,7 +176,8 @@ public final class TableRestore {
     if (!StorageIdAllocator.publishAll(transaction, storageIds.values())) {
       throw timedOut();
     }
-    var placement = new RestoredPlacement(saved.snapshot(), current, selected.objects());
+    var placement =
+        new RestoredPlacement(saved.snapshot(), current, selected.objects(), scope.isAll());
     placement.requireCurrent(storageIds);
     OidReferences references = loaded.references;
     if (scope.isAll() || (references != null && references.hasDangling())) {
@@ -188,7 +189,7 @@ public final class TableRestore {
     }
     ids.putAll(placement.tablespaceIds());
     Renumbering renumbering = new Renumbering(ids, storageIds);
-    List<Descriptor> objects = selected.objects().stream().map(renumbering::of).toList();
+    List<Descriptor> objects = Lists.map(placement.located(storageIds), renumbering::of);
     int implied = SchemaDescriptor.PUBLIC.id();
     boolean dropped = scope.isAll() && saved.snapshot().find(implied) == null;
     CatalogEdit edit = new CatalogEdit(current);
