@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.KeyBlocks;
+import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import java.util.List;
@@ -100,8 +101,13 @@ public final class DdlReadSet {
       case AlterAction.Simple simple ->
           simple.action().equals("VALIDATE CONSTRAINT") || simple.action().contains(" TRIGGER");
       case AlterAction.ColumnChange change -> change.action().matches("RESET|SET( STATISTICS)?");
+      // These parameters replace the table's storage, as `SET TABLESPACE` does.
       case AlterAction.Options set ->
-          !Lists.any(set.options(), option -> option.name().equals(KeyBlocks.PARAMETER));
+          !Lists.any(
+              set.options(),
+              option ->
+                  option.name().equals(KeyBlocks.PARAMETER)
+                      || (option.name().equals(Placement.PARAMETER) && !set.reset()));
       default -> false;
     };
   }

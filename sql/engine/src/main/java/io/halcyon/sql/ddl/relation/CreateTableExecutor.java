@@ -115,6 +115,7 @@ public final class CreateTableExecutor {
             new TableDescriptor(id, place.id(), name, columns),
             create.parameters(),
             create.parameters().tablespace(),
+            !create.parameters().distributeBy().isEmpty() || likeClauses.copiesSpreadKey(),
             partition == null ? null : partition.parent());
     table = new UnloggedTables(editor).declared(table, create.persistence());
 
@@ -363,6 +364,7 @@ public final class CreateTableExecutor {
       TableDescriptor made,
       TableStatement.TableParameters parameters,
       @Nullable String tablespace,
+      boolean distributed,
       @Nullable TableDescriptor parent) {
     TableStatement.OnCommit onCommit = parameters.onCommit();
     if (SchemaDescriptor.isTemporary(made)) {
@@ -377,7 +379,7 @@ public final class CreateTableExecutor {
     }
     int group = new TablePlacement(editor).ofNew(tablespace, parent, made.uses());
     return new TableColocation(editor)
-        .placed(made, group, parameters.options(), !parameters.distributeBy().isEmpty(), parent);
+        .placed(made, group, parameters.options(), distributed, parent);
   }
 
   /// Builds a table without constraints.
@@ -398,6 +400,7 @@ public final class CreateTableExecutor {
             new TablePlacement(editor).ignores(parameters.tablespace())
                 ? null
                 : parameters.tablespace(),
+            !parameters.distributeBy().isEmpty(),
             null);
     ConstraintBuilder builder = new ConstraintBuilder(editor, table);
     builder.addPrimaryKey(List.of(), List.of());

@@ -131,7 +131,8 @@ public record TableColocation(CatalogEditor editor) {
     }
   }
 
-  private static @Nullable Mode declared(List<Option> options) {
+  /// Returns the value of the parameter among validated options; null if it is not given.
+  public static @Nullable Mode declared(List<Option> options) {
     return options.stream()
         .filter(TableColocation::isParameter)
         .map(option -> Mode.of(OptionText.of(option)))

@@ -9,10 +9,12 @@ import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.DdlExecutor;
+import io.halcyon.sql.ddl.storage.TableColocation;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
@@ -23,15 +25,17 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs `SET TABLESPACE` of a database or a partitioned table. One transaction would block all
-/// writers until the last row has moved, so each table moves in its own online job. The statement
-/// itself then runs as a last job, which finds only tables that were created meanwhile.
+/// Runs `SET TABLESPACE` of a database or a partitioned table, or the latter's change of placement.
+/// One transaction would block all writers until the last row has moved, so each table moves in its
+/// own online job. The statement itself then runs as a last job, which finds only tables that were
+/// created meanwhile.
 ///
 /// @param catalog the affected database's view of the catalog before the statement
 /// @param subject the database or the partitioned table
 /// @param tables the tables to move, without partitioned parents
+/// @param action the action of `ALTER TABLE` that moves one of them
 public record TablespaceMove(
-    CatalogSnapshot catalog, Descriptor subject, List<TableDescriptor> tables, String target) {
+    CatalogSnapshot catalog, Descriptor subject, List<TableDescriptor> tables, String action) {
   /// Returns the move that a statement has made in a transaction's catalog; null if it has made
   /// none.
   public static @Nullable TablespaceMove of(
@@ -50,19 +54,32 @@ public record TablespaceMove(
               inside,
               database,
               leaves(inside.tablespaces().tablesIn(from)),
-              after.tablespaces().nameOf(to));
+              "SET TABLESPACE " + QuotedName.of(after.tablespaces().nameOf(to)));
     }
     if (statement instanceof TableStatement.AlterTable alter
         && alter.actions().size() == 1
-        && alter.actions().getFirst() instanceof AlterAction.Simple action
-        && action.action().equals("SET TABLESPACE")
         && !changed.several().isEmpty()) {
+      String action = moveIn(alter.actions().getFirst());
       List<TableDescriptor> moved =
           Lists.map(changed.several(), backfill -> backfill.before().table());
-      return new TablespaceMove(
-          before, moved.getFirst(), leaves(moved), Objects.requireNonNull(action.name()).last());
+      return action == null
+          ? null
+          : new TablespaceMove(before, moved.getFirst(), leaves(moved), action);
     }
     return null;
+  }
+
+  /// Returns the text of an action that moves rows; null for any other.
+  private static @Nullable String moveIn(AlterAction action) {
+    return switch (action) {
+      case AlterAction.Simple simple when simple.action().equals("SET TABLESPACE") ->
+          "SET TABLESPACE " + QuotedName.of(Objects.requireNonNull(simple.name()).last());
+      case AlterAction.Options set when !set.reset() -> {
+        Placement.Mode mode = TableColocation.declared(set.options());
+        yield mode == null ? null : "SET (%s = %s)".formatted(Placement.PARAMETER, mode.word());
+      }
+      default -> null;
+    };
   }
 
   private static List<TableDescriptor> leaves(List<TableDescriptor> tables) {
@@ -86,8 +103,7 @@ public record TablespaceMove(
     Job.Submitter submitter = Job.Submitter.of(session, catalog.database().id());
     for (TableDescriptor table : tables) {
       String name = QuotedName.joined(List.of(catalog.schemaName(table.schema()), table.name()));
-      String move =
-          "ALTER TABLE IF EXISTS %s SET TABLESPACE %s".formatted(name, QuotedName.of(target));
+      String move = "ALTER TABLE IF EXISTS %s %s".formatted(name, action);
       jobs.run(move, table, Set.of(table.id()), submitter, cancelled);
     }
     jobs.run(Printer.print(statement), subject, Set.of(subject.id()), submitter, cancelled);
