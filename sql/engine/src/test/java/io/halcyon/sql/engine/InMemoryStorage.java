@@ -76,6 +76,9 @@ public final class InMemoryStorage implements Storage {
   /// The number of read requests.
   public final AtomicInteger requests = new AtomicInteger();
 
+  /// How many transactions have begun that could write.
+  public final AtomicInteger transactions = new AtomicInteger();
+
   /// The number of read requests per thread, because statistics are loaded in the background.
   public final Map<Thread, Integer> requestsOf = new ConcurrentHashMap<>();
 
@@ -168,6 +171,7 @@ public final class InMemoryStorage implements Storage {
 
   @Override
   public synchronized StorageTransaction begin(TransactionMode mode) {
+    transactions.incrementAndGet();
     return new InMemoryTransaction(true);
   }
 
