@@ -109,13 +109,15 @@ public final class CreateTableExecutor {
       }
     }
     ColumnCountLimits.requireColumns(columns.size());
+    boolean distributed =
+        !create.parameters().distributeBy().isEmpty() || likeClauses.copiesDistribution();
 
     TableDescriptor table =
         withStorageId(
             new TableDescriptor(id, place.id(), name, columns),
             create.parameters(),
             create.parameters().tablespace(),
-            !create.parameters().distributeBy().isEmpty() || likeClauses.copiesSpreadKey(),
+            distributed,
             partition == null ? null : partition.parent());
     table = new UnloggedTables(editor).declared(table, create.persistence());
 
@@ -130,7 +132,7 @@ public final class CreateTableExecutor {
             .ofNew(
                 withConstraints(table, constraints, distribution),
                 create.parameters().options(),
-                !create.parameters().distributeBy().isEmpty() || likeClauses.copiesDistribution(),
+                distributed,
                 partition == null ? null : partition.parent());
     if (create.partitionBy() != null) {
       constraints.forEach(PartitionRecursion::requireInheritable);

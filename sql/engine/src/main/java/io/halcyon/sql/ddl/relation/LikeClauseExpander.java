@@ -4,7 +4,6 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TableStatement.TableElement;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
-import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -23,7 +22,6 @@ import java.util.List;
 final class LikeClauseExpander {
   private final CatalogEditor editor;
   private final List<TableDeparser> sources = new ArrayList<>();
-  private boolean copiesSpreadKey;
 
   LikeClauseExpander(CatalogEditor editor) {
     this.editor = editor;
@@ -52,10 +50,6 @@ final class LikeClauseExpander {
     TableDescriptor table = ObjectLookup.tableOrMaterializedView(editor.view(), like.table());
     PrivilegeChecker.of(editor.snapshot(), editor.session())
         .requireOn(Privilege.SELECT, table.id());
-    copiesSpreadKey |=
-        includes(like, "INDEXES")
-            && table.hasPrimaryKey()
-            && table.placement().equals(new Placement(Placement.Mode.SPREAD, false));
     return new TableDeparser(table, editor.snapshot(), kind -> includes(like, kind));
   }
 
@@ -79,12 +73,6 @@ final class LikeClauseExpander {
     return written.isEmpty()
         ? sources.stream().flatMap(source -> source.distribution().stream()).toList()
         : written;
-  }
-
-  /// Returns whether a copied primary key brings the `DISTRIBUTE BY` of its table. As in
-  /// PostgreSQL, table parameters are not copied.
-  boolean copiesSpreadKey() {
-    return copiesSpreadKey;
   }
 
   /// Copies indexes and comments, which are not table elements, to the new table.

@@ -8,7 +8,6 @@ import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Materialized;
-import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
@@ -149,12 +148,6 @@ final class PgRelations {
             .set("relhasindex", !DdlDeparser.visibleIndexes(table).isEmpty())
             // psql looks for foreign keys only if this is set.
             .set("relhastriggers", keys || !table.triggers().isEmpty());
-    if (table.placement().declared()) {
-      var _ =
-          rows.set(
-              "reloptions",
-              DatabaseRows.config(Map.of(Placement.PARAMETER, table.placement().mode().word())));
-    }
     markUnlogged(rows, table);
     PgPartitions.ofTable(rows, table, catalog, session);
     for (IndexDescriptor index : DdlDeparser.visibleIndexes(table)) {
