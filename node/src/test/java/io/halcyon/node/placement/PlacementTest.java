@@ -71,6 +71,24 @@ class PlacementTest {
   }
 
   @Test
+  void leadershipPassesAlongAChainToANodeThatSharesNoShardWithTheBusiest() {
+    nodes(5);
+    shard(1, 2, 5);
+    shard(1, 2, 3);
+    shard(1, 2, 4);
+    shard(2, 3, 5);
+    shard(3, 4, 5);
+    shard(4, 1, 5);
+
+    ClusterState after = Placement.next(state.build(), NOBODY, true);
+
+    assertThat(moves(after)).isEmpty();
+    assertThat(after.getShardsList().stream().skip(1).map(Layout::leader))
+        .containsExactlyInAnyOrder(1L, 2L, 3L, 4L, 5L);
+    assertThat(Placement.next(after, NOBODY, true)).isEqualTo(after);
+  }
+
+  @Test
   void aRestartOfTheNodeThatGainsIsWaitedForUnlessTheShardLacksAReplica() {
     nodes(4);
     shard(1, 2, 3);
