@@ -10,7 +10,6 @@ import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.node.liveness.DiskStallDetector;
 import io.halcyon.node.placement.Placer;
 import io.halcyon.node.rebalance.GroupLifecycle;
-import io.halcyon.node.rebalance.LoadBalancer;
 import io.halcyon.node.rebalance.Purger;
 import io.halcyon.node.rebalance.ShardSplitter;
 import io.halcyon.node.rebalance.TokenMover;
@@ -19,6 +18,7 @@ import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.rpc.LeaderCalls;
 import io.halcyon.node.sharding.AutoSharder;
+import io.halcyon.node.sharding.LoadBalancer;
 import io.halcyon.node.system.HistoryRecords;
 import io.halcyon.node.system.ProtectedTimestampRecords;
 import io.halcyon.node.system.SystemShard;
@@ -115,9 +115,10 @@ final class PeriodicTasks implements AutoCloseable {
     this.loadBalancer =
         new LoadBalancer(
             new SystemRecords(),
-            resources.peers(),
+            resources.config().sharding(),
+            resources.config().placement().loadAfter(),
             resources.clock().physical(),
-            resources.config().placement().loadAfter());
+            resources.metrics().sharding());
     this.autoSharder =
         new AutoSharder(
             new SystemRecords(),

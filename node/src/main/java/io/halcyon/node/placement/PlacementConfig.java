@@ -16,8 +16,8 @@ public record PlacementConfig(
                 + "repaired.")
         boolean balance,
     @Describe(
-            "How long a shard must be much busier than the others before some of its virtual "
-                + "nodes move to the least loaded shard; 0 disables load-based rebalancing.")
+            "How long a node or shard must be much busier than the others, or a shard's colocation "
+                + "groups much larger, before virtual nodes move to another shard; 0 disables this.")
         Duration loadAfter,
     @Describe(
             "Rate limit per node for receiving replicas that move from a live node; 0 for no "

@@ -118,7 +118,7 @@ public final class RingPlans {
 
   /// Returns the state with `goal` as the target ring. Its owners must differ from the current
   /// ring's, and no token move may be in progress.
-  ClusterState towards(ClusterState state, Ring goal) {
+  public ClusterState towards(ClusterState state, Ring goal) {
     return changed(state, RingCodec.parse(state.getRing()), goal, 0, 0);
   }
 

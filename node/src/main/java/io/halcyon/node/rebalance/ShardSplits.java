@@ -61,12 +61,34 @@ public final class ShardSplits {
   ///
   /// @throws HalcyonException if there is a {@link #rejection}
   public static ClusterState begin(ClusterState state, ShardId parent) {
+    requireSplittable(state, parent);
+    Ring ring = RingCodec.parse(state.getRing()).refinedFor(parent).orElseThrow();
+    List<Long> vnodes = ring.vnodesOf(parent);
+    return recorded(state, ring, parent, vnodes.get(vnodes.size() / 2));
+  }
+
+  /// As {@link #begin(ClusterState, ShardId)}, for halves of unequal shares.
+  ///
+  /// @param firstToken the child's first token: any of the parent's but its first
+  public static ClusterState begin(ClusterState state, ShardId parent, long firstToken) {
+    requireSplittable(state, parent);
+    Ring ring = RingCodec.parse(state.getRing()).cutAt(List.of(firstToken));
+    if (ring.vnodesOf(parent).indexOf(firstToken) < 1) {
+      throw new IllegalArgumentException(
+          "token %016x does not divide shard %s".formatted(firstToken, parent));
+    }
+    return recorded(state, ring, parent, firstToken);
+  }
+
+  private static void requireSplittable(ClusterState state, ShardId parent) {
     Optional<RingChangeRejection> refused = rejection(state, parent);
     if (refused.isPresent()) {
       throw refused.get().exception("shard " + parent + " cannot be split: ");
     }
-    Ring ring = RingCodec.parse(state.getRing()).refinedFor(parent).orElseThrow();
-    List<Long> vnodes = ring.vnodesOf(parent);
+  }
+
+  private static ClusterState recorded(
+      ClusterState state, Ring ring, ShardId parent, long firstToken) {
     int child = RingPlans.lastShard(state) + 1;
     long epoch = ring.epoch().value() + 1;
     // With the same preferred leader, balancing would pause the parent a second time at once.
@@ -88,7 +110,7 @@ public final class ShardSplits {
             ShardSplit.newBuilder()
                 .setParent(parent.value())
                 .setChild(child)
-                .setFirstToken(vnodes.get(vnodes.size() / 2)))
+                .setFirstToken(firstToken))
         .build();
   }
 

@@ -95,7 +95,8 @@ public final class AutoSharder {
     } else if (epoch == last.ringEpoch() && now - last.atNanos() < pollNanos) {
       return;
     }
-    ShardingPolicy.Plan plan = policy.step(state, ClusterUsage.of(state, reports(state)), now);
+    ShardingPolicy.Plan plan =
+        policy.step(state, ClusterUsage.of(state, reports(host, state)), now);
     last = new Poll(term, now, epoch, plan.heldBack());
     ShardingDecision next = plan.next();
     if (next != null) {
@@ -122,26 +123,28 @@ public final class AutoSharder {
         .log(after.hasSplit() ? "automatic split begun" : "automatic merge begun");
   }
 
-  private Map<Long, GetClusterResponse> reports(ClusterState state) {
+  /// Returns the reports of the active nodes that respond, by node id.
+  static Map<Long, GetClusterResponse> reports(Host host, ClusterState state) {
     Map<Long, GetClusterResponse> reports = new ConcurrentHashMap<>();
     try (ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor()) {
       for (NodeRecord node : state.getNodesList()) {
         if (node.getLiveness() == NodeRecord.Liveness.ACTIVE) {
-          calls.execute(() -> report(node).ifPresent(report -> reports.put(node.getId(), report)));
+          calls.execute(
+              () -> report(host, node).ifPresent(report -> reports.put(node.getId(), report)));
         }
       }
     }
     return reports;
   }
 
-  private Optional<GetClusterResponse> report(NodeRecord node) {
+  private static Optional<GetClusterResponse> report(Host host, NodeRecord node) {
     try {
       return Optional.of(host.report(node));
     } catch (HalcyonException e) {
       log.atDebug()
           .addKeyValue("node", node.getId())
           .addKeyValue("failure", e.failure().message())
-          .log("no report: the node's shards neither split nor merge");
+          .log("no report: the shards that the node leads keep their tokens");
       return Optional.empty();
     }
   }

@@ -1,6 +1,7 @@
 package io.halcyon.node.sharding;
 
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.node.cluster.RingCodec;
@@ -13,6 +14,7 @@ import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.VnodeLoad;
+import io.halcyon.rpc.state.ColocationUsage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +29,7 @@ import java.util.stream.Collectors;
 ///
 /// @param shards the data shards whose leader reported
 /// @param machines the load of each node's machine, by node id
-record ClusterUsage(List<ShardUsage> shards, Map<Long, MachineLoad> machines) {
+record ClusterUsage(Ring ring, List<ShardUsage> shards, Map<Long, MachineLoad> machines) {
   /// @param reports by node id, without the nodes that did not respond
   static ClusterUsage of(ClusterState state, Map<Long, GetClusterResponse> reports) {
     Map<Long, MachineLoad> machines = new TreeMap<>();
@@ -51,7 +53,7 @@ record ClusterUsage(List<ShardUsage> shards, Map<Long, MachineLoad> machines) {
             .ifPresent(shards::add);
       }
     }
-    return new ClusterUsage(List.copyOf(shards), machines);
+    return new ClusterUsage(ring, List.copyOf(shards), machines);
   }
 
   /// Returns each shard's share of its placement group's tokens. Virtual nodes differ in width.
@@ -60,9 +62,7 @@ record ClusterUsage(List<ShardUsage> shards, Map<Long, MachineLoad> machines) {
     for (int group : whole.groups()) {
       Ring ring = whole.ofGroup(group);
       for (int i = 0; i < ring.size(); i++) {
-        long width = ring.token((i + 1) % ring.size()) - ring.token(i);
-        double unsigned = width > 0 ? (double) width : (double) width + 0x1p64;
-        shares.merge(ring.shard(i).value(), unsigned / 0x1p64, Double::sum);
+        shares.merge(ring.shard(i).value(), ring.width(i), Double::sum);
       }
     }
     return shares;
@@ -71,7 +71,7 @@ record ClusterUsage(List<ShardUsage> shards, Map<Long, MachineLoad> machines) {
   /// Returns the part that concerns one placement group.
   ClusterUsage ofGroup(int group) {
     return new ClusterUsage(
-        Lists.filter(shards, shard -> shard.record().getGroup() == group), machines);
+        ring, Lists.filter(shards, shard -> shard.record().getGroup() == group), machines);
   }
 
   private static Optional<ShardUsage> usage(
@@ -94,16 +94,22 @@ record ClusterUsage(List<ShardUsage> shards, Map<Long, MachineLoad> machines) {
                 hasEstimate(leader) ? leader.getOwnedBytes() : leader.getStoreBytes(),
                 leader.getPurging() && !hasEstimate(leader),
                 load(leader.getLoad(), owned),
+                ColocationUsage.of(List.of(leader), ring),
                 unhealthy));
   }
 
   private static boolean hasEstimate(ReplicaStatus leader) {
-    return leader.getPurging() && leader.getOwnedBytes() > 0;
+    return leader.getOwnedBytes() > 0;
   }
 
   private static ShardUsage.Load load(ReplicaLoad load, LongPredicate owned) {
+    double scansOfFormerGroups =
+        load.getColocationGroupsList().stream()
+            .filter(group -> !owned.test(ColocationGroups.token(group.getGroup())))
+            .mapToDouble(group -> group.getRate() - group.getKeyRate())
+            .sum();
     return new ShardUsage.Load(
-        keyRate(load, owned) + load.getRangeRate() + load.getRowRate(),
+        keyRate(load, owned) + load.getRangeRate() + load.getRowRate() - scansOfFormerGroups,
         hottestKeyRate(load, owned),
         load.getFanOutRate(),
         load.getRowRate());

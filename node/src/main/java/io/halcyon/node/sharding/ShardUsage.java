@@ -1,6 +1,7 @@
 package io.halcyon.node.sharding;
 
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.rpc.state.ColocationUsage;
 import java.util.List;
 
 /// The size and load of a data shard, as its leader reports them.
@@ -8,6 +9,7 @@ import java.util.List;
 /// @param share its fraction of its placement group's tokens, from 0 to 1
 /// @param includesOtherHalf whether `bytes` includes keys that it lost in a split, because its
 ///   leader has no estimate without them
+/// @param groups its colocation groups that have data or requests
 /// @param unhealthyNodes the nodes whose replica is down, failed or not reporting
 record ShardUsage(
     ShardRecord record,
@@ -16,6 +18,7 @@ record ShardUsage(
     long bytes,
     boolean includesOtherHalf,
     Load load,
+    List<ColocationUsage> groups,
     List<Long> unhealthyNodes) {
   /// Requests per second, and three disjoint parts of them.
   ///
@@ -30,5 +33,15 @@ record ShardUsage(
 
   double rate() {
     return load.total();
+  }
+
+  /// Returns the bytes outside its colocation groups. Their old MVCC versions count here too.
+  double spreadBytes() {
+    return (double) Math.max(0, bytes - groups.stream().mapToLong(ColocationUsage::bytes).sum());
+  }
+
+  /// Returns the requests per second outside its colocation groups.
+  double spreadRate() {
+    return Math.max(0, rate() - groups.stream().mapToDouble(ColocationUsage::rate).sum());
   }
 }

@@ -12,27 +12,39 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/// Counts automatic splits and merges, and those that are held back. Thread-safe.
+/// Counts automatic splits, merges and moves, and those that are held back. Thread-safe.
 public final class ShardingMetrics {
   private final Map<Cause, Counter> begun = new EnumMap<>(Cause.class);
   private volatile Supplier<List<ShardingDecision>> heldBack = List::of;
 
   public ShardingMetrics(MeterRegistry registry) {
-    for (Cause cause : List.of(Cause.SIZE, Cause.LOAD, Cause.NODES, Cause.COLD)) {
-      String tag = cause.name().toLowerCase(Locale.ROOT);
+    for (Cause cause :
+        List.of(
+            Cause.SIZE,
+            Cause.LOAD,
+            Cause.NODES,
+            Cause.COLD,
+            Cause.UNEVEN_LOAD,
+            Cause.UNEVEN_SIZE)) {
       begun.put(
           cause,
           Counter.builder("halcyon.sharding.decisions")
-              .description("Automatic splits and merges begun by this node")
-              .tag("cause", tag)
+              .description("Automatic splits, merges and moves begun by this node")
+              .tag("cause", tag(cause))
               .register(registry));
+    }
+    for (Cause cause : List.of(Cause.SIZE, Cause.LOAD, Cause.NODES, Cause.COLD)) {
       Gauge.builder(
               "halcyon.sharding.held.back",
               () -> heldBack.get().stream().filter(each -> each.getCause() == cause).count())
           .description("Splits and merges that are held back, at the system shard's leader")
-          .tag("cause", tag)
+          .tag("cause", tag(cause))
           .register(registry);
     }
+  }
+
+  private static String tag(Cause cause) {
+    return cause.name().toLowerCase(Locale.ROOT);
   }
 
   void watch(Supplier<List<ShardingDecision>> current) {

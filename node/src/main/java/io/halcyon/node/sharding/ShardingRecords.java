@@ -16,13 +16,14 @@ import io.halcyon.rpc.version.ClusterVersions;
 import java.util.List;
 import java.util.Optional;
 
-/// Applies decisions about the number of shards to the cluster state. Pure.
+/// Applies decisions about shards and their tokens to the cluster state. Pure.
 public final class ShardingRecords {
   static final String IN_PROGRESS = "another split or ring change is in progress";
   static final int DECISIONS_MAX = 16;
 
-  /// No operator asked for a merge, so it must not disturb clients.
-  private static final long MERGE_BYTES_PER_SECOND = 16 << 20;
+  /// No operator asked for a merge or a move, so its copy must not disturb clients.
+  private static final ChangeRingRequest THROTTLED =
+      ChangeRingRequest.newBuilder().setBytesPerSecond(16 << 20).build();
 
   private ShardingRecords() {}
 
@@ -93,21 +94,36 @@ public final class ShardingRecords {
     ShardId shard = new ShardId(decision.getShard());
     ClusterState after;
     if (decision.getCause() == ShardingDecision.Cause.COLD) {
-      var pace = ChangeRingRequest.newBuilder().setBytesPerSecond(MERGE_BYTES_PER_SECOND).build();
       after =
-          new RingPlans(pace, nowMillis)
+          new RingPlans(THROTTLED, nowMillis)
               .merged(state, shard, new ShardId(decision.getOtherShard()));
     } else {
-      after = ShardSplits.begin(state, shard);
+      after =
+          decision.hasFirstToken()
+              ? ShardSplits.begin(state, shard, decision.getFirstToken())
+              : ShardSplits.begin(state, shard);
       recorded.setOtherShard(after.getSplit().getChild());
     }
+    return recorded(after, recorded.build());
+  }
+
+  /// Returns the state in which a move of tokens has begun. From cluster version 20 it has the
+  /// reason.
+  static ClusterState begun(ClusterState state, BalancePlan.Move move, long nowMillis) {
+    ClusterState after = new RingPlans(THROTTLED, nowMillis).towards(state, move.goal());
+    return ClusterVersions.of(state) >= ClusterVersions.COLOCATION && state.hasSharding()
+        ? recorded(after, move.decision().toBuilder().setMillis(nowMillis).build())
+        : after;
+  }
+
+  private static ClusterState recorded(ClusterState state, ShardingDecision decision) {
     ShardingState.Builder sharding =
         state.getSharding().toBuilder()
-            .addDecisions(0, recorded)
+            .addDecisions(0, decision)
             .setTargetPending(decision.getTargetNode() != 0);
     if (sharding.getDecisionsCount() > DECISIONS_MAX) {
       sharding.removeDecisions(DECISIONS_MAX);
     }
-    return after.toBuilder().setSharding(sharding).build();
+    return state.toBuilder().setSharding(sharding).build();
   }
 }

@@ -8,6 +8,7 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingDecision.Cause;
+import io.halcyon.rpc.state.ColocationUsage;
 import io.halcyon.rpc.state.Placements;
 import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Comparator;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,11 +29,15 @@ final class ShardingRules {
   private static final double CPU_SATURATED = 0.8;
   private static final double CPU_SPARE = 0.6;
 
-  /// Hashing spreads keys evenly, so a shard with this multiple of the mean per token owes that to
-  /// a few shard keys. No split divides those, so the shard would split endlessly.
+  /// Hashing spreads keys evenly, so a shard with this multiple of the mean spread data per token
+  /// owes that to a few shard keys. No split divides those, so the shard would split endlessly.
   private static final double SIZE_SKEW_MAX = 3;
 
   private static final double LOAD_SKEW_MAX = 6;
+
+  /// The lighter half of a shard with colocation groups gets at least this fraction of the limit.
+  /// So a shard that is mostly one group stops splitting, and no half is small enough to merge.
+  private static final double HALF_MIN = 0.25;
 
   /// A saturated machine is attributed to a shard that has this fraction of its node's requests.
   private static final double DOMINANT_PART = 2 / 3.0;
@@ -54,8 +60,8 @@ final class ShardingRules {
     this.members =
         Lists.filter(
             ShardingRecords.members(state), node -> Placements.allows(rule, node.getLabelsMap()));
-    this.totalBytes = usage.ofGroup(group).total(shard -> (double) shard.bytes());
-    this.totalRate = usage.ofGroup(group).total(ShardUsage::rate);
+    this.totalBytes = usage.ofGroup(group).total(ShardUsage::spreadBytes);
+    this.totalRate = usage.ofGroup(group).total(ShardUsage::spreadRate);
     this.activeNodes =
         members.stream().filter(node -> node.getLiveness() == NodeRecord.Liveness.ACTIVE).toList();
     this.rateByLeader =
@@ -85,8 +91,17 @@ final class ShardingRules {
                 config.splitBytes() >> 20));
     if (shard.includesOtherHalf()) {
       split.setHeldBack("its size still includes the other half of its last split");
-    } else if (shard.bytes() > SIZE_SKEW_MAX * shard.share() * totalBytes) {
-      split.setHeldBack("most of its data is under a few shard keys, which a split cannot divide");
+    } else {
+      boolean skewed = shard.spreadBytes() > SIZE_SKEW_MAX * shard.share() * totalBytes;
+      var weight = new Weight(shard.spreadBytes(), skewed, group -> (double) group.bytes());
+      if (!divide(split, shard, weight, HALF_MIN * (double) config.splitBytes())) {
+        split.setHeldBack(
+            weight
+                    .dominantGroup(shard)
+                    .map(group -> "most of its data is in colocation group " + group)
+                    .orElse("most of its data is under a few shard keys")
+                + ", which a split cannot divide");
+      }
     }
     return Optional.of(split);
   }
@@ -105,12 +120,23 @@ final class ShardingRules {
                 shard.rate(),
                 shard.leader(),
                 100 * machine.getCpu()));
+    boolean skewed = shard.spreadRate() > LOAD_SKEW_MAX * shard.share() * totalRate;
+    var weight =
+        new Weight(
+            Math.max(0, shard.spreadRate() - shard.load().fanOut()), skewed, ColocationUsage::rate);
     if (shard.load().hottestKey() > shard.rate() / 2) {
       split.setHeldBack("most requests are for one key; see halcyon admin hot");
     } else if (shard.load().fanOut() > shard.rate() / 2) {
       split.setHeldBack("most requests are short scans of all shards, which a split would double");
-    } else if (shard.rate() > LOAD_SKEW_MAX * shard.share() * totalRate) {
-      split.setHeldBack("most requests are for a few shard keys, which a split cannot divide");
+    } else if (!divide(
+        split, shard, weight, HALF_MIN * Math.min(shard.rate(), config.splitRate()))) {
+      split.setHeldBack(
+          "most requests are for "
+              + weight
+                  .dominantGroup(shard)
+                  .map(group -> "colocation group " + group)
+                  .orElse("a few shard keys")
+              + ", which a split cannot divide");
     } else if (usage.machines().values().stream().allMatch(other -> same(machine, other))) {
       split.setHeldBack("all nodes share one machine");
     } else if (machine.getCpu() < CPU_SATURATED
@@ -124,6 +150,41 @@ final class ShardingRules {
               () -> split.setHeldBack("no other machine has spare CPU; add a node"));
     }
     return Optional.of(split);
+  }
+
+  /// A shard's bytes or requests.
+  ///
+  /// @param spread the part outside its colocation groups
+  /// @param skewed whether that part is under a few shard keys
+  private record Weight(double spread, boolean skewed, ToDoubleFunction<ColocationUsage> ofGroup) {
+    /// Returns the heaviest colocation group, if it outweighs the spread part.
+    Optional<Integer> dominantGroup(ShardUsage shard) {
+      return shard.groups().stream()
+          .max(Comparator.comparingDouble(ofGroup))
+          .filter(group -> ofGroup.applyAsDouble(group) > spread)
+          .map(ColocationUsage::group);
+    }
+  }
+
+  /// Returns whether a split divides a weight. If the shard has colocation groups, it also records
+  /// where to split.
+  private boolean divide(
+      ShardingDecision.Builder split, ShardUsage shard, Weight weight, double halfMin) {
+    if (shard.groups().isEmpty()) {
+      return !weight.skewed();
+    }
+    Map<Integer, Double> groups =
+        shard.groups().stream()
+            .collect(Collectors.toMap(ColocationUsage::group, weight.ofGroup()::applyAsDouble));
+    Optional<WeightedSplit> best =
+        WeightedSplit.of(usage.ring(), shard.id(), weight.skewed() ? 0 : weight.spread(), groups)
+            .filter(found -> found.lighterHalf() >= halfMin);
+    best.ifPresent(found ->
+        split
+            .setFirstToken(found.firstToken())
+            .addAllColocationGroups(
+                groups.keySet().stream().filter(found::givesAway).sorted().toList()));
+    return best.isPresent();
   }
 
   private boolean isOverloaded(ShardUsage shard, MachineLoad machine) {

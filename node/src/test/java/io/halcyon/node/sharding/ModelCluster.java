@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.node.cluster.RingCodec;
@@ -15,6 +16,7 @@ import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ReplicaLoad;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.RingRecord;
@@ -40,9 +42,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// A cluster without servers, run by the real {@link AutoSharder} and {@link Placement}. Data and
-/// load are spread evenly over the tokens, except for one key and for scans of all shards. Whatever
-/// begins in a poll is finished before the next; the halves of a split keep the parent's size for a
-/// while.
+/// load are spread evenly over the tokens, except for one key, colocation groups and scans of all
+/// shards. Whatever begins in a poll is finished before the next; the halves of a split keep the
+/// parent's size for a while.
 final class ModelCluster implements AutoSharder.Host {
   static final long GIB = 1L << 30;
   static final ShardingConfig CONFIG =
@@ -52,6 +54,14 @@ final class ModelCluster implements AutoSharder.Host {
   private static final Duration PURGE = Duration.ofMinutes(2);
 
   private record Purge(long bytes, long untilMillis) {}
+
+  /// A colocation group. Half of its requests are for single keys.
+  record Group(long bytes, double rate) {}
+
+  final Map<Integer, Group> groups = new TreeMap<>();
+
+  /// Whether the {@link LoadBalancer} runs too.
+  boolean movesTokens;
 
   long bytes;
   double rate;
@@ -72,12 +82,15 @@ final class ModelCluster implements AutoSharder.Host {
 
   private final FakeClock clock = new FakeClock();
   private final AutoSharder sharder;
+  private final LoadBalancer balancer;
   private final Map<Integer, Purge> purges = new HashMap<>();
   private Map<Integer, ReplicaStatus> statuses = Map.of();
 
   /// Starts three nodes.
   ModelCluster(int shards, ShardingConfig config) {
-    sharder = new AutoSharder(this, config, true, clock, new ShardingMetrics(meters));
+    ShardingMetrics metrics = new ShardingMetrics(meters);
+    sharder = new AutoSharder(this, config, true, clock, metrics);
+    balancer = new LoadBalancer(this, config, Duration.ofMinutes(2), clock, metrics);
     ClusterState.Builder first =
         ClusterState.newBuilder()
             .setLevel(ClusterVersions.BUILD.newest())
@@ -130,6 +143,22 @@ final class ModelCluster implements AutoSharder.Host {
         .collect(Collectors.toSet());
   }
 
+  /// Returns the shard that owns a colocation group.
+  int shardOf(int group) {
+    return RingCodec.parse(state.getRing()).ownerIdOf(ColocationGroups.token(group));
+  }
+
+  /// Returns the requests per second for colocation groups, by the node that serves them.
+  Map<Long, Double> groupRatesByNode() {
+    Map<Long, Double> rates = new TreeMap<>();
+    groups.forEach((number, group) ->
+        rates.merge(
+            Objects.requireNonNull(statuses.get(shardOf(number))).getLeaderNode(),
+            group.rate(),
+            Double::sum));
+    return rates;
+  }
+
   List<String> heldBack() {
     return sharder.heldBack().stream().map(ShardingDecision::getHeldBack).distinct().toList();
   }
@@ -152,7 +181,11 @@ final class ModelCluster implements AutoSharder.Host {
       moveReplicas();
       measure();
       sharder.round();
-      if (state.hasSplit() || state.hasRingChange()) {
+      if (movesTokens) {
+        balancer.round();
+      }
+      if ((state.hasSplit() || state.hasRingChange())
+          && state.getSharding().getDecisionsCount() > 0) {
         decisions.add(state.getSharding().getDecisions(0));
       }
     }
@@ -206,7 +239,14 @@ final class ModelCluster implements AutoSharder.Host {
       double share = shares.getOrDefault(shard.getId(), 0.0);
       boolean hasKey = ring.ownerIdOf(StoredKey.token(key)) == shard.getId();
       Purge purge = purges.get(shard.getId());
-      long own = (long) (share * (double) bytes) + (hasKey ? keyBytes : 0);
+      Map<Integer, Group> ownGroups = new TreeMap<>(groups);
+      ownGroups
+          .keySet()
+          .removeIf(group -> ring.ownerIdOf(ColocationGroups.token(group)) != shard.getId());
+      long own =
+          (long) (share * (double) bytes)
+              + (hasKey ? keyBytes : 0)
+              + ownGroups.values().stream().mapToLong(Group::bytes).sum();
       ReplicaStatus.Builder status =
           ReplicaStatus.newBuilder()
               .setShard(shard.getId())
@@ -218,14 +258,36 @@ final class ModelCluster implements AutoSharder.Host {
           .getLoadBuilder()
           .setRangeRate(fanOutRate)
           .setFanOutRate(fanOutRate)
-          .setRowRate(share * rowRate)
-          .addVnodesBuilder()
-          .setToken(ring.token(state.getRing().getShardsList().indexOf(shard.getId())))
-          .setRate(share * rate * rateNoise.getAsDouble() + (hasKey ? keyRate : 0));
+          .setRowRate(share * rowRate);
+      double noise = rateNoise.getAsDouble();
+      for (long vnode : ring.vnodesOf(new ShardId(shard.getId()))) {
+        addKeyRate(status, ring, vnode, ring.width(ring.entryOf(vnode)) * rate * noise);
+      }
+      if (hasKey) {
+        addKeyRate(status, ring, StoredKey.token(key), keyRate);
+      }
+      ownGroups.forEach((number, group) -> {
+        double half = group.rate() * noise / 2;
+        addKeyRate(status, ring, ColocationGroups.token(number), half);
+        ReplicaLoad.Builder load = status.putColocatedBytes(number, group.bytes()).getLoadBuilder();
+        load.setRangeRate(load.getRangeRate() + half)
+            .addColocationGroupsBuilder()
+            .setGroup(number)
+            .setRate(2 * half)
+            .setKeyRate(half);
+      });
       // Every shard reports the key, as a parent does just after a split.
       status.getLoadBuilder().addHotKeysBuilder().setKey(ByteString.copyFrom(key)).setRate(keyRate);
       statuses.put(shard.getId(), status.build());
     }
+  }
+
+  private static void addKeyRate(ReplicaStatus.Builder status, Ring ring, long token, double rate) {
+    status
+        .getLoadBuilder()
+        .addVnodesBuilder()
+        .setToken(ring.token(ring.entryOf(token)))
+        .setRate(rate);
   }
 
   @Override
@@ -239,7 +301,9 @@ final class ModelCluster implements AutoSharder.Host {
     for (ShardRecord shard : state.getShardsList()) {
       ReplicaStatus status = statuses.get(shard.getId());
       if (status != null && shard.getReplicasList().stream().anyMatch(r -> r.getNode() == id)) {
-        report.addReplicas(status.toBuilder().setNode(id));
+        ReplicaStatus.Builder own = status.toBuilder().setNode(id);
+        report.addReplicas(
+            status.getLeaderNode() == id ? own : own.clearLoad().clearColocatedBytes());
       }
     }
     return report.build();

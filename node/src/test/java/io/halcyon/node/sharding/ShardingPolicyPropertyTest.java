@@ -5,8 +5,10 @@ import static io.halcyon.node.sharding.ModelCluster.GIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingDecision.Cause;
 import java.util.HashSet;
@@ -34,6 +36,50 @@ class ShardingPolicyPropertyTest {
       assertThat(cluster.state.getSharding().getDecisionsCount())
           .isLessThanOrEqualTo(ShardingRecords.DECISIONS_MAX);
       assertSpread(cluster, minimum);
+    }
+  }
+
+  /// Sampling errors of a few percent, as from 2,048 samples, do not keep it moving.
+  @SeededTest(runs = 25)
+  void withColocationGroupsAndBalancingItComesToRest(RandomGenerator random) {
+    ModelCluster cluster = new ModelCluster(random.nextInt(1, 5), CONFIG);
+    cluster.movesTokens = true;
+    if (random.nextBoolean()) {
+      cluster.state = ShardingRecords.chosen(cluster.state);
+    }
+    cluster.rateNoise = () -> random.nextDouble(0.95, 1.05);
+    for (int phase = 0; phase < 3; phase++) {
+      change(cluster, random);
+      cluster.groups.clear();
+      for (int left = 1 << random.nextInt(6); left > 0; left--) {
+        cluster.groups.put(
+            random.nextInt(ColocationGroups.COUNT),
+            new ModelCluster.Group(
+                1 + magnitude(random, 6 * GIB), (double) magnitude(random, 30_000)));
+      }
+      cluster.decisions.clear();
+      cluster.settle();
+
+      assertThat(cluster.decisions)
+          .filteredOn(decision -> decision.getColocationGroupsCount() > 0)
+          .extracting(
+              ShardingDecision::getShard,
+              ShardingDecision::getOtherShard,
+              ShardingDecision::getColocationGroupsList)
+          .as("moves of a cycle")
+          .doesNotHaveDuplicates();
+      assertThat(cluster.shards()).isLessThan(100);
+      assertThat(cluster.state.getRing().getShardsList().stream().distinct())
+          .hasSize(cluster.shards());
+      for (ReplicaStatus shard : cluster.leaders()) {
+        assertThat(
+                shard.getStoreBytes() < CONFIG.splitBytes()
+                    ? List.<Long>of()
+                    : shard.getColocatedBytesMap().values())
+            .as("large groups that share a shard above the size limit")
+            .filteredOn(bytes -> bytes >= CONFIG.splitBytes() / 3)
+            .hasSizeLessThan(2);
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.ShardId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -364,7 +365,7 @@ public final class Ring {
   }
 
   /// Returns an equivalent ring in which a shard has at least two vnodes; empty if that ring would
-  /// be too large. All vnodes of its group stay equally wide.
+  /// be too large. All vnodes of its group are halved.
   public Optional<Ring> refinedFor(ShardId shard) {
     if (vnodesOf(shard).size() > 1) {
       return Optional.of(this);
@@ -383,14 +384,26 @@ public final class Ring {
 
   /// Returns an equivalent ring that also has an entry at every token of `other`.
   public Ring splitLike(Ring other) {
+    return cutAt(Arrays.stream(other.tokens).boxed().toList());
+  }
+
+  /// Returns an equivalent ring that also has an entry at each of some tokens. Only the virtual
+  /// nodes that contain them get narrower.
+  ///
+  /// @param cuts tokens that have an owner
+  public Ring cutAt(Collection<Long> cuts) {
     SortedMap<Long, Integer> all = new TreeMap<>(Long::compareUnsigned);
-    for (int i = 0; i < other.size(); i++) {
-      all.put(other.tokens[i], ownerIdOf(other.tokens[i]));
-    }
+    cuts.forEach(token -> all.put(token, ownerIdOf(token)));
     for (int i = 0; i < size(); i++) {
       all.put(tokens[i], shards[i]);
     }
     return ofEntries(epoch, all);
+  }
+
+  /// Returns the distance from an entry's token to the next entry's, as a fraction of all tokens.
+  public double width(int entry) {
+    long width = tokens[(entry + 1) % size()] - tokens[entry];
+    return (width > 0 ? (double) width : (double) width + 0x1p64) / 0x1p64;
   }
 
   /// Returns the tokens of the entries that begin at the given tokens.

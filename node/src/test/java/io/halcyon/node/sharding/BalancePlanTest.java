@@ -1,16 +1,22 @@
-package io.halcyon.node.rebalance;
+package io.halcyon.node.sharding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.proto.v1.ReplicaRecord;
+import io.halcyon.proto.v1.ReplicaStatus;
+import io.halcyon.proto.v1.ShardRecord;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class LoadPlanTest {
+/// Balancing of spread data. {@link ColocationBalanceTest} has colocation groups.
+class BalancePlanTest {
   private static final ShardId BUSY = new ShardId(1);
   private static final Ring RING =
       Ring.initial(new TreeMap<>(Map.of(BUSY, 16, new ShardId(2), 16, new ShardId(3), 16)));
@@ -22,6 +28,36 @@ class LoadPlanTest {
     IntStream.range(0, RING.size())
         .filter(i -> RING.shard(i).value() == shard)
         .forEach(i -> rates.put(RING.token(i), rate));
+  }
+
+  /// Returns the ring after the next move, if each shard has its own leader.
+  private Optional<Ring> better(Ring ring) {
+    ReplicaStatus.Builder replica = ReplicaStatus.newBuilder();
+    rates.forEach(
+        (token, rate) -> replica.getLoadBuilder().addVnodesBuilder().setToken(token).setRate(rate));
+    List<ShardUsage> shards =
+        ring.shards().stream()
+            .map(shard ->
+                ShardRecord.newBuilder()
+                    .setId(shard.value())
+                    .addReplicas(ReplicaRecord.newBuilder().setNode(shard.value()))
+                    .build())
+            .map(shard ->
+                new ShardUsage(
+                    shard,
+                    shard.getId(),
+                    0,
+                    0,
+                    false,
+                    new ShardUsage.Load(0, 0, 0, 0),
+                    List.of(),
+                    List.of()))
+            .toList();
+    return BalancePlan.next(
+            new ClusterUsage(ring, shards, Map.of()),
+            TokenRange.of(ring, List.of(replica.build())),
+            ModelCluster.CONFIG.splitBytes())
+        .map(BalancePlan.Move::goal);
   }
 
   private static double rate(Ring ring, int shard, Map<Long, Double> rates) {
@@ -36,7 +72,7 @@ class LoadPlanTest {
     load(1, 300);
     load(2, 100);
     load(3, 50);
-    Ring better = LoadPlan.better(RING, rates).orElseThrow();
+    Ring better = better(RING).orElseThrow();
     double mean = 16 * 450 / 3.0;
     assertThat(rate(better, 1, rates)).isBetween(mean, 16 * 300.0 - 1);
     assertThat(rate(better, 3, rates)).isBetween(mean - 300, mean);
@@ -48,9 +84,7 @@ class LoadPlanTest {
     load(1, 300);
     Ring ring = RING;
     int changes = 0;
-    for (var next = LoadPlan.better(ring, rates);
-        next.isPresent();
-        next = LoadPlan.better(ring, rates)) {
+    for (var next = better(ring); next.isPresent(); next = better(ring)) {
       ring = next.get();
       changes++;
     }
@@ -63,13 +97,13 @@ class LoadPlanTest {
     load(1, 140);
     load(2, 100);
     load(3, 100);
-    assertThat(LoadPlan.better(RING, rates)).isEmpty();
+    assertThat(better(RING)).isEmpty();
   }
 
   @Test
   void nothingMovesWhileThereIsLittleToDo() {
     load(1, 50);
-    assertThat(LoadPlan.better(RING, rates)).isEmpty();
+    assertThat(better(RING)).isEmpty();
   }
 
   @Test
@@ -78,6 +112,6 @@ class LoadPlanTest {
     load(2, 1);
     load(3, 1);
     rates.put(RING.token(RING.entryOf(0)), 10_000.0);
-    assertThat(LoadPlan.better(RING, rates)).isEmpty();
+    assertThat(better(RING)).isEmpty();
   }
 }
