@@ -5,10 +5,14 @@ import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.rpc.version.ClusterVersions;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Automatic splits and merges as the console and `halcyon admin` show them.
+/// Automatic splits, merges and moves of virtual nodes as the console and `halcyon admin` show
+/// them.
 public final class ShardingReport {
+  private static final int GROUPS_NAMED_MAX = 8;
+
   private ShardingReport() {}
 
   /// Returns the deferred decisions, then the started ones, the newest first.
@@ -25,9 +29,29 @@ public final class ShardingReport {
     if (decision.getCause() == ShardingDecision.Cause.COLD) {
       return "merge s" + decision.getShard() + " into " + other;
     }
+    List<Integer> groups = decision.getColocationGroupsList();
+    if (decision.getCause() == ShardingDecision.Cause.UNEVEN_LOAD
+        || decision.getCause() == ShardingDecision.Cause.UNEVEN_SIZE) {
+      return "move %s from s%d to %s"
+          .formatted(
+              groups.isEmpty() ? "virtual nodes" : named(groups), decision.getShard(), other);
+    }
     return "split s"
         + decision.getShard()
-        + (decision.getOtherShard() == 0 ? "" : ", creating " + other);
+        + (decision.getOtherShard() == 0
+            ? ""
+            : ", creating " + other + (groups.isEmpty() ? "" : " with " + named(groups)));
+  }
+
+  private static String named(List<Integer> groups) {
+    if (groups.size() > GROUPS_NAMED_MAX) {
+      return groups.size() + " colocation groups";
+    }
+    return groups.stream()
+        .map(String::valueOf)
+        .collect(
+            Collectors.joining(
+                ", ", groups.size() == 1 ? "colocation group " : "colocation groups ", ""));
   }
 
   /// Returns the text to show if there are no decisions.

@@ -16,10 +16,12 @@ import io.halcyon.router.activity.RecentEvents;
 import io.halcyon.router.admin.ClusterSummary;
 import io.halcyon.router.admin.Finding;
 import io.halcyon.router.admin.ShardingReport;
+import io.halcyon.rpc.state.ColocationUsage;
 import io.halcyon.rpc.version.Build;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.rpc.version.Upgrade;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,8 +30,9 @@ import java.util.function.IntFunction;
 
 /// Renders a cluster as JSON for the console: `clusterId`, `ringEpoch`, `findings`, `nodes`,
 /// `shards`, `ring` (entries `[from, to, shard, goal]`, with bounds as fractions from 0 to 1),
-/// `hot` virtual nodes, `events`, `decisions` about splits and merges, `clusterVersion`, the
-/// `releases` of nodes and routers, and `change` while a ring change is in progress.
+/// `hot` virtual nodes, `colocationGroups`, `events`, `decisions` about splits and merges,
+/// `clusterVersion`, the `releases` of nodes and routers, and `change` while a ring change is in
+/// progress.
 final class ClusterJson {
   private static final int HOT_SHOWN = 8;
 
@@ -53,8 +56,32 @@ final class ClusterJson {
       new ClusterJson(cluster, json).write(findings);
       Json.dated(json, "events", events, what -> json.writeStringField("what", what));
       decisions(cluster, json);
+      colocationGroups(cluster, json);
       releases(cluster, json);
     });
+  }
+
+  /// Databases are not named: the overview needs no login.
+  private static void colocationGroups(GetClusterResponse cluster, JsonGenerator json)
+      throws IOException {
+    List<ColocationUsage> busiestFirst =
+        ColocationUsage.of(cluster).stream()
+            .sorted(
+                Comparator.comparingDouble(ColocationUsage::rate)
+                    .thenComparingLong(ColocationUsage::bytes)
+                    .reversed())
+            .toList();
+    Json.objects(
+        json,
+        "colocationGroups",
+        busiestFirst,
+        group -> {
+          json.writeNumberField("group", group.group());
+          json.writeNumberField("shard", group.shard());
+          json.writeNumberField("leader", group.leader());
+          json.writeNumberField("bytes", group.bytes());
+          json.writeNumberField("rate", group.rate());
+        });
   }
 
   private static void releases(GetClusterResponse cluster, JsonGenerator json) throws IOException {

@@ -118,6 +118,12 @@ const hot = table("hot", [
   column("Token", "token", token => element("code", token.slice(0, 6) + "…", { title: token })),
   numeric("Requests/s", "rate"),
   numeric("Share", "share", share => `${Math.round(100 * share)} %`)]);
+const colocationGroups = table("colocation-groups", [
+  column("Group", "group"),
+  column("Shard", "shard", shard => [dot(colour(shard)), `s${shard}`]),
+  column("Leader", "leader", leader => `n${leader}`),
+  numeric("Size", "bytes", size),
+  numeric("Requests/s", "rate")]);
 const decisions = table("decisions", [
   column("When", "atMillis", (at, each) => each.heldBack ? "held back" : new Date(at).toLocaleString(), "soft"),
   column("Change", "action"),
@@ -140,6 +146,7 @@ export function showCluster(cluster) {
   releases(cluster.releases, "None.");
   change(cluster);
   hot(cluster.hot, "Too few requests to sample.");
+  colocationGroups(cluster.colocationGroups, "No colocated table has rows.");
   decisions(cluster.decisions, cluster.whyNoDecisions);
   events(cluster.events, "None since this router started.");
 }
