@@ -1,81 +1,49 @@
 package io.halcyon.bench.scaleout;
 
 import io.halcyon.bench.cluster.Cluster;
-import io.halcyon.bench.halcyon.HalcyonTarget;
-import io.halcyon.bench.load.KeyDistribution;
-import io.halcyon.bench.load.KvTarget;
-import io.halcyon.bench.load.LoadConfig;
-import io.halcyon.bench.load.LoadResult;
-import io.halcyon.bench.load.LoadRun;
-import io.halcyon.bench.load.Preload;
 import io.halcyon.bench.load.ProcessUsage;
-import io.halcyon.bench.load.Workload;
-import io.halcyon.bench.report.Table;
-import io.halcyon.bench.report.Table.Column;
-import io.halcyon.chaos.cluster.Backend;
-import io.halcyon.chaos.cluster.ServerId;
-import io.halcyon.chaos.cluster.Topology;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// Runs the same load on clusters of several sizes and prints a Markdown table.
+/// Runs the same load on clusters of several sizes and prints a Markdown table for each suite.
 @Command(
     name = "scale-out",
     mixinStandardHelpOptions = true,
     header = "Measures CPU and messages per operation as nodes are added.",
     description = {
-      "Starts a temporary cluster of each size, and runs puts and then gets at a fixed rate. Needs Linux.",
+      "Starts a temporary cluster of each size. Needs Linux.",
       "",
-      "CPU is in percent of one core, without the JIT compiler. Messages per operation exclude those of the idle cluster.",
+      "The suite kv runs puts and then gets at a fixed rate, and gives CPU in percent of one core. The suite sql gives the busiest node's requests, log entries and CPU time for each transaction, on colocated and on spread tables. The suite rates compares the rates of small tables on one shard and on three.",
+      "",
+      "CPU time excludes the JIT compiler. Figures per operation exclude those of the idle cluster.",
       "",
       "Exit codes: 0 measured; 1 operations failed, the rate was not held, or shards or leaders moved."
     })
 public final class ScaleOutCommand implements Callable<Integer> {
-  private static final int RECORDS = 2_000;
-  private static final int VALUE_BYTES = 100;
-  private static final int IN_FLIGHT_MAX = 256;
+  private enum Suite {
+    KV,
+    SQL,
+    RATES;
 
-  /// The load outlasts the window by this much, so that the last samples are taken under it.
-  private static final Duration MARGIN = Duration.ofSeconds(2);
-
-  private static final List<String> JVM_FLAGS =
-      List.of("-Xmx256m", ProcessUsage.KEEP_COMPILER_THREADS);
-
-  private static final List<Column> COLUMNS =
-      List.of(
-          Column.number("nodes", "%d"),
-          Column.text("load"),
-          Column.number("busiest CPU", "%.1f%%"),
-          Column.number("its JIT", "%.1f%%"),
-          Column.number("mean CPU", "%.1f%%"),
-          Column.number("messages/s", "%.0f"),
-          Column.number("ops/s", "%.0f"),
-          Column.number("p50 ms", "%.1f"),
-          Column.number("messages/op", "%.1f"),
-          Column.number("router", "%.1f"),
-          Column.number("peer", "%.1f"),
-          Column.number("clock", "%.1f"),
-          Column.number("aggregating", "%d"));
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -85,6 +53,29 @@ public final class ScaleOutCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description = "The halcyon script of the build to measure.")
   private Path launcher = Path.of("");
+
+  @Option(
+      names = "--suites",
+      split = ",",
+      paramLabel = "SUITE",
+      defaultValue = "kv",
+      description = "Any of ${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
+  private List<Suite> suites = List.of();
+
+  @Option(
+      names = "--workloads",
+      split = ",",
+      paramLabel = "NAME",
+      description =
+          "The workloads of sql and rates, by default all: ${COMPLETION-CANDIDATES}. Only sql has the last two.")
+  private List<SqlWorkload> workloads = List.of(SqlWorkload.values());
+
+  @Option(
+      names = "--databases",
+      paramLabel = "N",
+      defaultValue = "30",
+      description = "Databases of the workload databases (${DEFAULT-VALUE}).")
+  private int databases;
 
   @Option(
       names = "--nodes",
@@ -105,14 +96,22 @@ public final class ScaleOutCommand implements Callable<Integer> {
       names = "--rate",
       paramLabel = "N",
       defaultValue = "150",
-      description = "Operations per second (${DEFAULT-VALUE}).")
+      description = "Operations per second of kv (${DEFAULT-VALUE}).")
   private int rate;
+
+  @Option(
+      names = "--rate-per-node",
+      paramLabel = "N",
+      defaultValue = "100",
+      description =
+          "Point reads per second and node of sql; costlier workloads run a fixed fraction of it (${DEFAULT-VALUE}).")
+  private int ratePerNode;
 
   @Option(
       names = "--warm-up-seconds",
       paramLabel = "N",
       defaultValue = "25",
-      description = "Warm-up of puts; gets have a fifth of it (${DEFAULT-VALUE}).")
+      description = "Warm-up of each cluster; gets have a fifth of it more (${DEFAULT-VALUE}).")
   private int warmUpSeconds;
 
   @Option(
@@ -135,24 +134,42 @@ public final class ScaleOutCommand implements Callable<Integer> {
           "Where a directory for data and logs is created; by default the temporary directory.")
   private Path work = Path.of(System.getProperty("java.io.tmpdir"));
 
-  private record Phase(LoadResult load, Window window) {}
-
   private final List<String> problems = new ArrayList<>();
 
   @Override
-  public Integer call() throws IOException, InterruptedException, ExecutionException {
+  public Integer call() throws IOException, InterruptedException, ExecutionException, SQLException {
     validate();
     Path directory =
         Files.createTempDirectory(Files.createDirectories(work), "scale-out-").toAbsolutePath();
     spec.commandLine().getErr().println("Server and load logs are in " + directory);
     PrintWriter out = spec.commandLine().getOut();
-    Table table = new Table(out, COLUMNS);
-    for (int nodes : sizes) {
-      measure(table, nodes, directory.resolve(nodes + "-nodes"));
+    Trial trial =
+        new Trial(
+            launcher,
+            jvmFlags,
+            directory,
+            Duration.ofSeconds(warmUpSeconds),
+            Duration.ofSeconds(seconds),
+            out,
+            problems::add);
+    for (Suite suite : suites) {
+      if (suite != suites.getFirst()) {
+        out.println();
+      }
+      switch (suite) {
+        case KV -> new KvSuite(trial, rate).run(sizes, shardsPerNode);
+        case SQL ->
+            new SqlSuite(trial, workloads, databases, ratePerNode).run(sizes, shardsPerNode);
+        case RATES -> new RateSuite(trial, shopWorkloads()).run();
+      }
     }
     problems.forEach(problem -> out.printf("%nINVALID: %s%n", problem));
     out.flush();
     return problems.isEmpty() ? 0 : 1;
+  }
+
+  private List<SqlWorkload> shopWorkloads() {
+    return workloads.stream().filter(SqlWorkload.SHOP::contains).toList();
   }
 
   private void validate() {
@@ -164,102 +181,19 @@ public final class ScaleOutCommand implements Callable<Integer> {
           spec.commandLine(),
           "--shards-per-node, --rate, --seconds and --warm-up-seconds must be at least 1");
     }
+    if (databases < 1 || ratePerNode < 1) {
+      throw new ParameterException(
+          spec.commandLine(), "--databases and --rate-per-node must be at least 1");
+    }
+    suites = suites.stream().distinct().toList();
+    workloads = workloads.stream().distinct().toList();
+    if (suites.contains(Suite.RATES) && shopWorkloads().isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "--workloads: the suite rates needs one of " + SqlWorkload.SHOP);
+    }
     launcher = Cluster.launcher(spec, "--launcher", launcher);
     if (!ProcessUsage.hasThreadTimes()) {
       throw new ParameterException(spec.commandLine(), "CPU time per thread needs Linux's /proc");
     }
-  }
-
-  private void measure(Table table, int nodes, Path directory)
-      throws IOException, InterruptedException, ExecutionException {
-    var profile =
-        new Cluster.Profile(
-            Backend.LOCAL,
-            nodes * shardsPerNode,
-            Cluster.withFixedLayout(launcher, List.of()),
-            _ -> Stream.concat(JVM_FLAGS.stream(), jvmFlags.stream()).toList());
-    try (var cluster = new Cluster(nodes, profile, launcher, directory);
-        var log = new PrintStream(directory.resolve("load.log").toFile(), StandardCharsets.UTF_8)) {
-      cluster.start();
-      try (var target = new HalcyonTarget(cluster.driver().routerAddresses(), 1, null)) {
-        new Preload(target, RECORDS, VALUE_BYTES, log).run();
-        List<Optional<ServerId>> leaders = leaders(cluster);
-        Duration warmUp = Duration.ofSeconds(warmUpSeconds);
-        Phase puts = run(cluster, target, "put", warmUp, log);
-        Phase gets = run(cluster, target, "get", warmUp.dividedBy(5), log);
-        Window idle = Window.measure(cluster.driver(), MARGIN, Duration.ofSeconds(seconds));
-        table.row(usage("idle", idle).toArray());
-        report(table, puts, idle);
-        report(table, gets, idle);
-        if (!leaders.equals(leaders(cluster))) {
-          problems.add(nodes + " nodes: shards or leaders moved during the run");
-        }
-      }
-    }
-  }
-
-  private static List<Optional<ServerId>> leaders(Cluster cluster) {
-    return cluster.admin().topology().dataShards().stream().map(Topology.Shard::leader).toList();
-  }
-
-  private Phase run(
-      Cluster cluster, KvTarget target, String workload, Duration warmUp, PrintStream log)
-      throws InterruptedException, ExecutionException {
-    Duration length = Duration.ofSeconds(seconds);
-    var config =
-        new LoadConfig(
-            Workload.named(workload),
-            KeyDistribution.UNIFORM,
-            IN_FLIGHT_MAX,
-            RECORDS,
-            VALUE_BYTES,
-            rate,
-            warmUp,
-            length.plus(MARGIN),
-            1,
-            1);
-    try (ExecutorService sampler = Executors.newSingleThreadExecutor()) {
-      Future<Window> window =
-          sampler.submit(() -> Window.measure(cluster.driver(), warmUp, length));
-      return new Phase(
-          new LoadRun(target, config, new ProcessUsage(List.of()), log).run(), window.get());
-    }
-  }
-
-  private void report(Table table, Phase phase, Window idle) {
-    LoadResult load = phase.load();
-    String name = load.config().workload().name();
-    double achieved =
-        load.perSecond().stream().limit(seconds).mapToLong(Long::longValue).sum()
-            / (double) seconds;
-    List<Object> cells = usage(name, phase.window());
-    cells.add(achieved);
-    cells.add(load.all().p50());
-    Stream.<ToDoubleFunction<NodeUsage>>of(
-            NodeUsage::messages,
-            NodeUsage::routerMessages,
-            NodeUsage::peerMessages,
-            NodeUsage::clockFrames)
-        .forEach(kind -> cells.add((phase.window().sum(kind) - idle.sum(kind)) / achieved));
-    cells.add(phase.window().aggregated());
-    table.row(cells.toArray());
-    if (load.failed() > 0 || Math.abs(achieved - rate) > 0.05 * rate) {
-      problems.add(
-          "%d nodes, %s: %d of %d operations per second, failures %s"
-              .formatted(idle.nodes().size(), name, Math.round(achieved), rate, load.failures()));
-    }
-  }
-
-  /// Returns the first cells of a row.
-  private static List<Object> usage(String load, Window window) {
-    int nodes = window.nodes().size();
-    return new ArrayList<>(
-        List.of(
-            nodes,
-            load,
-            100 * window.busiest().cpu(),
-            100 * window.busiest().jit(),
-            100 * window.sum(NodeUsage::cpu) / nodes,
-            window.sum(NodeUsage::messages)));
   }
 }

@@ -17,7 +17,19 @@ import java.util.function.ToDoubleFunction;
 ///
 /// @param aggregated how many nodes got their floor through an aggregator at the end
 record Window(List<NodeUsage> nodes, int aggregated) {
-  private record Sample(NodeUsage totals, long nanos, int aggregated) {}
+  /// How long the work that a load leaves behind may last.
+  static final Duration MARGIN = Duration.ofSeconds(2);
+
+  /// One node's counters at one time.
+  record Sample(NodeUsage totals, long nanos, int aggregated) {
+    /// @param idle the node's usage per second without load, which is subtracted
+    NodeUsage perTransactionSince(Sample earlier, NodeUsage idle, long transactions) {
+      return totals
+          .minus(earlier.totals)
+          .minus(idle.times((nanos - earlier.nanos) / 1e9))
+          .times(1.0 / (double) transactions);
+    }
+  }
 
   /// Waits for `delay`, then measures for `length`. Each node is timed by its own two samples.
   static Window measure(LocalCluster cluster, Duration delay, Duration length)
@@ -29,12 +41,12 @@ record Window(List<NodeUsage> nodes, int aggregated) {
     List<NodeUsage> nodes = new ArrayList<>();
     for (int i = 0; i < before.size(); i++) {
       double seconds = (after.get(i).nanos() - before.get(i).nanos()) / 1e9;
-      nodes.add(after.get(i).totals().perSecondSince(before.get(i).totals(), seconds));
+      nodes.add(after.get(i).totals().minus(before.get(i).totals()).times(1 / seconds));
     }
     return new Window(nodes, after.stream().mapToInt(Sample::aggregated).sum());
   }
 
-  private static List<Sample> sample(LocalCluster cluster) throws IOException {
+  static List<Sample> sample(LocalCluster cluster) throws IOException {
     List<Sample> samples = new ArrayList<>();
     for (ServerId node : cluster.servers().stream().filter(ServerId::isNode).toList()) {
       MetricsScrape metrics = MetricsScrape.parse(cluster.metrics(node));

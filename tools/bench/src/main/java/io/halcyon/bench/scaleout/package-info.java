@@ -1,4 +1,4 @@
-/// Measures CPU and messages at one fixed rate while the number of nodes grows. It sees the servers
+/// Measures CPU time, messages and log entries while the number of nodes grows. It sees the servers
 /// only through their metrics and `/proc`. Start at {@link
 /// io.halcyon.bench.scaleout.ScaleOutCommand}.
 @NullMarked
