@@ -16,7 +16,7 @@
 # and, as warm, the median of runs before each of which one row in 200 has changed, which defeats the scan cache.
 #
 # Environment: ROWS (1000000), REPEAT (5: runs of which the median counts), WARM_UP (30: runs that do not count),
-# SHARDS (3), CLUSTER_FLAGS, HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon postgres"). Needs psql.
+# SHARDS (3), PLACEMENT, CLUSTER_FLAGS, HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon postgres"). Needs psql.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 begin bulk
 rows=${ROWS:-1000000}

@@ -3,6 +3,7 @@
 # after the other, in one run.
 #
 #   SHARDS=1 tools/bench/compare-loads.sh
+#   PLACEMENT=spread tools/bench/compare-loads.sh
 #
 # The first run of each step has cold JVMs. The other row is the median of the later runs.
 #

@@ -8,7 +8,8 @@
 #   SUITE=application tools/bench/compare-sql.sh      what ORMs send, from tools/bench/sql/application
 #
 # Environment, with times in seconds:
-#   STEPS, SYSTEMS ("halcyon postgres"), SHARDS ("default 3"; default passes no --shards), CLIENTS (32)
+#   STEPS, SYSTEMS ("halcyon postgres"), CLIENTS (32)
+#   SHARDS ("default 3 3-spread"): default passes no --shards, and N-spread has N shards and spread tables
 #   COMPILE (180): mixed load on the fresh cluster, for the JVMs' compilers; its first minute is reported
 #   WARM_UP (30; at most 3 for PostgreSQL) and DURATION (10) of each step, SCALE of tpcb (10)
 #   TPCC_WARM_UP (30; at most 3 for PostgreSQL), TPCC_DURATION (30), TPCC_OPTIONS ("--warehouses 2 --terminals 8")
@@ -26,7 +27,7 @@ case ${SUITE:-} in
   *) usage_error "SUITE is empty or application, not $SUITE" ;;
 esac
 steps=${STEPS:-$steps}
-layouts=${SHARDS:-default 3}
+layouts=${SHARDS:-default 3 3-spread}
 
 declare -A scripts=() schemas=()
 mix=()
@@ -95,10 +96,11 @@ load() {
 resident_gib() { process_usage "$1" | cut -d' ' -f3; }
 
 measure_cluster() { # layout
-  local step pids shards=()
+  local step pids shards=() placement=${PLACEMENT:-}
   target=$1
-  [ "$1" = default ] || shards=(--shards "$1")
-  start_cluster "${shards[@]}" || { record start FAILED; return; }
+  [ "$1" = default ] || shards=(--shards "${1%-spread}")
+  [[ $1 != *-spread ]] || placement=spread
+  PLACEMENT=$placement start_cluster "${shards[@]}" || { record start FAILED; return; }
   pids=$(cluster_pids)
   load
   if [ "$compile" -gt 0 ] && [ "${#mix[@]}" -gt 0 ]; then
@@ -134,7 +136,11 @@ measure_postgres() {
 report() {
   local layout titles=(step PostgreSQL/s)
   for layout in $layouts; do
-    if [ "$layout" = default ]; then titles+=("default layout/s"); else titles+=("$layout shards/s"); fi
+    case $layout in
+      default) titles+=("default layout/s") ;;
+      *-spread) titles+=("${layout%-spread} shards, spread/s") ;;
+      *) titles+=("$layout shards/s") ;;
+    esac
     titles+=(ratio GiB)
   done
   awk -v layouts="$layouts" -v compile="$compile" '

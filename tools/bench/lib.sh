@@ -1,6 +1,7 @@
 # lib.sh - what the benchmark scripts share: a local cluster, peers, pgbench and tables. Source it.
 #
-# Environment: HALCYON (the launcher of the build to measure; this tree's), BENCH_WORK (for data, logs and results).
+# Environment: HALCYON (the launcher of the build to measure; this tree's), BENCH_WORK (for data, logs and results),
+# PLACEMENT (the default_table_placement of a cluster's database, such as spread).
 # shellcheck shell=bash disable=SC2034 # the variables are for the scripts
 set -euo pipefail
 bench=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -53,6 +54,7 @@ start_cluster() { # flags of `halcyon cluster start`
   routers=$(status_field address r <<<"$status" | paste -sd,)
   http=$(status_field http r1 <<<"$status")
   url="postgresql://$(status_field postgres r1 <<<"$status")/halcyon?user=halcyon"
+  [ -z "${PLACEMENT:-}" ] || sql -c "ALTER DATABASE halcyon SET default_table_placement = $PLACEMENT"
 }
 
 # The data and the logs stay until the next start.

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# scale-out.sh - the busiest node's CPU and the messages per operation at 3, 6 and 9 nodes, at one fixed rate.
+# scale-out.sh - what an operation or a SQL transaction costs the busiest of 3, 6 and 9 nodes.
 #
 # It runs `halcyon bench scale-out`, which starts its own clusters. Arguments go to that command; see --help.
 #
 #   tools/bench/scale-out.sh
 #   tools/bench/scale-out.sh --nodes 3,12 --rate 5000
+#   tools/bench/scale-out.sh --suites sql,rates --jvm=-XX:TieredStopAtLevel=1
 #
 # Environment: HALCYON (./halcyon), BENCH_WORK.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"

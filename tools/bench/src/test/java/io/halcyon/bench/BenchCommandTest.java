@@ -65,6 +65,19 @@ class BenchCommandTest {
   }
 
   @Test
+  void aWrongScaleOutRunIsRefusedBeforeAnyServerStarts() {
+    assertThat(run("scale-out", "--launcher", "absent", "--workloads", "fly")).isEqualTo(2);
+    assertThat(run("scale-out", "--launcher", "absent", "--databases", "0")).isEqualTo(2);
+    assertThat(
+            run("scale-out", "--launcher", "absent", "--suites", "rates", "--workloads", "large"))
+        .isEqualTo(2);
+    assertThat(err.toString())
+        .contains("but was 'fly'")
+        .contains("--databases and --rate-per-node must be at least 1")
+        .contains("the suite rates needs one of [point, lines, page, newest, update, order]");
+  }
+
+  @Test
   void theDiskIsMeasuredAndNothingIsLeftBehind(@TempDir Path directory) {
     assertThat(run("raw", "--dir", directory.toString(), "--parts", "fsync", "--seconds", "0.05"))
         .isZero();

@@ -1,6 +1,7 @@
 package io.halcyon.bench.isolation;
 
 import io.halcyon.bench.cluster.Cluster;
+import io.halcyon.bench.cluster.Sql;
 import io.halcyon.bench.isolation.LargeTable.Dml;
 import io.halcyon.chaos.agent.SlowReads;
 import io.halcyon.chaos.cluster.Backend;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -85,6 +87,11 @@ public final class IsolationCommand implements Callable<Integer> {
       defaultValue = "3",
       description = "Data shards of the parts large and huge (${DEFAULT-VALUE}).")
   private int shards;
+
+  @Option(
+      names = "--spread",
+      description = "The parts large and huge use spread tables instead of the default placement.")
+  private boolean spread;
 
   @Option(
       names = "--statements",
@@ -295,6 +302,7 @@ public final class IsolationCommand implements Callable<Integer> {
               profile,
               "large, " + size + " rows",
               cluster -> {
+                place(cluster);
                 large.onHalcyon(cluster, size);
                 for (ServerId server : WITH_LARGE_HEAP) {
                   Footprint.pauses(cluster, server, largeHeap, report);
@@ -317,7 +325,18 @@ public final class IsolationCommand implements Callable<Integer> {
     runner.on(
         new Cluster.Profile(Backend.LOCAL, shards, settings, _ -> jvm(heap)),
         "huge",
-        cluster -> huge.onHalcyon(cluster, hugeRows));
+        cluster -> {
+          place(cluster);
+          huge.onHalcyon(cluster, hugeRows);
+        });
+  }
+
+  private void place(Cluster cluster) throws SQLException {
+    if (spread) {
+      try (Sql sql = cluster.sql()) {
+        sql.execute("ALTER DATABASE halcyon SET default_table_placement = spread");
+      }
+    }
   }
 
   private void reference(PartRunner runner, LargeTransactions part, int size)

@@ -40,7 +40,7 @@ final class PlannedChanges {
     String table = "held_in_" + name.replace(' ', '_');
     List<Sql> holders = new ArrayList<>();
     try (Sql rival = cluster.sql()) {
-      rival.execute("CREATE TABLE " + table + " (id int PRIMARY KEY, n int)");
+      rival.execute("CREATE TABLE " + table + " (id int PRIMARY KEY, n int) DISTRIBUTE BY (id)");
       rival.change(
           "INSERT INTO %s SELECT g, 0 FROM generate_series(0, %d) g".formatted(table, HOLDERS - 1),
           HOLDERS);

@@ -65,7 +65,8 @@ final class ShardProbes implements AutoCloseable {
   private Map<Integer, String> updatesByShard(int shards) throws SQLException {
     Map<Integer, String> updates = new TreeMap<>();
     try (Sql sql = cluster.sql()) {
-      sql.execute("CREATE TABLE IF NOT EXISTS probe (id int PRIMARY KEY, n bigint)");
+      sql.execute(
+          "CREATE TABLE IF NOT EXISTS probe (id int PRIMARY KEY, n bigint) DISTRIBUTE BY (id)");
       sql.execute(
           "INSERT INTO probe SELECT g, 0 FROM generate_series(1, %d) g ON CONFLICT DO NOTHING"
               .formatted(ROWS));

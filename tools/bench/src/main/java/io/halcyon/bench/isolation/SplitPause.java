@@ -44,7 +44,7 @@ final class SplitPause {
     try (HalcyonClient client = cluster.client();
         Sql setup = cluster.sql()) {
       load(client.withTimeout(Waits.TIMEOUT));
-      setup.execute("CREATE TABLE probe (id int PRIMARY KEY, n int)");
+      setup.execute("CREATE TABLE probe (id int PRIMARY KEY, n int) DISTRIBUTE BY (id)");
       setup.execute("INSERT INTO probe SELECT g, 0 FROM generate_series(0, 99) g");
       for (int i = 0; i < WRITERS; i++) {
         String key = "probe" + i;
