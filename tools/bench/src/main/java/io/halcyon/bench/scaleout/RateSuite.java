@@ -55,15 +55,7 @@ final class RateSuite {
     cluster.start();
     SqlSchemas schemas = new SqlSchemas(cluster::jdbcUrl, 0);
     schemas.create(workloads);
-    for (SqlWorkload workload : workloads) {
-      for (TablePlacement placement : workload.placements()) {
-        try (var clients = new SqlClients(schemas, workload, placement)) {
-          var _ =
-              clients.closedLoop(
-                  trial.warmUp().dividedBy((long) workloads.size() * workload.placements().size()));
-        }
-      }
-    }
+    SqlClients.warmUp(schemas, workloads, trial.warmUp());
     return schemas;
   }
 

@@ -53,6 +53,20 @@ final class SqlClients implements AutoCloseable {
     }
   }
 
+  /// Runs some workloads with each of their placements, for `length` together.
+  static void warmUp(SqlSchemas schemas, List<SqlWorkload> workloads, Duration length)
+      throws InterruptedException, ExecutionException, SQLException {
+    for (SqlWorkload workload : workloads) {
+      for (TablePlacement placement : workload.placements()) {
+        try (var clients = new SqlClients(schemas, workload, placement)) {
+          var _ =
+              clients.closedLoop(
+                  length.dividedBy(workloads.size()).dividedBy(workload.placements().size()));
+        }
+      }
+    }
+  }
+
   /// Runs transactions without a pause.
   Completed closedLoop(Duration length) throws InterruptedException, ExecutionException {
     return run(0, length);

@@ -65,6 +65,7 @@ record SqlSchemas(UnaryOperator<String> jdbcUrl, int databases) {
                       + accounts(TENANT_ROWS)
                       + schema(TablePlacement.SPREAD)
                       + accounts(TENANT_ROWS));
+          var _ = own.execute("ANALYZE");
         }
       }
     }

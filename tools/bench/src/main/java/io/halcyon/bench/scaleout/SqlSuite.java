@@ -69,12 +69,7 @@ final class SqlSuite {
       throws IOException, InterruptedException, ExecutionException, SQLException {
     SqlSchemas schemas = new SqlSchemas(cluster::jdbcUrl, databases);
     schemas.create(workloads);
-    for (SqlWorkload workload : workloads) {
-      // Spread tables warm up all nodes.
-      try (var clients = new SqlClients(schemas, workload, TablePlacement.SPREAD)) {
-        var _ = clients.closedLoop(trial.warmUp().dividedBy(workloads.size()));
-      }
-    }
+    SqlClients.warmUp(schemas, workloads, trial.warmUp());
     cluster.balance();
     List<Optional<ServerId>> leaders = Trial.leaders(cluster);
     Window idle = Window.measure(cluster.driver(), Window.MARGIN, trial.length());
