@@ -26,6 +26,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Counts the floor's messages in virtual time. Every node but `n1`, the first grantor, leads a
@@ -67,6 +68,24 @@ class FloorAggregationTest {
     assertThat(latencies.getCount()).isGreaterThan((long) nodes * BUSY / 14);
     assertThat(messagesPerWrite()).isLessThan(7);
     assertThat(latencies.getMax()).isLessThan(25 * MILLI);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"300, 0.7", "1000, 0.4"})
+  void onNineBusyNodesAggregationSavesMessages(int writesPerLeader, double fractionMax) {
+    upgraded = false;
+    start(9, writesPerLeader);
+    run(200);
+    double direct = messagesPerWrite();
+
+    upgraded = true;
+    run(1_000);
+    run(200);
+
+    System.out.printf(
+        "%d writes/s each: %.1f floor messages per write, %.1f without aggregation%n",
+        writesPerLeader, messagesPerWrite(), direct);
+    assertThat(messagesPerWrite()).isLessThan(fractionMax * direct);
   }
 
   @Test
