@@ -69,6 +69,8 @@ final class TxnClient {
         run(TxnUpserts.program(context, nextRequest(), random));
       } else if (stalls != null && random.nextInt(4) > 0) {
         run(stalls.program(nextRequest(), random));
+      } else if (!context.colocation().groups().isEmpty() && random.nextInt(3) == 0) {
+        run(context.colocation().program(nextRequest(), random));
       } else if (context.writingMany() && random.nextBoolean()) {
         run(TxnProgram.large(nextRequest(), context.keysOfLarge(), random));
       } else if (context.replaying() && random.nextInt(4) > 0) {

@@ -160,11 +160,9 @@ final class TxnHistory {
             "no shard keeps writers of " + row.key() + " above the snapshot",
             txn);
       }
-      if (sawAll(seen.command())) {
-        for (Key key : TxnSimulationContext.KEYS) {
-          if (!found.containsKey(key) && !txn.wrote.contains(key)) {
-            expect(txn, key, Version.ABSENT, own);
-          }
+      for (Key key : TxnSimulationContext.KEYS) {
+        if (covers(seen.command(), key) && !found.containsKey(key) && !txn.wrote.contains(key)) {
+          expect(txn, key, Version.ABSENT, own);
         }
       }
     }
@@ -181,8 +179,11 @@ final class TxnHistory {
     }
   }
 
-  private static boolean sawAll(TxnCommand command) {
-    return (command instanceof TxnCommand.Scan scan && scan.limit() >= 100)
+  /// Returns whether a command reads a range with the key to its end.
+  private static boolean covers(TxnCommand command, Key key) {
+    return (command instanceof TxnCommand.Scan scan
+            && scan.limit() >= 100
+            && scan.span().contains(key))
         || (command instanceof TxnCommand.Ranges ranges && ranges.limitEach() >= 100);
   }
 

@@ -68,8 +68,12 @@ final class TxnMover {
         cluster.scheduler().chance(0.5) ? SimulatedCluster.FIRST : SimulatedCluster.SECOND;
     ShardId to =
         from.equals(SimulatedCluster.FIRST) ? SimulatedCluster.SECOND : SimulatedCluster.FIRST;
-    Set<Key> keys = new TreeSet<>(context.ring().current().keysOf(from));
+    Set<Key> owned = context.ring().current().keysOf(from);
+    Set<Key> keys = new TreeSet<>(owned);
     keys.removeIf(_ -> cluster.scheduler().chance(0.5));
+    if (!context.hasMutation(TxnMutation.MOVE_DIVIDES_COLOCATION_GROUP)) {
+      keys = new TreeSet<>(context.colocation().wholeTokens(owned, keys));
+    }
     if (!keys.isEmpty()) {
       context.ring().begin(from, to, keys);
     }

@@ -256,7 +256,13 @@ public enum TxnMutation {
   /// The target accepts records from any move session, however stale.
   MOVE_WITHOUT_SESSIONS(TxnScenario.MOVES, 133),
   /// Ranges are read in parts although keys have moved between the parts.
-  READ_ACROSS_MOVES(TxnScenario.MOVES, 363);
+  READ_ACROSS_MOVES(TxnScenario.MOVES, 363),
+  /// A move takes only some keys of a colocation group.
+  MOVE_DIVIDES_COLOCATION_GROUP(TxnScenario.COLOCATION, 3),
+  /// A range that begins in a colocation group goes only to its owner, wherever it ends.
+  RANGE_ROUTED_BY_ITS_START(TxnScenario.COLOCATION, 4),
+  /// The former owner of a colocation group answers a router with a stale ring.
+  COLOCATED_RANGE_NOT_FENCED(TxnScenario.COLOCATION, 11);
 
   private final TxnScenario scenario;
   private final long detectingSeed;

@@ -61,6 +61,13 @@ final class TxnRing {
     this.current = new Version(1, owners, Map.of());
   }
 
+  /// Gives each key the owner of its token.
+  void colocate(TxnColocation colocation) {
+    Map<Key, ShardId> owners = new TreeMap<>(current.owners());
+    owners.replaceAll((key, _) -> current.shardOf(colocation.token(key)));
+    current = new Version(1, owners, Map.of());
+  }
+
   /// Assigns all keys to the first shard, and returns the ring as it will be after the split.
   Version unsplit() {
     Version split =

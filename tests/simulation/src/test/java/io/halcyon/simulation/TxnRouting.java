@@ -84,7 +84,13 @@ final class TxnRouting implements Routing {
 
   @Override
   public List<ShardId> shardsOf(Span span) {
-    return span.isPoint() ? List.of(shardOf(span.start())) : ofStatement.shards();
+    if (span.isPoint()) {
+      return List.of(shardOf(span.start()));
+    }
+    TxnColocation colocation = context.colocation();
+    return colocation.encloses(span) || context.hasMutation(TxnMutation.RANGE_ROUTED_BY_ITS_START)
+        ? colocation.ownerAtStart(span, ofStatement).map(List::of).orElse(ofStatement.shards())
+        : ofStatement.shards();
   }
 
   @Override

@@ -44,7 +44,9 @@ enum TxnScenario {
   /// Transactions number their rows from a sequence, and keep the numbers across attempts.
   LEDGER(10),
   /// Upserts and updates lock one row and its index entry, and nothing fails.
-  UPSERTS(10);
+  UPSERTS(10),
+  /// Some or all keys are in colocation groups, which move between the shards.
+  COLOCATION(40);
 
   private final int seeds;
 
@@ -82,6 +84,7 @@ enum TxnScenario {
       case STALLS -> features.stalls();
       case LEDGER -> features.ledger();
       case UPSERTS -> features.upserts();
+      case COLOCATION -> features.colocation();
     }
   }
 
@@ -251,6 +254,16 @@ enum TxnScenario {
       context.lockKeys();
       context.upsert();
       oneIn(2, context::holdRows);
+    }
+
+    void colocation() {
+      context.colocate(TxnColocation.of(seed));
+      context.move();
+      oneIn(3, this::split);
+      someIn(2, 5, context::readInOneRound);
+      someIn(2, 7, context::holdRows);
+      someIn(2, 11, context::slowDownDisks);
+      someIn(3, 13, context::readAtFollowers);
     }
 
     /// The mover performs the split, with a handover of the locks.

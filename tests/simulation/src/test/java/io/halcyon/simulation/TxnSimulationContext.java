@@ -61,6 +61,7 @@ final class TxnSimulationContext {
   private @Nullable TxnStalls stalls;
   private @Nullable TxnLedger ledger;
   private boolean upserting;
+  private TxnColocation colocation = TxnColocation.NONE;
 
   TxnSimulationContext(SimulatedCluster cluster, Set<TxnMutation> mutations) {
     this.cluster = cluster;
@@ -426,6 +427,17 @@ final class TxnSimulationContext {
       routers.add(new TxnRouter(cluster, this, i));
     }
     routers.forEach(TxnRouter::start);
+  }
+
+  /// Gives groups of keys one token each. Must precede {@link #beginUnsplit}.
+  void colocate(TxnColocation groups) {
+    colocation = groups;
+    ring.colocate(groups);
+    first = ring.current();
+  }
+
+  TxnColocation colocation() {
+    return colocation;
   }
 
   /// Starts with one shard, which splits before any key moves.

@@ -214,7 +214,13 @@ final class TxnTokenOwnership {
 
   private boolean spans(Stream<Span> spans, long epoch) {
     boolean same = fence.epoch() == epoch || context.hasMutation(TxnMutation.READ_ACROSS_MOVES);
-    return spans.allMatch(span -> span.isPoint() ? owns(List.of(span.start())) : same);
+    return spans.allMatch(
+        span -> span.isPoint() ? owns(List.of(span.start())) : same || isUnfenced(span));
+  }
+
+  private boolean isUnfenced(Span range) {
+    return context.hasMutation(TxnMutation.COLOCATED_RANGE_NOT_FENCED)
+        && context.colocation().encloses(range);
   }
 
   /// Submits an ownership change. It is decided once all earlier proposals have completed.
