@@ -21,6 +21,7 @@ public final class SettingDescriptions {
       case "client_encoding" -> "Encoding of the client's text.";
       case "client_min_messages" -> "Lowest severity of notices that the client receives.";
       case "datestyle" -> "Output format and field order of dates.";
+      case "default_key_blocks" -> "Whether new tables have key blocks.";
       case "default_table_placement" -> "Placement of new tables: auto, colocated or spread.";
       case "default_tablespace" -> "Tablespace of new tables.";
       case "default_text_search_config" -> "Text search configuration used when none is named.";

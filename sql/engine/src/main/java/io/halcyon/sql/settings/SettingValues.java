@@ -1,6 +1,7 @@
 package io.halcyon.sql.settings;
 
 import io.halcyon.sql.auth.privilege.ReplicationRole;
+import io.halcyon.sql.catalog.KeyBlocks;
 import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.catalog.SearchConfigurationDescriptor;
 import io.halcyon.sql.catalog.SearchObjects;
@@ -187,6 +188,7 @@ public final class SettingValues {
       DEFAULTS.put(defaults[i], defaults[i + 1]);
     }
     DEFAULTS.put(MAX_STALENESS, "0");
+    DEFAULTS.put(KeyBlocks.SETTING, "on");
     DEFAULTS.put(Placement.SETTING, Placement.Mode.AUTO.word());
     DEFAULTS.put("data_directory_mode", "0700");
     DEFAULTS.put("max_replication_slots", Integer.toString(ReplicationSlots.SLOTS_MAX));
@@ -288,6 +290,7 @@ public final class SettingValues {
 
       case "standard_conforming_strings" -> onlyOn(name, text);
       case "row_security",
+          KeyBlocks.SETTING,
           "enable_indexscan",
           "default_transaction_read_only",
           "default_transaction_deferrable",

@@ -11,6 +11,8 @@ public enum KeyBlocks {
   /// The table was declared with `DISTRIBUTE BY`, which hashes each value.
   DISTRIBUTED,
   DEFAULT,
+  /// The table was created while `default_key_blocks` was off.
+  DEFAULT_OFF,
   /// `key_blocks = on`.
   ON,
   /// `key_blocks = off`.
@@ -18,6 +20,9 @@ public enum KeyBlocks {
 
   /// The name of the table parameter.
   public static final String PARAMETER = "key_blocks";
+
+  /// The name of the setting that gives its default.
+  public static final String SETTING = "default_key_blocks";
 
   /// Returns whether a statement gave the parameter. Only then do dumps have it.
   public boolean declared() {

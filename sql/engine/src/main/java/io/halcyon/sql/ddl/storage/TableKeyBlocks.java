@@ -41,7 +41,13 @@ public record TableKeyBlocks(CatalogEditor editor) {
     if (distributed) {
       return made.withKeyBlocks(KeyBlocks.DISTRIBUTED);
     }
-    return made.withKeyBlocks(parent == null ? KeyBlocks.DEFAULT : parent.keyBlocks());
+    return made.withKeyBlocks(parent == null ? byDefault() : parent.keyBlocks());
+  }
+
+  private KeyBlocks byDefault() {
+    return "off".equals(editor.session().services().setting(KeyBlocks.SETTING))
+        ? KeyBlocks.DEFAULT_OFF
+        : KeyBlocks.DEFAULT;
   }
 
   /// Executes a validated `SET (…)` or `RESET (…)`, if it names the parameter. Partitions follow

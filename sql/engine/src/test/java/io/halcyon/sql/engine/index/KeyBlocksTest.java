@@ -68,6 +68,9 @@ class KeyBlocksTest {
           true  | create table t as select 1 as id where false; alter table t add primary key (id)
           true  | create table t (id numeric primary key); alter table t alter id type int
           true  | create table t (id int primary key) partition by range (id); create table p partition of t default
+          true  | set default_key_blocks = off; create table t (id int primary key) with (key_blocks)
+          false | set default_key_blocks = off; create table t (id int primary key)
+          false | set default_key_blocks = off; create table t (id int primary key); alter table t set (placement = colocated); alter table t set (placement = spread)
           false | create table t (id numeric primary key)
           false | create table t (id int, n int default 0, primary key (id, n))
           false | create table t (id int primary key) distribute by (id)
