@@ -38,7 +38,7 @@ public final class Servers implements AutoCloseable {
   /// Without a router each call makes a new engine.
   public Function<String, Answer> halcyon() throws IOException {
     Integer port = Integer.getInteger(PREFIX + "router");
-    return port == null ? new SessionRunner()::ask : at(port);
+    return SuitePlacement.MIXED.in(port == null ? new SessionRunner()::ask : at(port));
   }
 
   private Function<String, Answer> at(int port) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.answer.Servers;
+import io.halcyon.sql.answer.SuitePlacement;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.plan.logical.RuleName;
 import io.halcyon.sql.plans.Queries.Query;
@@ -29,8 +30,9 @@ class RuleEquivalenceTest {
 
   @Test
   void noRuleChangesAnAnswer() {
-    compare(thinned(2), null);
-    compare(JoinQueries.workload(1, PER_SEED / 3), null);
+    compare(thinned(2), SuitePlacement.MIXED, null);
+    compare(JoinQueries.workload(1, PER_SEED / 3), SuitePlacement.SPREAD, null);
+    compare(JoinQueries.workload(1, PER_SEED / 3), SuitePlacement.COLOCATED, null);
 
     assertThat(comparisons)
         .hasSizeGreaterThan(RuleName.values().length / 3)
@@ -45,8 +47,9 @@ class RuleEquivalenceTest {
       Function<String, Answer> postgres = servers.postgres();
       for (int i = 0; i < Math.ceilDiv(Servers.queries(), 2 * PER_SEED); i++) {
         System.out.println("seed " + (Servers.firstSeed() + i));
-        compare(thinned(Servers.firstSeed() + i), postgres);
-        compare(JoinQueries.workload(Servers.firstSeed() + i, PER_SEED), postgres);
+        SuitePlacement placement = SuitePlacement.of(Servers.firstSeed() + i);
+        compare(thinned(Servers.firstSeed() + i), placement, postgres);
+        compare(JoinQueries.workload(Servers.firstSeed() + i, PER_SEED), placement, postgres);
       }
     }
     System.out.println("plans that each rule has changed: " + comparisons);
@@ -63,8 +66,11 @@ class RuleEquivalenceTest {
     return statements;
   }
 
-  private void compare(List<Query> statements, @Nullable Function<String, Answer> postgres) {
-    Function<String, Answer> halcyon = new SessionRunner()::ask;
+  private void compare(
+      List<Query> statements,
+      SuitePlacement placement,
+      @Nullable Function<String, Answer> postgres) {
+    Function<String, Answer> halcyon = placement.in(new SessionRunner()::ask);
     for (Query query : statements) {
       List<String> expected = rows(halcyon, query);
       if (postgres != null) {

@@ -8,6 +8,7 @@ import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.answer.AnswerCorpus;
 import io.halcyon.sql.answer.AnswerCorpus.Entry;
 import io.halcyon.sql.answer.Servers;
+import io.halcyon.sql.answer.SuitePlacement;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.plans.Queries.Query;
 import java.io.BufferedReader;
@@ -19,7 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Compares the results of random statements with PostgreSQL's. Unlike `DifferentialTest`, it
@@ -54,14 +56,18 @@ abstract class SeededComparison {
     return Path.of("src", "test", "resources", "random", name() + "-" + seed + ".txt.gz");
   }
 
-  static IntStream recordedSeeds() {
-    return RECORDED_SEEDS.stream().mapToInt(Integer::intValue);
+  static Stream<Arguments> recordedSeeds() {
+    return RECORDED_SEEDS.stream()
+        .flatMap(seed ->
+            SuitePlacement.inTier(SuitePlacement.of(RECORDED_SEEDS.indexOf(seed))).stream()
+                .map(placement -> Arguments.of(seed, placement)));
   }
 
   @ParameterizedTest
   @DisabledIfSystemProperty(named = RECORD, matches = "true")
   @MethodSource("recordedSeeds")
-  void answersAreThoseRecordedFromPostgresql(int seed) throws IOException {
+  void answersAreThoseRecordedFromPostgresql(int seed, SuitePlacement placement)
+      throws IOException {
     List<Entry> entries;
     try (BufferedReader in =
         new BufferedReader(
@@ -74,10 +80,10 @@ abstract class SeededComparison {
         .as("recorded statements; record them again")
         .map(Entry::sql)
         .containsExactlyElementsOf(Lists.map(statements, Query::sql));
-    SessionRunner halcyon = new SessionRunner();
+    Function<String, Answer> halcyon = placement.in(new SessionRunner()::ask);
     for (int i = 0; i < statements.size(); i++) {
       Query query = statements.get(i);
-      assertThat(lines(halcyon.ask(query.sql()), query))
+      assertThat(lines(halcyon.apply(query.sql()), query))
           .as("%s", query.sql())
           .containsExactlyElementsOf(entries.get(i).answer());
     }

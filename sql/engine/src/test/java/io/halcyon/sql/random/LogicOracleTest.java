@@ -3,10 +3,12 @@ package io.halcyon.sql.random;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.answer.Answer;
+import io.halcyon.sql.answer.SuitePlacement;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.random.RandomSources.Source;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,10 +20,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LogicOracleTest {
   private static final int CONDITIONS = 60;
 
-  private static SessionRunner sessionWith(RandomTables tables) {
+  private static SessionRunner sessionWith(RandomTables tables, long seed) {
     SessionRunner session = new SessionRunner();
+    Function<String, Answer> placing = SuitePlacement.of(seed).in(session::ask);
     for (String statement : tables.statements()) {
-      assertThat(session.ask(statement).error()).as(statement).isNull();
+      assertThat(placing.apply(statement).error()).as(statement).isNull();
     }
     return session;
   }
@@ -44,7 +47,7 @@ class LogicOracleTest {
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
   void eachRowIsInOneOfThreeParts(long seed) {
     RandomTables tables = RandomTables.of(seed);
-    SessionRunner session = sessionWith(tables);
+    SessionRunner session = sessionWith(tables, seed);
     RandomQueries random = new RandomQueries(tables, seed, false);
     int compared = 0;
     for (int i = 0; i < CONDITIONS; i++) {
@@ -75,7 +78,7 @@ class LogicOracleTest {
   @ValueSource(longs = {7, 8, 9, 10, 11, 12})
   void aConditionFindsTheRowsItIsTrueFor(long seed) {
     RandomTables tables = RandomTables.of(seed);
-    SessionRunner session = sessionWith(tables);
+    SessionRunner session = sessionWith(tables, seed);
     RandomQueries random = new RandomQueries(tables, seed, false);
     int compared = 0;
     for (int i = 0; i < CONDITIONS; i++) {

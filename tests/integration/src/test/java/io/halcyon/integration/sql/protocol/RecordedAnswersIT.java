@@ -4,23 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.SqlClient;
 import io.halcyon.core.testing.Tier;
+import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.answer.AnswerCorpus;
 import io.halcyon.sql.answer.AnswerCorpus.Entry;
 import io.halcyon.sql.answer.PostgresSession;
+import io.halcyon.sql.answer.SuitePlacement;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The statements whose answers were recorded from PostgreSQL get the same from three shards, asked
@@ -75,8 +80,12 @@ class RecordedAnswersIT {
     return Stream.concat(AnswerCorpus.FAMILIES.stream(), AnswerCorpus.GENERATED.stream());
   }
 
-  static List<String> sessions() {
-    return Tier.configured().sample(AnswerCorpus.SESSIONS);
+  static Stream<Arguments> sessions() {
+    List<String> scripts = Tier.configured().sample(AnswerCorpus.SESSIONS);
+    return scripts.stream()
+        .flatMap(script ->
+            SuitePlacement.inTier(SuitePlacement.of(scripts.indexOf(script))).stream()
+                .map(placement -> Arguments.of(script, placement)));
   }
 
   /// `AnswerTest` checks every expression without a cluster. The wire adds only the encoding of
@@ -89,7 +98,8 @@ class RecordedAnswersIT {
         AnswerCorpus.read(script).stream()
             .filter(entry -> !DIFFERENCES.contains(entry.sql()))
             .filter(entry -> Tier.configured() == Tier.RELEASE || seen.add(typesOrError(entry)))
-            .toList());
+            .toList(),
+        SuitePlacement.COLOCATED);
   }
 
   /// Returns the line of an answer that names its columns, or the SQLSTATE of its error.
@@ -100,15 +110,24 @@ class RecordedAnswersIT {
 
   @ParameterizedTest
   @MethodSource("sessions")
-  void sessionsGetPostgresqlsAnswers(String script) throws IOException {
-    replay(AnswerCorpus.read(script));
+  void sessionsGetPostgresqlsAnswers(String script, SuitePlacement placement) throws IOException {
+    replay(AnswerCorpus.read(script), placement);
   }
 
-  private static void replay(List<Entry> entries) throws IOException {
+  private static Answer ask(PostgresSession session, String sql) {
+    try {
+      return session.ask(sql);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void replay(List<Entry> entries, SuitePlacement placement) throws IOException {
     List<String> wrong = new ArrayList<>();
     try (PostgresSession session = new PostgresSession(port(), "script")) {
       // Only against hangs: on a busy machine, some statements take the recorder's 10 s.
       assertThat(session.ask("SET statement_timeout = '2min'").error()).isNull();
+      Function<String, Answer> placing = placement.in(sql -> ask(session, sql));
       String zone = "";
       for (Entry entry : entries) {
         if (!entry.zone().equals(zone)) {
@@ -116,7 +135,7 @@ class RecordedAnswersIT {
           session.setZone(zone);
         }
         if (!DIFFERENCES.contains(entry.sql())) {
-          List<String> actual = session.ask(entry.sql()).lines();
+          List<String> actual = placing.apply(entry.sql()).lines();
           if (!actual.equals(entry.answer())) {
             wrong.add(
                 "> %s%n  expected %s%n  actual   %s%n"
