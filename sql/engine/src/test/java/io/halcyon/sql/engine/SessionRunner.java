@@ -97,6 +97,15 @@ public final class SessionRunner implements Client {
         DatabaseDescriptor.FIRST_ID);
   }
 
+  /// Opens a session whose new tables are spread, without key blocks. A test needs one if its
+  /// subject is a shard key or a token, since all keys of a colocated table have the same token.
+  public static SessionRunner spreadingTables() {
+    return new SessionRunner(
+        new InMemoryStorage(),
+        "test",
+        Map.of("default_table_placement", "spread", "default_key_blocks", "off"));
+  }
+
   /// Opens a session in another database. `current_database()` still gives the first one's name.
   public static SessionRunner inDatabase(InMemoryStorage storage, String name) {
     var engine = new DistributedSqlEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE);

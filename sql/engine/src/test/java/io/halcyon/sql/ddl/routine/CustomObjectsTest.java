@@ -350,8 +350,8 @@ class CustomObjectsTest {
 
   @Test
   void customObjectsNeedClusterVersion17() {
-    sql.run("create table t (id int)");
     sql.storage.level = 16;
+    sql.run("create table t (id int)");
     for (String each :
         List.of(
             "create operator === (function = int4eq, leftarg = int, rightarg = int)",

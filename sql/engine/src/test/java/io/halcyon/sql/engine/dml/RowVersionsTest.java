@@ -109,7 +109,9 @@ class RowVersionsTest {
 
   @Test
   void noVersionIsStoredBeforeTheUpgradeIsFinalized() {
+    one.run("drop table t");
     storage.level = 13;
+    createTable();
     String upsert =
         "insert into t values (1) on conflict (id) do update set n = 1 returning xmax = 0";
     assertThat(one.run(upsert)).containsExactly("t");

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Indexes `WITH (local)`, and the way from an entry to its row that shards take.
 class LocalIndexTest {
-  private final SessionRunner sql = new SessionRunner();
+  private final SessionRunner sql = SessionRunner.spreadingTables();
 
   /// Returns the tokens of the stored keys of an index of the newest table, by the index's number.
   private List<Long> tokens(int index) {
@@ -113,7 +113,13 @@ class LocalIndexTest {
     fails("create index on t (s) with (local, local = false)", "22023", "more than once");
     sql.run("create index i on t (s)");
     fails("alter index i set (local = true)", "0A000", "not supported");
+  }
+
+  @Test
+  void aLocalIndexWaitsForItsClusterVersion() {
     sql.storage.level = 12;
+    sql.run("create table t (id int primary key, s int)");
+
     fails("create index on t (s) with (local)", "55000", "newer cluster version");
     sql.run("create index on t (s)");
   }

@@ -62,7 +62,9 @@ class LongListsTest {
 
   @Test
   void onlyChainsThatEarlierReleasesCannotReadNeedTheNewClusterVersion() {
+    session.run("drop table t");
     session.storage.level = 10;
+    create();
     session.run(list("create view fits as select 0", "union all select %d", 190));
     session.run(list("alter table t alter id set default 0", "+ %d", 390));
 

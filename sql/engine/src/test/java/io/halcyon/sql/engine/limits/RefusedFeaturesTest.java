@@ -19,6 +19,13 @@ class RefusedFeaturesTest {
     sql.run("create table t (id int, body text, words tsvector); create role r");
   }
 
+  /// A table of a later version would show that the cluster has reached it.
+  private void beginAtVersion(int version) {
+    sql.run("drop table t; drop role r");
+    storage.level = version;
+    createTable();
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -70,7 +77,7 @@ class RefusedFeaturesTest {
         "create trigger w before insert on t for each row execute function tsvector_update_trigger(words, 'pg_catalog.simple', body)"
       })
   void needsClusterVersion14(String statement) {
-    storage.level = 13;
+    beginAtVersion(13);
     assertThat(sql.ask(statement).lines().getFirst()).startsWith("! 55000");
     storage.level = 14;
     assertThat(sql.ask(statement).error()).isNull();
@@ -84,7 +91,7 @@ class RefusedFeaturesTest {
         "create trigger w before update on t for each row execute function suppress_redundant_updates_trigger()"
       })
   void needsClusterVersion18(String statement) {
-    storage.level = 17;
+    beginAtVersion(17);
     assertThat(sql.ask(statement).lines().getFirst()).startsWith("! 55000");
     storage.level = 18;
     assertThat(sql.ask(statement).error()).isNull();

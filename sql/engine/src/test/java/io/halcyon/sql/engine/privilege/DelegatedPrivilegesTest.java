@@ -124,7 +124,9 @@ class DelegatedPrivilegesTest {
         "grant execute on function md5(text) to ann"
       })
   void whatEarlierRoutersWouldIgnoreWaitsForTheClusterVersion(String sql) {
+    admin.run("drop table t");
     admin.storage.level = CatalogVersionGate.PREDEFINED_ROLES - 1;
+    admin.run("create table t (n int)");
     fails(admin, sql, "55000");
 
     admin.storage.level = CatalogVersionGate.PREDEFINED_ROLES;

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ShardJoinTest {
-  private static final SessionRunner SQL = new SessionRunner();
+  private static final SessionRunner SQL = SessionRunner.spreadingTables();
   private static final String TOTALS =
       "select o.shop, count(*), avg(l.price) from lines l join orders o on o.id = l.id group by 1";
 

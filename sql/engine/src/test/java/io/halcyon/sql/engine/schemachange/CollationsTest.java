@@ -26,7 +26,7 @@ class CollationsTest {
   private static final String CASELESS =
       "create collation ci (provider = icu, locale = 'und-u-ks-level2', deterministic = false)";
 
-  private final SessionRunner sql = new SessionRunner();
+  private final SessionRunner sql = SessionRunner.spreadingTables();
 
   private static void fails(SessionRunner session, String statement, String state) {
     assertThatThrownBy(() -> session.run(statement))

@@ -3,8 +3,12 @@ package io.halcyon.sql.engine.schemachange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.Tier;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.InMemoryStorage;
@@ -133,6 +137,14 @@ class OverlappingChangesTest {
           counter.key().distributedBy(0, 0).toBytes(),
           ByteBuffer.allocate(Integer.BYTES).putInt(next).array());
     }
+    int group = StorageLocation.colocatedWith(DatabaseDescriptor.FIRST).colocationGroup();
+    storage.store(
+        CatalogIndex.NEXT_NUMBER
+            .key()
+            .appendInt4(StoredKey.firstColocatedStorageId(group), KeyOrder.ASC_NULLS_LAST)
+            .distributedBy(0, 0)
+            .toBytes(),
+        ByteBuffer.allocate(Integer.BYTES).putInt(first).array());
   }
 
   /// Returns null if the block has lost.
