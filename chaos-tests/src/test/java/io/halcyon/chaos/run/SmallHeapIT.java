@@ -71,7 +71,10 @@ class SmallHeapIT {
             .build();
     port = Integer.parseInt(postgresPort());
     url = "jdbc:postgresql://127.0.0.1:%d/halcyon?user=root".formatted(port);
-    client.sql().update("create table t (id int primary key, v text)");
+    client
+        .sql()
+        .update(
+            "create table t (id int primary key, v text) with (placement = spread, key_blocks = off)");
     for (int i = 0; i < VALUES; i++) {
       client.put("large/" + i, LARGE);
       client.sql().update("insert into t values ($1, $2)", i, LARGE);

@@ -122,8 +122,10 @@ class ThreeRegionsIT {
 
   private static void createTables(SqlClient sql) {
     sql.update("CREATE TABLESPACE eu WITH (labels = 'region=eu')");
-    sql.update("CREATE TABLE pinned (id int PRIMARY KEY, note text) TABLESPACE eu");
-    sql.update("CREATE TABLE unpinned (id int PRIMARY KEY, note text)");
+    sql.update(
+        "CREATE TABLE pinned (id int PRIMARY KEY, note text) WITH (key_blocks = off) TABLESPACE eu");
+    sql.update(
+        "CREATE TABLE unpinned (id int PRIMARY KEY, note text) WITH (placement = spread, key_blocks = off)");
     for (String table : TABLES) {
       sql.update("INSERT INTO %s VALUES (0, '%s')".formatted(table, marker(table)));
       sql.update("CREATE INDEX ON " + table + " (note) WITH (local)");

@@ -20,6 +20,7 @@ public final class ClusterBuilder {
   private @Nullable Path directory;
   private ClusterPorts.Choice ports = ClusterPorts.Choice.FREE;
   private boolean tls;
+  private boolean spreadsTables;
   private @Nullable DefaultIsolation isolation;
   private Duration readyWithin = Duration.ofSeconds(60);
   private UnaryOperator<NodeConfig> nodeSettings = UnaryOperator.identity();
@@ -33,8 +34,9 @@ public final class ClusterBuilder {
     this.replication = nodes >= REPLICATION_MAX ? REPLICATION_MAX : 1;
   }
 
-  /// Sets the number of data shards of a new cluster. The default is 3, so that tests exercise
-  /// two-phase commit. With 0, the cluster starts with one shard, as a production cluster does.
+  /// Sets the number of data shards of a new cluster. The default is 3, so that tests of keys and
+  /// of {@linkplain #spreadTables spread tables} exercise two-phase commit. With 0, the cluster
+  /// starts with one shard, as a production cluster does.
   public ClusterBuilder shards(int count) {
     shards = count;
     return this;
@@ -75,6 +77,14 @@ public final class ClusterBuilder {
     return this;
   }
 
+  /// Spreads the rows of new tables over all shards, so that a test with a few rows takes the paths
+  /// of a large table. By default small tables are colocated on one shard. This sets
+  /// `default_table_placement` and `default_key_blocks` by `ALTER SYSTEM`.
+  public ClusterBuilder spreadTables() {
+    spreadsTables = true;
+    return this;
+  }
+
   /// Sets how long {@link #start} waits for the cluster to become ready; 60 s by default.
   public ClusterBuilder readyWithin(Duration timeout) {
     readyWithin = timeout;
@@ -106,6 +116,7 @@ public final class ClusterBuilder {
             directory,
             ports,
             tls,
+            spreadsTables,
             readyWithin,
             nodeSettings,
             withIsolation(routerSettings, isolation)));

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param directory the data directory; null for a temporary one
 /// @param tls whether all connections use TLS
+/// @param spreadsTables whether new tables are spread, without key blocks
 record ClusterSpec(
     int nodes,
     int shards,
@@ -18,6 +19,7 @@ record ClusterSpec(
     @Nullable Path directory,
     ClusterPorts.Choice ports,
     boolean tls,
+    boolean spreadsTables,
     Duration readyWithin,
     UnaryOperator<NodeConfig> nodeSettings,
     UnaryOperator<RouterConfig> routerSettings) {}

@@ -98,6 +98,9 @@ public final class EmbeddedCluster implements AutoCloseable {
       }
       cluster.startRouter();
       cluster.awaitReady(spec.readyWithin());
+      if (spec.spreadsTables()) {
+        cluster.spreadNewTables();
+      }
       started = true;
     } finally {
       if (!started) {
@@ -105,6 +108,14 @@ public final class EmbeddedCluster implements AutoCloseable {
       }
     }
     return cluster;
+  }
+
+  private void spreadNewTables() {
+    try (HalcyonClient own =
+        HalcyonClient.builder().routers(endpoints()).timeout(spec.readyWithin()).build()) {
+      own.sql().update("ALTER SYSTEM SET default_table_placement = spread");
+      own.sql().update("ALTER SYSTEM SET default_key_blocks = off");
+    }
   }
 
   private List<String> contacts() {

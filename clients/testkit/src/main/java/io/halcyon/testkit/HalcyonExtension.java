@@ -80,6 +80,9 @@ public final class HalcyonExtension implements ParameterResolver, AfterAllCallba
     ClusterBuilder builder = Halcyon.cluster(wanted.nodes()).shards(wanted.shards());
     AnnotationSupport.findAnnotation(owner, WithDefaultIsolation.class)
         .ifPresent(level -> builder.defaultIsolation(level.value()));
+    if (AnnotationSupport.isAnnotated(owner, WithSpreadTables.class)) {
+      builder.spreadTables();
+    }
     try {
       return builder.start();
     } catch (IOException e) {

@@ -36,15 +36,23 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final int nodes;
+  private final boolean spreadsTables;
   private @Nullable EmbeddedCluster cluster;
   private String database = "";
 
-  private SharedCluster(int nodes) {
+  private SharedCluster(int nodes, boolean spreadsTables) {
+    this.spreadsTables = spreadsTables;
     this.nodes = nodes;
   }
 
   public static SharedCluster ofNodes(int nodes) {
-    return new SharedCluster(nodes);
+    return new SharedCluster(nodes, false);
+  }
+
+  /// Spreads the rows of the database's tables over all shards, as [ClusterBuilder#spreadTables]
+  /// does. Without it, a class's tables are on one shard.
+  public SharedCluster spreadTables() {
+    return new SharedCluster(nodes, true);
   }
 
   @Override
@@ -53,6 +61,11 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
       cluster = Pool.of(context).get(nodes);
       database = context.getRequiredTestClass().getSimpleName().toLowerCase(Locale.ROOT);
       administer("CREATE DATABASE " + database);
+      if (spreadsTables) {
+        administer(
+            "ALTER DATABASE %1$s SET default_table_placement = spread; ALTER DATABASE %1$s SET default_key_blocks = off"
+                .formatted(database));
+      }
     }
   }
 

@@ -53,7 +53,11 @@ class GrowthIT {
   @Test
   void aClusterGrowsAndShrinksByItselfAndSaysWhy() throws Exception {
     try (var cluster =
-            Halcyon.cluster(3).shards(0).nodeSettings(node -> node.withSharding(SMALL)).start();
+            Halcyon.cluster(3)
+                .shards(0)
+                .spreadTables()
+                .nodeSettings(node -> node.withSharding(SMALL))
+                .start();
         var database = new ClientDatabase(cluster.endpoints(), "growth/", Duration.ofSeconds(30))) {
       assertThat(dataShards(cluster.admin().cluster().getState())).isOne();
 

@@ -49,6 +49,7 @@ class PlacementCommandsIT {
     cluster =
         Halcyon.cluster(5)
             .shards(1)
+            .spreadTables()
             .readyWithin(PATIENCE)
             .nodeSettings(config -> {
               String zone = zones.next();

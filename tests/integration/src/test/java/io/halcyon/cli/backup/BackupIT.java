@@ -15,6 +15,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.testkit.WithSpreadTables;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Backups of a real cluster, taken and restored as the process would do it.
 @HalcyonTest(shards = 2)
+@WithSpreadTables
 class BackupIT {
   private static final int ACCOUNTS = 20;
   private static final int BALANCE = 100;
@@ -98,7 +100,7 @@ class BackupIT {
   }
 
   private static EmbeddedCluster fresh(int shards) throws IOException {
-    return Halcyon.cluster(3).shards(shards).start();
+    return Halcyon.cluster(3).shards(shards).spreadTables().start();
   }
 
   private static Map<String, String> pairs(

@@ -10,6 +10,7 @@ import io.halcyon.client.HalcyonClient;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.EmbeddedNode;
 import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.testkit.WithSpreadTables;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Bulk data reaches a real cluster as files, as the nodes' metrics count them.
 @HalcyonTest(shards = 2)
+@WithSpreadTables
 class IngestionIT {
   private static final int ROWS = 6_000;
   private static final String TEXT = "x".repeat(1_000);

@@ -10,6 +10,7 @@ import io.halcyon.core.testing.SeededTest;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.testkit.WithSpreadTables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Continuous backups of a real cluster, and restores of their moments.
 @Tag("smoke")
 @HalcyonTest(shards = 2)
+@WithSpreadTables
 class PointInTimeIT {
   private static final String DIGEST =
       "SELECT count(*), md5(string_agg(x::text, ',' ORDER BY id)) FROM %s x";

@@ -27,7 +27,7 @@ class VectorIndexIT {
 
   @Test
   void searchesKeepTheirAnswers(@TempDir Path directory) throws Exception {
-    try (EmbeddedCluster cluster = Halcyon.cluster(3).shards(2).start()) {
+    try (EmbeddedCluster cluster = Halcyon.cluster(3).shards(2).spreadTables().start()) {
       SqlClient sql = cluster.client().sql();
       sql.update(
           "CREATE TABLE items (n int PRIMARY KEY, v vector(4)); INSERT INTO items SELECT n, ARRAY[sin(n), sin(n * 1.37), sin(n * 2.113), sin(n * 0.5171)] FROM generate_series(1, 5500) n");

@@ -7,6 +7,7 @@ import io.halcyon.cli.Run;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.testkit.WithSpreadTables;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `halcyon feed` against a real cluster, as the process would run it.
 @Tag("smoke")
 @HalcyonTest(shards = 2)
+@WithSpreadTables
 class FeedCommandIT {
   private final EmbeddedCluster cluster;
 

@@ -10,6 +10,7 @@ import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.testkit.WithSpreadTables;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// From a real cluster into a real Kafka.
 @HalcyonTest(nodes = 1, shards = 2)
+@WithSpreadTables
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("release")
 class KafkaSinkIT {

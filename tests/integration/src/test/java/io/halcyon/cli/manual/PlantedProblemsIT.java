@@ -40,7 +40,7 @@ final class PlantedProblemsIT {
   private final SqlClient application;
 
   PlantedProblemsIT() throws IOException {
-    cluster = Halcyon.cluster(1).shards(2).readyWithin(PATIENCE).start();
+    cluster = Halcyon.cluster(1).shards(2).spreadTables().readyWithin(PATIENCE).start();
     application = cluster.client().sql();
     operatorRouter =
         Router.start(

@@ -43,6 +43,7 @@ class ResidencyIT {
     cluster =
         Halcyon.cluster(4)
             .shards(1)
+            .spreadTables()
             .nodeSettings(config -> config.withLabels(Map.of("region", regions.next())))
             .start();
     connection = Jdbc.connect(cluster);

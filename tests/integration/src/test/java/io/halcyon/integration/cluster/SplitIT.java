@@ -58,7 +58,7 @@ class SplitIT {
 
   @BeforeAll
   static void start() throws IOException {
-    cluster = Halcyon.cluster(3).shards(1).readyWithin(PATIENCE).start();
+    cluster = Halcyon.cluster(3).shards(1).spreadTables().readyWithin(PATIENCE).start();
     client = cluster.client().withTimeout(PATIENCE);
     client.batch(
         IntStream.range(0, KEYS).mapToObj(i -> Write.put("key" + i, "value" + i)).toList());

@@ -58,7 +58,8 @@ class DistantRouterIT {
   @ParameterizedTest
   @EnumSource
   void noTransactionRestartsBeside(Neighbour neighbour) throws Exception {
-    try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(3).readyWithin(PATIENCE).start();
+    try (EmbeddedCluster cluster =
+            Halcyon.cluster(1).shards(3).spreadTables().readyWithin(PATIENCE).start();
         Router near = nearRouter(cluster);
         HalcyonClient nearClient =
             HalcyonClient.builder().addresses(near.grpcAddress()).timeout(PATIENCE).build();

@@ -15,6 +15,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.testkit.WithSpreadTables;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /// What feeds tell of tables and keys, to clients that come and go.
 @HalcyonTest(shards = 2)
+@WithSpreadTables
 class FeedIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -90,7 +90,12 @@ class FeedSurvivalIT {
     AtomicBoolean over = new AtomicBoolean();
     Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
     try (var cluster =
-            Halcyon.cluster(3).shards(2).directory(directory).readyWithin(PATIENCE).start();
+            Halcyon.cluster(3)
+                .shards(2)
+                .spreadTables()
+                .directory(directory)
+                .readyWithin(PATIENCE)
+                .start();
         ExecutorService threads = Executors.newFixedThreadPool(2);
         AutoCloseable _ = () -> over.set(true)) {
       HalcyonClient client = cluster.client().withTimeout(PATIENCE);

@@ -31,7 +31,7 @@ class RepeatedScansIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(2).readyWithin(PATIENCE).start();
+    cluster = Halcyon.cluster(1).shards(2).spreadTables().readyWithin(PATIENCE).start();
     sql = cluster.client().withTimeout(PATIENCE).sql();
   }
 

@@ -50,6 +50,7 @@ class StaleReadsIT {
     cluster =
         Halcyon.cluster(3)
             .shards(SHARDS)
+            .spreadTables()
             .nodeSettings(node -> node.withLabels(Map.of("region", "r" + region.incrementAndGet())))
             .routerSettings(router -> router.withLabels(Map.of("region", "r" + NEAR)))
             .readyWithin(Duration.ofMinutes(2))

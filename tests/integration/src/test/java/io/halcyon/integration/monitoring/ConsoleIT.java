@@ -78,6 +78,7 @@ class ConsoleIT {
     cluster =
         Halcyon.cluster(1)
             .shards(2)
+            .spreadTables()
             .tls()
             .routerSettings(config -> config.withConsole(allAreSlow))
             .start();

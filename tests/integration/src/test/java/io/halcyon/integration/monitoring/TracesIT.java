@@ -61,6 +61,7 @@ class TracesIT {
     cluster =
         Halcyon.cluster(1)
             .shards(2)
+            .spreadTables()
             .nodeSettings(node ->
                 ConfigLoader.of("node", node)
                     .file("test", "node: {" + endpoint + "}")

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// What a subscription makes of Halcyon's own changes. The subscriber is a second database.
 @Tag("smoke")
 class HalcyonSourceIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private static final List<String> TABLES =
       List.of(

@@ -22,7 +22,7 @@ import org.postgresql.replication.LogSequenceNumber;
 /// schema, a publication of it and a slot, all with one name.
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PgOutputIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
 
   private final String url = CLUSTER.jdbcUrl("halcyon");
   private String name;

@@ -34,7 +34,8 @@ class ReplicationSlotsIT {
 
   @BeforeAll
   static void start() throws IOException, SQLException {
-    cluster = Halcyon.cluster(1).shards(2).readyWithin(Duration.ofMinutes(5)).start();
+    cluster =
+        Halcyon.cluster(1).shards(2).spreadTables().readyWithin(Duration.ofMinutes(5)).start();
     second = startRouter();
     sql = PublisherSession.open(url("halcyon"));
     sql.run("create table t (id int primary key); create publication p for table t");

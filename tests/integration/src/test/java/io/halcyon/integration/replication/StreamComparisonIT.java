@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// each change with the description of its relation, and the ends of the transactions.
 @Tag("environment")
 class StreamComparisonIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
 
   private static final int TRANSACTIONS = 40;
   private static final String NAME = "compared";

@@ -48,6 +48,7 @@ class StreamFailoverIT {
     try (EmbeddedCluster cluster =
             Halcyon.cluster(3)
                 .shards(3)
+                .spreadTables()
                 .nodeSettings(
                     config -> ConfigLoader.of("node", config).file("test", NODE).load().value())
                 .start();

@@ -40,7 +40,7 @@ class SubscriptionFailoverIT {
   @Test
   void survivesTheLossOfItsRouterItsNodeAndItsSource(@TempDir Path directory) throws IOException {
     try (PrivatePostgres source = PrivatePostgres.start(PrivatePostgres.Version.V15);
-        EmbeddedCluster cluster = Halcyon.cluster(3).directory(directory).start();
+        EmbeddedCluster cluster = Halcyon.cluster(3).spreadTables().directory(directory).start();
         LogLines log = new LogLines("io.halcyon");
         LogLines audit = new LogLines("halcyon.audit")) {
       source.execute(

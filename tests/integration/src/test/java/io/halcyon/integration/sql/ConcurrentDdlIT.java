@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConcurrentDdlIT {
   private static final int CLIENTS = 6;
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private static long count(String from) throws SQLException {
     try (Connection connection = CLUSTER.connect()) {

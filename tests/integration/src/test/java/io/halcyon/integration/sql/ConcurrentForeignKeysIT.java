@@ -26,7 +26,7 @@ class ConcurrentForeignKeysIT {
   /// Of the one who removes: its snapshot, the statement, its commit. In small letters the child's.
   private static final List<String> ORDERS = List.of("SicDC", "DicC", "iDCc", "iDcC");
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
 
   private static SqlClient sql;
   private static int parents;

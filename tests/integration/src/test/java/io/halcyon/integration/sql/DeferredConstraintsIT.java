@@ -24,7 +24,7 @@ class DeferredConstraintsIT {
   private static final int IDS = 6;
   private static final int VALUES = 4;
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
 
   private static SqlClient sql;
 

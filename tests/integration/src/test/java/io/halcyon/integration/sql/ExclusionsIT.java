@@ -38,7 +38,7 @@ class ExclusionsIT {
   /// With neighbours on one shard, with neighbours on any, and with whole groups.
   private static final List<String> TABLES = List.of("by_room", "anywhere", "by_guest");
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private static SqlClient sql;
   private static int rooms;

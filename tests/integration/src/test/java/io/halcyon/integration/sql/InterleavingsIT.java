@@ -47,7 +47,7 @@ class InterleavingsIT {
   private static final String READ_COMMITTED = "read committed";
   private static final String SERIALIZABLE = "serializable";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
 
   private static InterleavedSessions halcyon;
   private static @Nullable InterleavedSessions postgres;

@@ -37,7 +37,7 @@ class InvertedIndexIT {
       (ARRAY['Red', 'green', 'Größe', 'a_b'])[1 + g % 4] || ' ' || left(md5((g % 400)::text), 5)\
       """;
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private static SqlClient sql;
 

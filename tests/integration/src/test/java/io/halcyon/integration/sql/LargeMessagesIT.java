@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// (docs/internals/admission-control.md#large-transactions).
 @Tag("release")
 class LargeMessagesIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   /// Leaders read all intents of a range at once, and could not send them; nor were those of long
   /// keys ever resolved.

@@ -36,7 +36,7 @@ class LockModesIT {
   private static final List<String> MODES =
       List.of("KEY SHARE", "SHARE", "NO KEY UPDATE", "UPDATE");
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
 
   private static String url;
   private static JdbcSession one;

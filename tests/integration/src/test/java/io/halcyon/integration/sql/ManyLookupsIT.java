@@ -26,7 +26,7 @@ class ManyLookupsIT {
           + " FROM orders o WHERE o.user_id = u.id ORDER BY o.created DESC LIMIT 2) x"
           + " WHERE u.id <= 2";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private static SqlClient sql;
 

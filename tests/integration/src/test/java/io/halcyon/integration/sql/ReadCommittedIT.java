@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// What a statement of `READ COMMITTED` goes on from when it has waited for another transaction.
 @Timeout(120)
 class ReadCommittedIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
 
   private static SqlClient sql;
   private final ExecutorService others = Executors.newCachedThreadPool();

@@ -31,7 +31,7 @@ class ScansAmongWritersIT {
   /// Lets others come between a statement's snapshot and its commit.
   private static final String SLOWLY = "(select pg_sleep(0.2)::text) = ''";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private static int schemas;
 

@@ -32,7 +32,7 @@ class SerialOrderIT {
   private static final String SERIALIZABLE = "serializable";
   private static final int SESSIONS_MAX = 4;
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
 
   private static InterleavedSessions sessions;
 

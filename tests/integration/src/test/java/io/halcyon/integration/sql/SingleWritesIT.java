@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// (docs/internals/two-phase-commit.md#blind-writes), on real shards.
 @Timeout(120)
 class SingleWritesIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
 
   private static SqlClient sql;
 

@@ -37,7 +37,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.util.PSQLException;
 
 class SqlIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
 
   @Tag("long")
   @ParameterizedTest

@@ -34,7 +34,7 @@ class TransactionsDuringDdlIT {
   /// More rows than an index build handles inside a transaction.
   private static final int MANY = 6_000;
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private static int schemas;
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// `ANALYZE` of a table that real shards sample.
 @Tag("release")
 class AnalyzeIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private static double number(Connection sql, String query) throws SQLException {
     return Double.parseDouble(rows(sql, query).getFirst().replaceAll(".* rows=(\\d+) .*", "$1"));

@@ -45,6 +45,7 @@ class AutocommitQueriesIT {
     cluster =
         Halcyon.cluster(1)
             .shards(3)
+            .spreadTables()
             .routerSettings(config ->
                 ConfigLoader.of("router", config)
                     .file("test", "router: {transactions: {hold-after: 1s}}")

@@ -62,7 +62,11 @@ class LargeWriteCostsIT {
   @ValueSource(ints = {1, 3})
   void aRowCostsTwoStoreWritesForEachKeyAndAShardOneResolution(int shards) throws Exception {
     try (EmbeddedCluster cluster =
-        Halcyon.cluster(1).shards(shards).readyWithin(Duration.ofMinutes(5)).start()) {
+        Halcyon.cluster(1)
+            .shards(shards)
+            .spreadTables()
+            .readyWithin(Duration.ofMinutes(5))
+            .start()) {
       Cost update;
       Cost delete;
       try (Connection sql = Jdbc.connect(cluster)) {

@@ -32,7 +32,7 @@ class ManyRowsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).start();
+    cluster = Halcyon.cluster(3).shards(3).spreadTables().start();
   }
 
   @AfterAll

@@ -66,6 +66,7 @@ class OwnWritesScansIT {
     cluster =
         Halcyon.cluster(1)
             .shards(shards)
+            .spreadTables()
             .readyWithin(Duration.ofMinutes(5))
             .routerSettings(
                 config -> ConfigLoader.of("router", config).file("test", SETTINGS).load().value())

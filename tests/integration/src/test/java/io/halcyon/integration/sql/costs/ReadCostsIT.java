@@ -39,7 +39,8 @@ class ReadCostsIT {
 
   @BeforeParameterizedClassInvocation
   static void start(int shards) throws Exception {
-    cluster = Halcyon.cluster(1).shards(shards).readyWithin(Duration.ofMinutes(2)).start();
+    cluster =
+        Halcyon.cluster(1).shards(shards).spreadTables().readyWithin(Duration.ofMinutes(2)).start();
     costs = Costs.of(cluster);
     sql = Jdbc.connect(cluster);
     run(

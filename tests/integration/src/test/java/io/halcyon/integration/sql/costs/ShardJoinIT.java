@@ -26,7 +26,7 @@ class ShardJoinIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
+    cluster = Halcyon.cluster(1).shards(3).spreadTables().start();
     try (Connection connection = Jdbc.connect(cluster)) {
       ask(
           connection,

@@ -54,6 +54,7 @@ class SmallClusterIT {
     try (var cluster =
             Halcyon.cluster(3)
                 .shards(0)
+                .spreadTables()
                 .nodeSettings(node -> node.withSharding(EAGER))
                 .readyWithin(Duration.ofMinutes(5))
                 .start();

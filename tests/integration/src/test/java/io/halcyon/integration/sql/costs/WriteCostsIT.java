@@ -38,7 +38,8 @@ class WriteCostsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
+    cluster =
+        Halcyon.cluster(3).shards(3).spreadTables().readyWithin(Duration.ofMinutes(5)).start();
     costs = Costs.of(cluster);
     try (Connection setup = Jdbc.connect(cluster)) {
       run(

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// DDL of a transaction that holds locks already, beside an open `READ COMMITTED` writer.
 @Timeout(120)
 class DdlAfterWritesIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private static int schemas;
 

@@ -6,6 +6,7 @@ import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
 import io.halcyon.testkit.Jdbc;
+import io.halcyon.testkit.WithSpreadTables;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Row locks and metadata locks of partitioned tables.
 @HalcyonTest(shards = 2)
+@WithSpreadTables
 class PartitionsIT {
   private static final String BEGIN = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
 

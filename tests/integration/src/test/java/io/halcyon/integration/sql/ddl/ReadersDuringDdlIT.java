@@ -42,7 +42,7 @@ class ReadersDuringDdlIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
+    cluster = Halcyon.cluster(1).shards(3).spreadTables().start();
     second =
         Router.start(
             RouterConfig.DEFAULT

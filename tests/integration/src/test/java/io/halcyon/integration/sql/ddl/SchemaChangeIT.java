@@ -38,7 +38,7 @@ class SchemaChangeIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
+    cluster = Halcyon.cluster(1).shards(3).spreadTables().start();
     List<String> contacts =
         cluster.ports().nodes().stream().map(node -> "127.0.0.1:" + node.rpc()).toList();
     second =

@@ -60,7 +60,7 @@ class SchemaJobsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
+    cluster = Halcyon.cluster(1).shards(3).spreadTables().start();
   }
 
   @AfterAll

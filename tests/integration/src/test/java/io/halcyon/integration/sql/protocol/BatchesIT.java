@@ -74,7 +74,7 @@ class BatchesIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(1).readyWithin(Duration.ofMinutes(5)).start();
+    cluster = Halcyon.cluster(1).spreadTables().readyWithin(Duration.ofMinutes(5)).start();
   }
 
   @AfterAll

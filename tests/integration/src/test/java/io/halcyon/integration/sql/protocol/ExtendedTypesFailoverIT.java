@@ -31,7 +31,8 @@ class ExtendedTypesFailoverIT {
 
   @Test
   void rowsIndexesAndTheOrderOfTransactionIdsSurvive() throws IOException {
-    try (EmbeddedCluster cluster = Halcyon.cluster(3).shards(2).readyWithin(TIMEOUT).start()) {
+    try (EmbeddedCluster cluster =
+        Halcyon.cluster(3).shards(2).spreadTables().readyWithin(TIMEOUT).start()) {
       SqlClient sql = cluster.client().withTimeout(TIMEOUT).sql();
       sql.update(SCHEMA);
       insert(sql, 0);

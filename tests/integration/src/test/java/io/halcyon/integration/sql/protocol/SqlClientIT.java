@@ -63,7 +63,7 @@ class SqlClientIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).start();
+    cluster = Halcyon.cluster(3).shards(3).spreadTables().start();
     sql = cluster.client().sql();
   }
 

@@ -39,7 +39,7 @@ class CancelsAtAnyMomentIT {
   @Test
   void successfulWritesPersistAndCancelledOnesDoNot() throws Exception {
     try (EmbeddedCluster cluster =
-            Halcyon.cluster(1).shards(3).readyWithin(Duration.ofMinutes(2)).start();
+            Halcyon.cluster(1).shards(3).spreadTables().readyWithin(Duration.ofMinutes(2)).start();
         Connection checker = Jdbc.connect(cluster);
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       run(

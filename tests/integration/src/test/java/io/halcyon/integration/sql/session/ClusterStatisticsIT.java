@@ -31,7 +31,7 @@ class ClusterStatisticsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).readyWithin(PATIENCE).start();
+    cluster = Halcyon.cluster(1).shards(3).spreadTables().readyWithin(PATIENCE).start();
     near = connect(cluster.routerPostgresAddress());
   }
 

@@ -43,7 +43,7 @@ class NotificationsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(2).readyWithin(PATIENCE).start();
+    cluster = Halcyon.cluster(3).shards(2).spreadTables().readyWithin(PATIENCE).start();
     PostgresConfig usual = PostgresConfig.DEFAULT;
     RouterConfig config =
         RouterConfig.DEFAULT

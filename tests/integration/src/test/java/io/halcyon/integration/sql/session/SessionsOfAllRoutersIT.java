@@ -77,7 +77,7 @@ class SessionsOfAllRoutersIT {
   @BeforeAll
   static void start() throws Exception {
     // Use one node: with several, the leader may change at any time, which loses locks.
-    cluster = Halcyon.cluster(1).shards(2).readyWithin(PATIENCE).start();
+    cluster = Halcyon.cluster(1).shards(2).spreadTables().readyWithin(PATIENCE).start();
     far = secondRouter(cluster);
     loops = EventLoops.start(1);
   }

@@ -66,7 +66,8 @@ class TimeoutsWithoutMajorityIT {
 
   @Test
   void timeoutsAndCancelsEndStatementsWithoutAMajority() throws Exception {
-    try (EmbeddedCluster cluster = Halcyon.cluster(3).readyWithin(Duration.ofMinutes(2)).start()) {
+    try (EmbeddedCluster cluster =
+        Halcyon.cluster(3).spreadTables().readyWithin(Duration.ofMinutes(2)).start()) {
       connect(
           cluster, "create table t (id serial primary key, n int)", "insert into t (n) values (0)");
       Connection block = connect(cluster, "begin", "insert into t values (-1, 0)");

@@ -41,7 +41,7 @@ class AutocommitContentionIT {
               + " SELECT repeat('x', 100) FROM c, generate_series(1, 3000)",
           "DO $$ BEGIN UPDATE tally SET n = n + 1 WHERE name = 'hot'; END $$");
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   @BeforeAll
   static void createTables() throws SQLException {

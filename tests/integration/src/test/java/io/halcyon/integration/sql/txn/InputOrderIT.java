@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("smoke")
 @Timeout(120)
 class InputOrderIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(3).spreadTables();
 
   private static final String DEPOSIT =
       "INSERT INTO %1$s (balance) SELECT balance + 1 FROM %1$s ORDER BY id DESC LIMIT 1";

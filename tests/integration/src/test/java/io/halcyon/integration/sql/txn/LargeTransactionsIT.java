@@ -61,6 +61,7 @@ class LargeTransactionsIT {
     cluster =
         Halcyon.cluster(1)
             .shards(3)
+            .spreadTables()
             .readyWithin(Duration.ofMinutes(5))
             .routerSettings(
                 config -> ConfigLoader.of("router", config).file("test", SETTINGS).load().value())

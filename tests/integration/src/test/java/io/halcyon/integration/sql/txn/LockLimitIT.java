@@ -18,7 +18,7 @@ class LockLimitIT {
   private static final String READ_COMMITTED = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
   private static final int UNIQUE_COLUMNS = 25;
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   @Test
   void itWaitsForTheWriterOfARowBeyondTheLimit() throws Exception {

@@ -24,7 +24,7 @@ class LockOrderIT {
   private static final String UPSERT =
       "INSERT INTO %s AS t (id, email) VALUES (%d, '%s') ON CONFLICT (%s) DO UPDATE SET n = t.n + 1";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private JdbcSession first;
   private JdbcSession second;

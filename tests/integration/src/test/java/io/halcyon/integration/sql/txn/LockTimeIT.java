@@ -34,6 +34,7 @@ class LockTimeIT {
     cluster =
         Halcyon.cluster(1)
             .shards(2)
+            .spreadTables()
             .routerSettings(
                 router -> router.withConsole(new ConsoleConfig(0, Duration.ofMillis(300))))
             .readyWithin(Duration.ofMinutes(2))

@@ -27,7 +27,8 @@ class LocksAcrossConflictsIT {
 
   @BeforeAll
   static void start() throws IOException {
-    cluster = Halcyon.cluster(1).shards(3).readyWithin(Duration.ofMinutes(5)).start();
+    cluster =
+        Halcyon.cluster(1).shards(3).spreadTables().readyWithin(Duration.ofMinutes(5)).start();
     cluster
         .client()
         .sql()

@@ -25,6 +25,7 @@ class LongLockHoldersIT {
     try (EmbeddedCluster cluster =
         Halcyon.cluster(1)
             .shards(3)
+            .spreadTables()
             .nodeSettings(
                 config -> ConfigLoader.of("node", config).file("test", NODE).load().value())
             .routerSettings(

@@ -29,6 +29,7 @@ class LostLocksIT {
     cluster =
         Halcyon.cluster(3)
             .shards(3)
+            .spreadTables()
             .readyWithin(Duration.ofMinutes(5))
             .routerSettings(
                 config -> ConfigLoader.of("router", config).file("test", ROUTER).load().value())

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ParentRemovalsIT {
   private static final String READ_COMMITTED = "BEGIN ISOLATION LEVEL READ COMMITTED; ";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private JdbcSession first;
   private JdbcSession second;

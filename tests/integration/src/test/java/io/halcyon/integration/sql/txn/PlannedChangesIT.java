@@ -47,7 +47,8 @@ class PlannedChangesIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
+    cluster =
+        Halcyon.cluster(3).shards(3).spreadTables().readyWithin(Duration.ofMinutes(5)).start();
     url = Jdbc.url(cluster);
     cluster
         .client()

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReferencedRowsIT {
   private static final String SERIALIZABLE = "BEGIN ISOLATION LEVEL SERIALIZABLE; ";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private JdbcSession first;
   private JdbcSession second;

@@ -35,7 +35,8 @@ class RowLocksIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
+    cluster =
+        Halcyon.cluster(3).shards(3).spreadTables().readyWithin(Duration.ofMinutes(5)).start();
     sql = cluster.client().sql();
     sql.update("CREATE TABLE counters (id int PRIMARY KEY, n int NOT NULL)");
     sql.update("INSERT INTO counters SELECT i, 0 FROM generate_series(1, 20) i");

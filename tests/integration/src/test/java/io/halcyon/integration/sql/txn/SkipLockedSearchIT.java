@@ -24,7 +24,7 @@ class SkipLockedSearchIT {
       "NOT EXISTS (SELECT FROM task o WHERE o.lane = t.lane AND o.taken)";
   private static final String FIRST = " ORDER BY rank LIMIT 1 FOR UPDATE OF t SKIP LOCKED";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private JdbcSession first;
   private JdbcSession second;

@@ -31,7 +31,7 @@ class UncommittedDeletesIT {
   private static final String INSERT =
       "INSERT INTO seat VALUES (%s, 'second') ON CONFLICT DO NOTHING";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private JdbcSession first;
   private JdbcSession second;

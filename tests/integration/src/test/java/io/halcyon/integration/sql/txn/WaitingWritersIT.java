@@ -28,7 +28,7 @@ class WaitingWritersIT {
   private static final String SERIALIZABLE = "BEGIN ISOLATION LEVEL SERIALIZABLE; ";
   private static final String SNAPSHOT = "TABLE unrelated";
 
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   private JdbcSession first;
   private JdbcSession second;
