@@ -299,6 +299,9 @@ class ColocationTest {
         "create table t1 partition of t for values in (1); insert into t default values; create database old");
     assertThat(sql.sqlState("alter table t1 set (placement = colocated)")).isEqualTo("55000");
     assertThat(sql.sqlState("create table u () with (placement = auto)")).isEqualTo("55000");
+    // An earlier router would refuse the database's sessions.
+    assertThat(sql.sqlState("alter database old set default_table_placement = spread"))
+        .isEqualTo("55000");
 
     sql.storage.level = CatalogVersionGate.COLOCATION;
     run("truncate t; create table t2 partition of t default; insert into t default values");
