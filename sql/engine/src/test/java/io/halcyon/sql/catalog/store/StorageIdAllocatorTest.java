@@ -9,6 +9,7 @@ import io.halcyon.sql.engine.SessionRunner;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Colocation groups that run out of storage ids.
@@ -41,6 +42,33 @@ class StorageIdAllocatorTest {
 
     assertThat(groups()).containsExactly("" + GROUP, "" + (GROUP + 1));
     assertThat(sql.run("select k from a where v = -7")).containsExactly("7");
+  }
+
+  @Test
+  void shardsJoinOnlyTablesOfOneLocation() {
+    for (String table : List.of("a", "b", "c", "d")) {
+      sql.run(
+          "create table %s (k int primary key) with (key_blocks = off, placement = %s)"
+              .formatted(table, table.equals("d") ? "spread" : "colocated"));
+      sql.run("begin isolation level repeatable read");
+      sql.run("insert into %s select generate_series(1, 6000); commit".formatted(table));
+      if (table.equals("b")) {
+        leave(GROUP, 0);
+      }
+    }
+    sql.run("analyze");
+    sql.run("set halcyon.disabled_rules = 'broadcast_join'");
+
+    assertThat(groups()).containsExactly("" + GROUP, "" + GROUP, "" + (GROUP + 1), "-1");
+    assertThat(Stream.of("b", "c", "d").filter(other -> joinsAtShards("a", other)))
+        .containsExactly("b");
+  }
+
+  private boolean joinsAtShards(String left, String right) {
+    return sql
+        .run("explain select count(*) from %s join %s using (k)".formatted(left, right))
+        .stream()
+        .anyMatch(line -> line.contains("Colocated Join"));
   }
 
   @Test

@@ -3,8 +3,12 @@ package io.halcyon.sql.engine.maintenance;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.encoding.DroppedFields;
 import io.halcyon.sql.encoding.EntryLayout;
@@ -148,6 +152,22 @@ class SqlErasureTest {
 
     assertThat(sql.run("set enable_seqscan = off; select k, v from t where n = 2"))
         .containsExactly("1,(north)");
+  }
+
+  @Test
+  void theRecordThatReplacesMovedRowsStaysWithAColocatedTable() {
+    sql.run("create table t (k text primary key) with (placement = colocated)");
+    sql.run("insert into t values ('a')");
+    sql.run("update t set k = 'secret'");
+    sql.run("update t set k = 'b'");
+    assertThat(stored()).contains("secret");
+
+    assertThat(erased()).doesNotContain("secret");
+
+    assertThat(sql.storage.committed().keySet().stream())
+        .filteredOn(key -> StoredKey.indexNumber(key) == CatalogIndex.MOVED_ROWS.number())
+        .extracting(StoredKey::token)
+        .containsExactly(ColocationGroups.token(DatabaseDescriptor.FIRST.colocationGroup()));
   }
 
   @Test
