@@ -19,6 +19,7 @@ import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.admin.PlacementRules;
 import io.halcyon.router.admin.SqlPlacement;
+import io.halcyon.router.admin.TableMoves;
 import io.halcyon.router.backup.Exporter;
 import io.halcyon.router.backup.Loader;
 import io.halcyon.router.backup.TableRestores;
@@ -58,6 +59,7 @@ import io.halcyon.router.rpc.RouterServer;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.sql.EventLoopTimeouts;
 import io.halcyon.router.sql.SerializationFailures;
+import io.halcyon.router.sql.SpreadConfig;
 import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.sql.SqlSessions;
@@ -93,6 +95,7 @@ import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.EngineConfig;
 import io.halcyon.sql.engine.SqlEngine;
+import io.halcyon.sql.engine.spread.SpreadSettings;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.notify.NotificationFeed;
@@ -274,6 +277,7 @@ public final class Router implements AutoCloseable {
             clock,
             new ClusterNotifications(watches, () -> NotificationStore.now(storage)));
     engine.connectSubscriptionsWith(PostgresSource::new);
+    operators.reportTableMoves(new TableMoves(engine::moves));
     transactions.enableLargeTransactions(new LargeTransactions(engine.memory().space()));
     Access access = new Access(engine::catalog, clock, tls == null, config.auditAccess());
     if (!access.isOpen()) {
@@ -396,6 +400,8 @@ public final class Router implements AutoCloseable {
     // its job.
     engine.jobs().start();
     closers.push(engine.jobs()::close);
+    engine.spreader().start(operators::colocationLoads);
+    closers.push(engine.spreader()::close);
     closers.push(engine::releaseCatalogLease);
   }
 
@@ -466,6 +472,7 @@ public final class Router implements AutoCloseable {
   private DistributedSqlEngine engine(
       TransactionStorage storage, PhysicalClock clock, NotificationFeed notifications) {
     SqlConfig sql = config.sql();
+    SpreadConfig spread = sql.spread();
     EngineConfig bounds =
         new EngineConfig(
             sql.statementBytesMax(),
@@ -473,7 +480,13 @@ public final class Router implements AutoCloseable {
             spillDirectory(),
             sql.spillBytesMax(),
             sql.catalogLease(),
-            sql.jobLease());
+            sql.jobLease(),
+            new SpreadSettings(
+                spread.tableBytes(),
+                spread.groupBytes(),
+                spread.keyRate(),
+                spread.interval(),
+                spread.pauseMax()));
     return new DistributedSqlEngine(storage, bounds, clock, notifications);
   }
 

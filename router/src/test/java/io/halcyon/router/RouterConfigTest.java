@@ -12,6 +12,7 @@ import io.halcyon.router.kv.KvConfig;
 import io.halcyon.router.kv.ScanConfig;
 import io.halcyon.router.pgwire.PostgresConfig;
 import io.halcyon.router.sql.DefaultIsolation;
+import io.halcyon.router.sql.SpreadConfig;
 import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.router.watch.WatchConfig;
@@ -96,6 +97,12 @@ class RouterConfigTest {
             job-lease: 44s
             statistics: false
             default-isolation: Read Committed
+            spread:
+              table-bytes: 51
+              group-bytes: 52
+              key-rate: 53
+              interval: 54s
+              pause-max: 55s
         """;
 
     assertThat(
@@ -145,7 +152,8 @@ class RouterConfigTest {
                     Duration.ofSeconds(39),
                     Duration.ofSeconds(44),
                     false,
-                    DefaultIsolation.READ_COMMITTED),
+                    DefaultIsolation.READ_COMMITTED,
+                    new SpreadConfig(51, 52, 53, Duration.ofSeconds(54), Duration.ofSeconds(55))),
                 new PostgresConfig(
                     false, 34, 350_000, 360_000, Duration.ofSeconds(36), Duration.ofSeconds(37)),
                 new ConsoleConfig(42, Duration.ofMillis(43)),

@@ -25,6 +25,7 @@ import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.proto.v1.FinalizeUpgradeResponse;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.HoldHistoryRequest;
+import io.halcyon.proto.v1.MachineLoad;
 import io.halcyon.proto.v1.RecommissionNodeRequest;
 import io.halcyon.proto.v1.RecommissionNodeResponse;
 import io.halcyon.proto.v1.ReplicaRecord;
@@ -35,6 +36,7 @@ import io.halcyon.proto.v1.SetRebalanceResponse;
 import io.halcyon.proto.v1.SetSystemSettingRequest;
 import io.halcyon.proto.v1.SetSystemSettingResponse;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.proto.v1.TableMove;
 import io.halcyon.proto.v1.TransferLeaderRequest;
 import io.halcyon.proto.v1.TransferLeaderResponse;
 import io.halcyon.proto.v1.UndrainNodeRequest;
@@ -44,7 +46,9 @@ import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.clock.ClockWatch;
 import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.sql.engine.spread.GroupLoad;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +82,7 @@ public final class ClusterAdmin {
   private final NodeAdmin.Directory nodes;
   private final GuardedClock clock;
   private final Supplier<RouterList> routers;
+  private volatile Supplier<List<TableMove>> tableMoves = List::of;
 
   /// @param routers finds the routers of the cluster; may block for a few seconds
   public ClusterAdmin(
@@ -94,6 +99,22 @@ public final class ClusterAdmin {
   /// Returns the cluster state and every node's report of its replicas. If a node does not respond
   /// in time, its replicas are listed with that as their problem.
   public GetClusterResponse cluster() {
+    return cluster(new HashMap<>());
+  }
+
+  /// Returns the load of the colocation groups whose leaders respond.
+  public List<GroupLoad> colocationLoads() {
+    Map<Long, MachineLoad> machines = new HashMap<>();
+    return new ColocationLoads(cluster(machines), machines).all();
+  }
+
+  /// Sets the source of the tables' moves, which needs the SQL engine. Called once, at startup.
+  public void reportTableMoves(Supplier<List<TableMove>> source) {
+    tableMoves = source;
+  }
+
+  /// @param machines collects the load of each responding node's machine
+  private GetClusterResponse cluster(Map<Long, MachineLoad> machines) {
     ShardMap map = view.current();
     GetClusterResponse.Builder response = GetClusterResponse.newBuilder().setState(map.state());
     Map<Long, Future<GetClusterResponse>> reports = new TreeMap<>();
@@ -114,15 +135,21 @@ public final class ClusterAdmin {
         .map(Future::resultNow)
         .forEach(report ->
             response.addAllClocks(report.getClocksList()).addAllHeldBack(report.getHeldBackList()));
+    reports.forEach((node, report) -> {
+      if (report.state() == Future.State.SUCCESS) {
+        machines.put(node, report.resultNow().getMachine());
+      }
+    });
     clock.problem().ifPresent(problem -> response.addClocks(ClockWatch.status(0, problem)));
     return response.setNowMillis(clock.millis()).build();
   }
 
-  /// Returns the same as [#cluster], and the routers.
+  /// Returns the same as [#cluster()], the routers and the moves of tables.
   public GetClusterResponse clusterWithRouters() {
     try (ExecutorService tasks = Executors.newVirtualThreadPerTaskExecutor()) {
       CompletableFuture<RouterList> found = CompletableFuture.supplyAsync(routers, tasks);
-      return cluster().toBuilder().setRouters(found.join()).build();
+      var moves = CompletableFuture.supplyAsync(tableMoves, tasks);
+      return cluster().toBuilder().setRouters(found.join()).addAllTableMoves(moves.join()).build();
     }
   }
 

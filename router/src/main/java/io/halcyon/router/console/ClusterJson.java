@@ -16,6 +16,7 @@ import io.halcyon.router.activity.RecentEvents;
 import io.halcyon.router.admin.ClusterSummary;
 import io.halcyon.router.admin.Finding;
 import io.halcyon.router.admin.ShardingReport;
+import io.halcyon.router.admin.TableMoves;
 import io.halcyon.rpc.state.ColocationUsage;
 import io.halcyon.rpc.version.Build;
 import io.halcyon.rpc.version.ClusterVersions;
@@ -31,8 +32,8 @@ import java.util.function.IntFunction;
 /// Renders a cluster as JSON for the console: `clusterId`, `ringEpoch`, `findings`, `nodes`,
 /// `shards`, `ring` (entries `[from, to, shard, goal]`, with bounds as fractions from 0 to 1),
 /// `hot` virtual nodes, `colocationGroups`, `events`, `decisions` about splits and merges,
-/// `clusterVersion`, the `releases` of nodes and routers, and `change` while a ring change is in
-/// progress.
+/// `tableMoves`, `clusterVersion`, the `releases` of nodes and routers, and `change` while a ring
+/// change is in progress.
 final class ClusterJson {
   private static final int HOT_SHOWN = 8;
 
@@ -101,6 +102,16 @@ final class ClusterJson {
   }
 
   private static void decisions(GetClusterResponse cluster, JsonGenerator json) throws IOException {
+    Json.objects(
+        json,
+        "tableMoves",
+        cluster.getTableMovesList(),
+        move -> {
+          json.writeNumberField("atMillis", move.getMillis());
+          json.writeStringField("action", TableMoves.change(move));
+          json.writeStringField("reason", move.getReason());
+          json.writeStringField("heldBack", move.getHeldBack());
+        });
     List<ShardingDecision> decisions = ShardingReport.decisions(cluster);
     Json.objects(
         json,

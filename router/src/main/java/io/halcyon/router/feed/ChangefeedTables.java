@@ -48,6 +48,11 @@ final class ChangefeedTables {
     return found;
   }
 
+  /// Returns whether the rows of another catalog version have the same key prefixes.
+  boolean hasSamePrefixes(ChangefeedTables other) {
+    return byPrefix.keySet().equals(other.byPrefix.keySet());
+  }
+
   /// The effect of a schema change on a feed.
   ///
   /// @param events the events to emit for it
@@ -76,7 +81,8 @@ final class ChangefeedTables {
                 .setAfter(ByteString.copyFromUtf8(after.columns()))
                 .build());
       }
-      if (!ByteString.copyFrom(after.prefix()).equals(ByteString.copyFrom(before.prefix()))) {
+      if (!ByteString.copyFrom(after.prefix()).equals(ByteString.copyFrom(before.prefix()))
+          && !after.table().isMoveOf(before.table())) {
         events.add(event(Operation.TRUNCATE, after, at).build());
         next = next.with(source, source.read(false));
       }

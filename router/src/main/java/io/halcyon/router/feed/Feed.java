@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// The catalog is watched like any other table. Each catalog change writes one key, which sorts
 /// before all rows of the same timestamp. A row is therefore emitted with the columns that it was
 /// written with, and a table that is truncated or rewritten is scanned again at exactly the
-/// timestamp of that change.
+/// timestamp of that change. A table that is only moved is followed under its new prefix.
 ///
 /// Runs on its own thread; any thread may call {@link #end}.
 final class Feed {
@@ -330,7 +330,8 @@ final class Feed {
     ChangefeedTables later =
         new ChangefeedTables(schema, position.withPartitions(schema.catalog(), true));
     ChangefeedTables.SchemaChange changed = tables.diff(later, position, at);
-    boolean others = !changed.position().sources().equals(position.sources());
+    boolean others =
+        !changed.position().sources().equals(position.sources()) || !tables.hasSamePrefixes(later);
     tables = later;
     position = changed.position();
     privileges.require(position, later.schema());

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param jobLease for how long a job stays this router's without a heartbeat
 /// @param statistics whether statements, scans and writes are counted
 /// @param defaultIsolation the level of transactions for which nothing else chooses one
+/// @param spread when colocated tables spread by themselves
 @Describe("SQL, over both gRPC and the PostgreSQL protocol.")
 public record SqlConfig(
     @Describe("Maximum concurrent SQL sessions over gRPC; more are rejected (Overloaded).")
@@ -52,7 +53,8 @@ public record SqlConfig(
             "Isolation level of SQL transactions that name none; read-committed suits applications "
                 + "that never retry. ALTER SYSTEM, databases, roles and sessions override it. Give "
                 + "all routers the same value. The flag --default-isolation sets it too.")
-        DefaultIsolation defaultIsolation) {
+        DefaultIsolation defaultIsolation,
+    SpreadConfig spread) {
   private static final Duration LEASE_MAX = Duration.ofMinutes(1);
 
   /// Timestamps may be a second ahead after a change of leader.
@@ -96,6 +98,30 @@ public record SqlConfig(
     }
   }
 
+  /// Creates settings with the default spreading of tables.
+  public SqlConfig(
+      int sessionsMax,
+      long statementBytesMax,
+      long memoryBytesMax,
+      @Nullable Path spillDirectory,
+      long spillBytesMax,
+      Duration catalogLease,
+      Duration jobLease,
+      boolean statistics,
+      DefaultIsolation defaultIsolation) {
+    this(
+        sessionsMax,
+        statementBytesMax,
+        memoryBytesMax,
+        spillDirectory,
+        spillBytesMax,
+        catalogLease,
+        jobLease,
+        statistics,
+        defaultIsolation,
+        SpreadConfig.DEFAULT);
+  }
+
   /// Creates settings with SERIALIZABLE as the default isolation.
   public SqlConfig(
       int sessionsMax,
@@ -128,6 +154,21 @@ public record SqlConfig(
         catalogLease,
         jobLease,
         statistics,
-        level);
+        level,
+        spread);
+  }
+
+  public SqlConfig withSpread(SpreadConfig other) {
+    return new SqlConfig(
+        sessionsMax,
+        statementBytesMax,
+        memoryBytesMax,
+        spillDirectory,
+        spillBytesMax,
+        catalogLease,
+        jobLease,
+        statistics,
+        defaultIsolation,
+        other);
   }
 }

@@ -147,6 +147,6 @@ export function showCluster(cluster) {
   change(cluster);
   hot(cluster.hot, "Too few requests to sample.");
   colocationGroups(cluster.colocationGroups, "No colocated table has rows.");
-  decisions(cluster.decisions, cluster.whyNoDecisions);
+  decisions([...cluster.decisions, ...cluster.tableMoves], cluster.whyNoDecisions);
   events(cluster.events, "None since this router started.");
 }

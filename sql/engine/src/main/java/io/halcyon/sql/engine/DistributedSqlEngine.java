@@ -21,9 +21,12 @@ import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.engine.schemachange.JobLease;
 import io.halcyon.sql.engine.schemachange.JobSession;
 import io.halcyon.sql.engine.schemachange.Jobs;
+import io.halcyon.sql.engine.schemachange.MoveCutover;
 import io.halcyon.sql.engine.sequence.Sequences;
 import io.halcyon.sql.engine.session.DistributedEngineSession;
 import io.halcyon.sql.engine.session.DistributedSessionServices;
+import io.halcyon.sql.engine.spread.MoveReport;
+import io.halcyon.sql.engine.spread.Spreader;
 import io.halcyon.sql.engine.subscription.Sources;
 import io.halcyon.sql.engine.transaction.ModificationCounts;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
@@ -63,6 +66,7 @@ public final class DistributedSqlEngine implements SqlEngine {
   private final BackgroundMaintenance maintenance;
   private final LocalStatistics counters;
   private final Jobs jobs;
+  private final Spreader spreader;
   private final NotificationFeed notifications;
   private final ProcessMemory memory;
   private final CatalogCache catalogs;
@@ -118,8 +122,12 @@ public final class DistributedSqlEngine implements SqlEngine {
             counters,
             memory,
             config.statementBytesMax(),
+            config.spread().loadBytesMax(),
             clock,
-            () -> maintenance().startIfDue());
+            () -> {
+              maintenance().startIfDue();
+              spreader().onUse();
+            });
     this.backfills = new Backfills(storage, catalogs, statistics, clock, memory);
     this.jobControl = new JobControl(storage);
     this.jobs =
@@ -132,6 +140,8 @@ public final class DistributedSqlEngine implements SqlEngine {
             config.jobLease(),
             clock,
             () -> maintenance().removeUnusedIfIdle());
+    this.spreader =
+        new Spreader(storage, catalogs, modifications, counters, jobs, config.spread(), clock);
     this.analyzer =
         new AnalyzeRunner(
             storage,
@@ -157,6 +167,13 @@ public final class DistributedSqlEngine implements SqlEngine {
         backfills,
         sessions,
         modifications,
+        new MoveCutover(
+            storage,
+            catalogs,
+            leases,
+            clock,
+            config.spread().pauseMax(),
+            config.spread().backoff()),
         clock,
         lease,
         checkCancelled);
@@ -303,6 +320,19 @@ public final class DistributedSqlEngine implements SqlEngine {
   /// Returns the runner of schema change jobs.
   public Jobs jobs() {
     return jobs;
+  }
+
+  /// Returns what spreads colocated tables.
+  public Spreader spreader() {
+    return spreader;
+  }
+
+  /// See {@link MoveReport#all}. Blocks.
+  public List<MoveReport> moves() {
+    return storage.clusterVersion() < CatalogVersionGate.COLOCATION
+        ? List.of()
+        : storage.readSnapshot(
+            snapshot -> MoveReport.all(snapshot, catalogs.snapshot(snapshot).whole()));
   }
 
   /// Starts the SQL part of an erasure. Blocks.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.engine.spread.SpreadSettings;
 import io.halcyon.sql.memory.SpillSpace;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +22,8 @@ public record EngineConfig(
     Path spillDirectory,
     long spillBytesMax,
     Duration catalogLease,
-    Duration jobLease) {
+    Duration jobLease,
+    SpreadSettings spread) {
   /// The defaults, with catalog leases disabled.
   public static final EngineConfig DEFAULT =
       new EngineConfig(
@@ -30,7 +32,8 @@ public record EngineConfig(
           SpillSpace.systemDirectory(),
           64L << 30,
           Duration.ZERO,
-          Duration.ofSeconds(15));
+          Duration.ofSeconds(15),
+          SpreadSettings.DEFAULT);
 
   /// The heap size is divided by this: sorting doubles the memory of the rows, and other components
   /// need heap too.

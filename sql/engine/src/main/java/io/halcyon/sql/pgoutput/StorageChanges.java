@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// | The transaction has | Messages |
 /// |---|---|
 /// | Truncated the table | One truncate for all tables, inserts |
-/// | Only rewritten it | None |
+/// | Only rewritten or moved it | None |
 /// | Created it, or found it empty | Inserts |
 /// | Rewritten it and written rows | See {@link RewriteDiff} |
 record StorageChanges(
@@ -42,7 +42,7 @@ record StorageChanges(
       if (old == null) {
         replaced.add(id);
         insertAll(after.encoder(id));
-      } else if (!StoredRows.prefix(old).equals(StoredRows.prefix(table))) {
+      } else if (!StoredRows.prefix(old).equals(StoredRows.prefix(table)) && !table.isMoveOf(old)) {
         replaced.add(id);
         if (causes == null) {
           causes = after.storage().readSnapshotAt(timestamp, ReplacedStorage::read);

@@ -295,7 +295,9 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         old.partition() == null ? null : old.partition().renumbered(this::id),
         old.replication().renumbered(this::id, old.indexes()),
         old.placement(),
-        old.keyBlocks());
+        old.keyBlocks(),
+        old.lastMove(),
+        0);
   }
 
   private ColumnDescriptor column(ColumnDescriptor old) {

@@ -38,7 +38,7 @@ public final class SchemaHistory {
   }
 
   /// @param parent id of a table's schema or a schema's database; 0 for a database
-  /// @param storage 0 unless it is a table
+  /// @param storage the {@linkplain TableDescriptor#origin origin} of a table; otherwise 0
   private record Summary(int id, int parent, String name, int storage) {
     static Optional<Summary> of(Descriptor object) {
       return switch (object) {
@@ -47,7 +47,7 @@ public final class SchemaHistory {
         case SchemaDescriptor schema ->
             Optional.of(new Summary(schema.id(), schema.database(), schema.name(), 0));
         case TableDescriptor table ->
-            Optional.of(new Summary(table.id(), table.schema(), table.name(), table.storage()));
+            Optional.of(new Summary(table.id(), table.schema(), table.name(), table.origin()));
         default -> Optional.empty();
       };
     }

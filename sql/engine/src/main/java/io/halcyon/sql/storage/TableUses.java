@@ -18,6 +18,9 @@ public final class TableUses {
     AWAITS_CHANGE
   }
 
+  /// Lower ids are those of databases' locks, which every transaction holds.
+  public static final int LOWEST_TABLE_LOCK = Integer.MIN_VALUE / 2;
+
   private record Use(Kind kind, List<Integer> tables) {}
 
   private final IdentityHashMap<Object, Use> byHolder = new IdentityHashMap<>();
@@ -53,6 +56,7 @@ public final class TableUses {
     return byHolder.values().stream()
         .filter(use -> use.kind() == kind)
         .flatMap(use -> use.tables().stream())
+        .filter(id -> id >= LOWEST_TABLE_LOCK)
         .toList();
   }
 }

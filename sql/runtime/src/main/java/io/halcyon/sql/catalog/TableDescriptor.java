@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// @param triggers sorted by name, which is their firing order
 /// @param partitionKey null unless it is partitioned; its own storage then stays empty
 /// @param partition null unless it is a partition
+/// @param lastMove why it last left or joined its colocation group; null if it never has
+/// @param copiedFrom see {@link #origin}; 0 if that is `storage`
 public record TableDescriptor(
     int id,
     int storage,
@@ -63,7 +65,9 @@ public record TableDescriptor(
     @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = Placement.OmitDefault.class)
         Placement placement,
     @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = KeyBlocks.OmitNone.class)
-        KeyBlocks keyBlocks)
+        KeyBlocks keyBlocks,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TableMove lastMove,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int copiedFrom)
     implements Descriptor, Relation {
   public TableDescriptor {
     // System columns stay last, so that the others usually have the same ordinals in partitions.
@@ -120,7 +124,9 @@ public record TableDescriptor(
         null,
         TableReplication.DEFAULT,
         Placement.DEFAULT,
-        KeyBlocks.NONE);
+        KeyBlocks.NONE,
+        null,
+        0);
   }
 
   private static Map<Integer, String> ofThose(
@@ -536,7 +542,32 @@ public record TableDescriptor(
   public TableDescriptor stored(int newStorage) {
     Builder builder = new Builder(this);
     builder.storage = newStorage;
+    builder.copiedFrom = 0;
     builder.indexes = indexes.stream().map(index -> index.storedUnder(0)).toList();
+    return builder.build();
+  }
+
+  /// Returns the storage id under which its rows were written before any move copied them. It
+  /// changes with every other replacement of the storage, and is a part of `xmin` and `ctid`.
+  public int origin() {
+    return copiedFrom == 0 ? storage : copiedFrom;
+  }
+
+  /// Returns a copy whose storage has the unchanged keys and values of an earlier version.
+  public TableDescriptor copyOf(TableDescriptor earlier) {
+    Builder builder = new Builder(this);
+    builder.copiedFrom = earlier.origin();
+    return builder.build();
+  }
+
+  /// Returns whether moves alone have replaced the storage of an earlier version.
+  public boolean isMoveOf(TableDescriptor earlier) {
+    return storage != earlier.storage && origin() == earlier.origin();
+  }
+
+  public TableDescriptor withLastMove(@Nullable TableMove move) {
+    Builder builder = new Builder(this);
+    builder.lastMove = move;
     return builder.build();
   }
 
@@ -577,6 +608,8 @@ public record TableDescriptor(
     private TableReplication replication;
     private Placement placement;
     private KeyBlocks keyBlocks;
+    private @Nullable TableMove lastMove;
+    private int copiedFrom;
 
     Builder(TableDescriptor from) {
       id = from.id;
@@ -600,6 +633,8 @@ public record TableDescriptor(
       replication = from.replication;
       placement = from.placement;
       keyBlocks = from.keyBlocks;
+      lastMove = from.lastMove;
+      copiedFrom = from.copiedFrom;
     }
 
     TableDescriptor build() {
@@ -624,7 +659,9 @@ public record TableDescriptor(
           partition,
           replication,
           placement,
-          keyBlocks);
+          keyBlocks,
+          lastMove,
+          copiedFrom);
     }
   }
 }

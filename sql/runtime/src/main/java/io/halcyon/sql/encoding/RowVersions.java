@@ -63,10 +63,10 @@ public final class RowVersions {
     return new Bytes(out.toBytes());
   }
 
-  /// A row without a version shows its table's storage id. Bulk loads and online rewrites store no
-  /// versions, but each writes under a new storage id.
+  /// A row without a version shows its table's original storage id. Bulk loads and online rewrites
+  /// store no versions, but each writes under a new storage id.
   public static long xmin(Bytes stored, TableDescriptor table) {
-    return field(stored, FIELD, table.storage() & Integer.MAX_VALUE);
+    return field(stored, FIELD, table.origin() & Integer.MAX_VALUE);
   }
 
   /// Returns whether two stored rows have the same version, or both have none.
@@ -85,10 +85,10 @@ public final class RowVersions {
     return new Bytes(xmax(written) == 0 ? stored : RowPatch.merged(stored, written.array()));
   }
 
-  /// Returns a hash of a row's storage id, columns and version. The version alone would not tell
-  /// apart the rows to which one transaction gives the same key in turn.
+  /// Returns a hash of a row's original storage id, columns and version. The version alone would
+  /// not tell apart the rows to which one transaction gives the same key in turn.
   public static long digest(Bytes stored, TableDescriptor table) {
-    HashStream64 hash = Hashing.xxh3_64().hashStream().putInt(table.storage());
+    HashStream64 hash = Hashing.xxh3_64().hashStream().putInt(table.origin());
     for (StoredFields field = new StoredFields(stored.array()); field.id() <= FIELD; field.next()) {
       hash.putLong(field.id()).putInt(field.kind()).putByteArray(field.payload().rest());
     }

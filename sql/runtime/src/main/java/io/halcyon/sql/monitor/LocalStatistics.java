@@ -45,6 +45,15 @@ public final class LocalStatistics implements StatisticsSource {
     return enabled ? databases.computeIfAbsent(id, DatabaseCounters::new) : null;
   }
 
+  /// Returns the sum of some counters over all databases.
+  public long total(List<Counter> counters) {
+    long total = 0;
+    for (DatabaseCounters database : databases.values()) {
+      total += counters.stream().mapToLong(database.own()::get).sum();
+    }
+    return total;
+  }
+
   public Counters statement(String user, int database, StatementText text) {
     return statements.of(new StatementKey(user, database, text.fingerprint()), text);
   }

@@ -51,6 +51,8 @@ public enum CatalogIndex {
   REPLACED_STORAGE(34),
   /// See `sql.table.write.ChangeRecords`.
   CHANGE_RECORDS(35),
+  /// See {@link PendingMoves}.
+  PENDING_MOVES(40),
   /// See {@link ReadVersions}.
   READ_VERSIONS(22);
 

@@ -2,8 +2,11 @@ package io.halcyon.sql.catalog.store;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
@@ -11,6 +14,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.text.PosixZone;
+import io.halcyon.sql.text.scalar.Calendar;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param resumed the number of takeovers
 /// @param end null until the job has ended
 /// @param subscription the id of the subscription that the job runs; 0 for a schema change
+/// @param move null unless the job spreads a table by itself; its statement is then only shown
 public record Job(
     int id,
     String statement,
@@ -37,12 +42,13 @@ public record Job(
     long owner,
     int resumed,
     @Nullable End end,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int subscription) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int subscription,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TableMove move) {
   /// Returns a job that has no owner yet.
   static Job ofSubscription(int id, SubscriptionDescriptor subscription, Submitter submitter) {
     String statement = "SUBSCRIPTION " + QuotedName.of(subscription.name());
     return new Job(
-        id, statement, "", null, submitter, State.RUNNING, 0, 0, null, subscription.id());
+        id, statement, "", null, submitter, State.RUNNING, 0, 0, null, subscription.id(), null);
   }
 
   /// The state of a job.
@@ -106,6 +112,24 @@ public record Job(
           settings);
     }
 
+    /// Returns a table's owner with default settings, for a job that no session has asked for.
+    ///
+    /// @param catalog as the table's database sees it
+    /// @param millis the time, in milliseconds since 1970
+    public static Submitter ofOwner(TableDescriptor table, CatalogSnapshot catalog, long millis) {
+      return new Submitter(
+          catalog.owner(table.id()).name(),
+          true,
+          catalog.database().name(),
+          catalog.database().id(),
+          List.of(),
+          "UTC",
+          SessionContext.DateOrder.MDY,
+          1,
+          1_000 * (millis - 1_000 * Calendar.EPOCH_SECONDS),
+          Map.of());
+    }
+
     /// Returns an equivalent session context.
     public SessionContext session() {
       SessionServices services =
@@ -167,24 +191,26 @@ public record Job(
   }
 
   /// Returns whether this job has to wait for another, because the commit of either would force the
-  /// other to restart. It does not wait for a paused job.
+  /// other to restart. It does not wait for a paused job, or for an automatic move.
   public boolean mustWaitFor(Job other) {
     InvolvedTables theirs = other.reach;
     return other.id < id
         && other.state == State.RUNNING
+        && other.move == null
         && reach != null
         && theirs != null
         && (reach.read().contains(theirs.changed()) || theirs.read().contains(reach.changed()));
   }
 
   public Job withState(State newState) {
-    return new Job(id, statement, table, reach, asker, newState, owner, resumed, end, subscription);
+    return new Job(
+        id, statement, table, reach, asker, newState, owner, resumed, end, subscription, move);
   }
 
   public Job takenOverBy(long newOwner) {
     int takeovers = owner == 0 ? 0 : resumed + 1;
     return new Job(
-        id, statement, table, reach, asker, state, newOwner, takeovers, end, subscription);
+        id, statement, table, reach, asker, state, newOwner, takeovers, end, subscription, move);
   }
 
   /// @param problem null if the job succeeded
@@ -194,6 +220,7 @@ public record Job(
       last = problem.sqlState().equals(SqlState.QUERY_CANCELED) ? State.CANCELED : State.FAILED;
     }
     End how = new End(timestamp, rows, problem == null ? null : StoredError.of(problem));
-    return new Job(id, statement, table, reach, asker, last, owner, resumed, how, subscription);
+    return new Job(
+        id, statement, table, reach, asker, last, owner, resumed, how, subscription, move);
   }
 }

@@ -130,7 +130,7 @@ public final class JobStore {
     }
   }
 
-  private static <T> T parse(byte[] json, Class<T> type) {
+  static <T> T parse(byte[] json, Class<T> type) {
     try {
       return DescriptorCodec.JSON.readValue(json, type);
     } catch (IOException e) {

@@ -330,7 +330,7 @@ public final class StorageIdAllocator {
 
   /// Abandons a shadow id that is no longer needed, so that an erasure need not wait for it to
   /// expire.
-  static void abandon(Storage storage, int shadow) {
+  public static void abandon(Storage storage, int shadow) {
     var _ =
         storage.transact(
             transaction -> abandon(transaction, new UnreferencedStorage(shadow, 0, true, 0)));

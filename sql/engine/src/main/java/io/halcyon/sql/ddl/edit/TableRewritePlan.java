@@ -6,10 +6,12 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.KeyBlocks;
 import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.ddl.expression.ImmutableExpressions;
 import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.backfill.BackfillPlan;
+import io.halcyon.sql.text.scalar.Calendar;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -71,6 +73,12 @@ public final class TableRewritePlan {
     }
     rewrites |= table.hasKeyBlocks() != before().hasKeyBlocks();
     if (rewrites) {
+      if (target.colocated() != table.colocated()) {
+        long millis = editor.session().transactionMicros() / 1_000 + 1_000 * Calendar.EPOCH_SECONDS;
+        table =
+            table.withLastMove(
+                new TableMove(TableMove.Cause.STATEMENT, "requested by a statement", millis));
+      }
       editor.put(StoredCollations.refreshed(table).stored(editor.newStorageId(table, target)));
     }
   }
@@ -86,6 +94,6 @@ public final class TableRewritePlan {
             catalog.table(before().id()).columns().stream().map(ColumnDescriptor::id).toList());
     boolean repeatable = values.values().stream().allMatch(ImmutableExpressions::isImmutable);
     return new BackfillPlan(
-        before, catalog, new BackfillPlan.Rewrite(values, converted, repeatable));
+        before, catalog, new BackfillPlan.Rewrite(values, converted, repeatable, false));
   }
 }

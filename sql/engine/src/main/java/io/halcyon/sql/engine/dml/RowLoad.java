@@ -5,8 +5,11 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.catalog.Routines;
+import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
@@ -20,6 +23,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.backfill.IndexLoad;
+import io.halcyon.sql.table.backfill.StorageCopy;
 import io.halcyon.sql.table.write.TableLoad;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -33,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// created or truncated, an index that it is building, or the replacement of an empty table. A few
 /// rows are written in the transaction as usual. Many rows are bulk-loaded outside it under a new
 /// storage id, which becomes visible when the transaction commits its catalog change
-/// (docs/adr/0025). Owned by the session's thread.
+/// (docs/adr/0025). New rows that outgrow a colocated table continue in spread storage. Owned by
+/// the session's thread.
 public final class RowLoad implements AutoCloseable {
   /// With fewer rows, a bulk load is not worth its two round trips.
   public static final int ROWS_MIN = 5_000;
@@ -74,6 +79,9 @@ public final class RowLoad implements AutoCloseable {
   private @Nullable TableLoad inserts;
   private @Nullable IndexLoad indexes;
   private boolean hasWrittenRun;
+
+  /// Whether the load may leave its colocation group.
+  private boolean maySpread;
 
   private RowLoad(
       EngineTransaction transaction,
@@ -226,8 +234,10 @@ public final class RowLoad implements AutoCloseable {
     try {
       if (inserts != null) {
         write(pending.rows(), inserts);
+        spreadIfDue(inserts.bytes());
       } else if (indexes != null) {
         write(pending.rows(), indexes);
+        spreadIfDue(indexes.bytes());
       } else {
         write(pending.rows());
       }
@@ -282,6 +292,8 @@ public final class RowLoad implements AutoCloseable {
 
   private void checkForeignKeys(TableDescriptor current, Batch rows) {
     int left = transaction.tableModifier().checkForeignKeys(current, rows);
+    // The pending checks refer to the present storage. The table then spreads after the commit.
+    maySpread &= left == 0;
     try {
       transaction.shadowStorage().reserve((long) left * CHECK_BYTES);
     } catch (SqlError e) {
@@ -300,13 +312,57 @@ public final class RowLoad implements AutoCloseable {
         index == IndexDescriptor.PRIMARY
             ? before.stored(number)
             : before.changingIndex(index, filled -> filled.storedUnder(number));
+    maySpread =
+        purpose != Purpose.REWRITE
+            && purpose != Purpose.FILL_INDEX
+            && after.colocated()
+            && after.placement().mode() == Placement.Mode.AUTO
+            && !Lists.any(after.foreignKeys(), key -> key.table() == table);
+    loadInto(after, number);
+    writeBuffered();
+  }
+
+  /// Copies what was loaded to spread storage, and continues there, once it has reached the limit.
+  private void spreadIfDue(long loadedBytes) {
+    if (!maySpread || loadedBytes < transaction.colocatedLoadBytesMax()) {
+      return;
+    }
+    maySpread = false;
+    if (inserts != null) {
+      inserts.finish();
+    } else if (indexes != null) {
+      writeRun(indexes);
+      indexes.close();
+    }
+    TableDescriptor before = transaction.snapshot().table(table);
+    int number = StorageIdAllocator.allocateShadow(storage, StorageLocation.SPREAD);
+    transaction.shadowStorage().add(number);
+    Runnable heartbeat = transaction.timeout()::requireUncancelled;
+    ProcessMemory memory = transaction.shadowStorage().processMemory();
+    try (StorageCopy copy =
+        new StorageCopy(
+            storage, before, number, storage.load(), memory, () -> Long.MAX_VALUE, heartbeat)) {
+      copy.copyAll(heartbeat);
+    }
+    StorageIdAllocator.abandon(storage, before.storage());
+    TableMove move =
+        new TableMove(
+            TableMove.Cause.SIZE,
+            "a bulk load passed the size limit",
+            transaction.timeout().clock().millis());
+    loadInto(before.stored(number).withLastMove(move), number);
+  }
+
+  private void loadInto(TableDescriptor after, int number) {
     transaction.shadowStorage().add(number);
     transaction.edit().put(after);
     transaction.catalogChanged();
     TableLayout layout = transaction.layout(table);
     String schema = transaction.snapshot().schemaName(after.schema());
     ProcessMemory memory = transaction.shadowStorage().processMemory();
-    if (purpose == Purpose.INSERT || purpose == Purpose.REPLACE) {
+    if (inserts != null) {
+      inserts.continueIn(layout);
+    } else if (purpose == Purpose.INSERT || purpose == Purpose.REPLACE) {
       inserts =
           new TableLoad(
               storage, layout, schema, context, memory, transaction.timeout()::requireUncancelled);
@@ -318,7 +374,6 @@ public final class RowLoad implements AutoCloseable {
       var loaded = new IndexLoad.Indexes(layout, schema, numbers, Set.of());
       indexes = new IndexLoad(storage, storage.load(), memory, loaded, context);
     }
-    writeBuffered();
   }
 
   /// Writes the remaining rows, and waits until all are stored.

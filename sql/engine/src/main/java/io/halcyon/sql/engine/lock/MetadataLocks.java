@@ -8,6 +8,7 @@ import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.store.LeaseStore;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TableUses;
 import io.halcyon.sql.storage.WaitTimer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,9 @@ import java.util.function.Predicate;
 ///
 /// A table has two locks. All its users share the one with the table's id; its writers also share
 /// the {@linkplain #writerLocks writers' lock}. The users of a sequence share only the latter.
+///
+/// Transactions also share their {@linkplain #databaseLock database's lock}, which only the
+/// automatic move of a table takes exclusively.
 ///
 /// Owned by one thread at a time.
 public final class MetadataLocks implements AutoCloseable {
@@ -46,6 +50,15 @@ public final class MetadataLocks implements AutoCloseable {
   /// Returns the ids of the tables' writers' locks, which are the negated table ids.
   public static List<Integer> writerLocks(List<Integer> tables) {
     return Lists.map(tables, table -> -table);
+  }
+
+  /// Returns the id of a database's lock, which is below those of all writers' locks.
+  public static int databaseLock(int database) {
+    return Integer.MIN_VALUE + database;
+  }
+
+  static boolean isDatabaseLock(int lockId) {
+    return lockId < TableUses.LOWEST_TABLE_LOCK;
   }
 
   public static boolean isWriterLock(int lockId) {
@@ -82,7 +95,7 @@ public final class MetadataLocks implements AutoCloseable {
   }
 
   /// Acquires all locks, waiting for as long as `keepWaiting` returns true. Returns whether all are
-  /// held.
+  /// held. The wait for a database's lock is short and no user's doing, so nothing ends it.
   public boolean acquire(Collection<Integer> tables, BooleanSupplier keepWaiting) {
     for (int table : acquireAvailable(tables)) {
       // Each wait uses a new transaction that holds no lock, so it is never a deadlock victim.
@@ -90,7 +103,7 @@ public final class MetadataLocks implements AutoCloseable {
       try (WaitTimer timer = storage.waitTimer()) {
         timer.waiting();
         while (!await(lockHolder, LeaseStore.metadataLockKey(table), strength)) {
-          if (!keepWaiting.getAsBoolean()) {
+          if (!isDatabaseLock(table) && !keepWaiting.getAsBoolean()) {
             lockHolder.rollback();
             return false;
           }
@@ -129,6 +142,21 @@ public final class MetadataLocks implements AutoCloseable {
         holder.getKey().rollback();
         holder.getValue().forEach(held::remove);
         lockHolders.remove(holder.getKey());
+      }
+    }
+  }
+
+  /// Gives the held database lock a holder of its own, so that no other lock's release ends it.
+  void separateDatabaseLock() {
+    for (var holder : Map.copyOf(lockHolders).entrySet()) {
+      List<Integer> own = Lists.filter(holder.getValue(), MetadataLocks::isDatabaseLock);
+      if (!own.isEmpty() && holder.getValue().size() > own.size()) {
+        try (MetadataLocks again = new MetadataLocks(storage, strength)) {
+          var _ = again.acquire(own, () -> true);
+          takeOver(again);
+        }
+        lockHolders.put(
+            holder.getKey(), Lists.filter(holder.getValue(), id -> !isDatabaseLock(id)));
       }
     }
   }

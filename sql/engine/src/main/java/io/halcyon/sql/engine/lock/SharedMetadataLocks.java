@@ -94,10 +94,20 @@ public final class SharedMetadataLocks implements AutoCloseable {
       if (!needed.removeIf(selected)) {
         return;
       }
+      locks.separateDatabaseLock();
       locks.release(selected);
       tableUses.record(this, TableUses.Kind.USES, needed);
     }
     acquireAvailable();
+  }
+
+  /// Gives up all locks but that of the database.
+  public synchronized void releaseTables() {
+    locks.separateDatabaseLock();
+    Predicate<Integer> selected = lockId -> !MetadataLocks.isDatabaseLock(lockId);
+    needed.removeIf(selected);
+    locks.release(selected);
+    tableUses.remove(this);
   }
 
   private synchronized List<Integer> missing() {

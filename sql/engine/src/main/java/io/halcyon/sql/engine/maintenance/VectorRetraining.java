@@ -20,7 +20,6 @@ import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.backfill.BackfillPlan;
 import io.halcyon.sql.table.backfill.VectorTraining;
-import io.halcyon.sql.text.scalar.Calendar;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,18 +87,7 @@ public record VectorRetraining(
                 && job.asker().databaseId() == database.id())) {
       return;
     }
-    Job.Submitter owner =
-        new Job.Submitter(
-            catalog.owner(table.id()).name(),
-            true,
-            database.name(),
-            database.id(),
-            List.of(),
-            "UTC",
-            SessionContext.DateOrder.MDY,
-            1,
-            1_000 * (clock.wallMillis() - 1_000 * Calendar.EPOCH_SECONDS),
-            Map.of());
+    Job.Submitter owner = Job.Submitter.ofOwner(table, catalog, clock.wallMillis());
     jobs.startInBackground(
         statement, new BackfillPlan(reader.layout(table.id()), catalog, null), owner);
   }

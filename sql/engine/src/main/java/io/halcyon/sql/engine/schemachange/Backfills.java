@@ -15,7 +15,9 @@ import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.backfill.BackfillPlan;
 import io.halcyon.sql.table.backfill.BackfillRowProcessor;
+import io.halcyon.sql.table.backfill.ShadowBuilder;
 import io.halcyon.sql.table.backfill.ShadowStorageBuilder;
+import io.halcyon.sql.table.backfill.StorageCopy;
 import io.halcyon.sql.table.backfill.VectorTraining;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -69,7 +71,7 @@ public final class Backfills {
     // Train before allocating the shadow storage ids, because they expire unless the backfill makes
     // progress.
     VectorTraining training =
-        from == null
+        from == null && !backfill.copies()
             ? VectorTraining.of(
                 backfill,
                 () -> processor(backfill, backfill.after(), session),
@@ -82,24 +84,39 @@ public final class Backfills {
             ? StorageIdAllocator.allocateShadows(
                 storage, backfill.after().location(), backfill.shadowIdCount())
             : from.drafts();
-    BackfillRowProcessor processor = processor(backfill, backfill.storedUnder(shadowIds), session);
-    if (training != null) {
-      training.store(processor, storage, notAfter);
-    }
     KeyLoad load = storage.load(notAfter);
     if (throttle.isLimited()) {
       load.expectShortRuns();
     }
-    ShadowStorageBuilder shadow =
-        new ShadowStorageBuilder(
-            storage, processor, shadowIds, load, memory, notAfter, checkCancelled);
+    ShadowBuilder shadow;
+    if (backfill.copies()) {
+      shadow =
+          new StorageCopy(
+              storage,
+              backfill.before().table(),
+              shadowIds.getFirst(),
+              load,
+              memory,
+              notAfter,
+              checkCancelled);
+    } else {
+      BackfillRowProcessor processor =
+          processor(backfill, backfill.storedUnder(shadowIds), session);
+      if (training != null) {
+        training.store(processor, storage, notAfter);
+      }
+      shadow =
+          new ShadowStorageBuilder(
+              storage, processor, shadowIds, load, memory, notAfter, checkCancelled);
+    }
+    // A copy counts index entries too.
+    int keysPerRow = backfill.copies() ? backfill.after().indexes().size() : 1;
     return new OnlineBackfill(
         storage,
         clock,
         catalogs::now,
-        () -> estimatedRows(backfill.after()),
+        () -> keysPerRow * estimatedRows(backfill.after()),
         shadowIds,
-        processor,
         shadow,
         throttle,
         from,

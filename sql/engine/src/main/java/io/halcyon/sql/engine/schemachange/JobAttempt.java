@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.DdlExecutor;
 import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.ModificationCounts;
@@ -40,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// backfill plan. After an {@link OnlineBackfill} has done the backfill, the statement runs again
 /// in a short transaction that publishes the shadow table or index and ends the job. A job
 /// therefore needs only the statement's text, and respects other catalog changes made in the
-/// meantime. Owned by one thread.
+/// meantime. An automatic move has no statement: its {@link MoveCutover} plans and commits it.
+/// Owned by one thread.
 public final class JobAttempt implements AutoCloseable {
   /// The limits on starts of the backfill and on serialization failures of the final transaction.
   private static final int STARTS_MAX = 5;
@@ -58,7 +60,7 @@ public final class JobAttempt implements AutoCloseable {
   private final JobLease lease;
   private final Runnable checkCancelled;
   private final LockWaitTimeout timeout;
-  private final Statement statement;
+  private final MoveCutover cutover;
   private final SessionContext submitter;
   private final int database;
   private final List<Integer> positions;
@@ -90,6 +92,7 @@ public final class JobAttempt implements AutoCloseable {
       Backfills backfills,
       JobSession.Factory sessions,
       ModificationCounts modifications,
+      MoveCutover cutover,
       PhysicalClock clock,
       JobLease lease,
       Runnable checkCancelled) {
@@ -111,7 +114,7 @@ public final class JobAttempt implements AutoCloseable {
     this.database = job.asker().databaseId();
     this.timeout = LockWaitTimeout.of(submitter.services(), clock, ends);
     this.checkCancelled = timeout::requireUncancelled;
-    this.statement = Parser.parse(job.statement()).getFirst();
+    this.cutover = cutover;
     this.positions = new ArrayList<>(lease.run().positions());
   }
 
@@ -122,7 +125,7 @@ public final class JobAttempt implements AutoCloseable {
   /// @throws JobLease.Lost if this process no longer owns the job
   void run() {
     JobRun.Checkpoint from = storage.supportsLoadDeadlines() ? lease.run().checkpoint() : null;
-    if (from == null) {
+    if (from == null && !isMove()) {
       awaitEarlierJobs();
     }
     for (int starts = 1; ; starts++) {
@@ -176,7 +179,7 @@ public final class JobAttempt implements AutoCloseable {
             lease.run().setbacks(),
             lease::until,
             checkCancelled)) {
-      finish(dryRun, backfill);
+      finishOrAbandon(dryRun, backfill);
     } catch (HalcyonException e) {
       throw e.failure() instanceof Failure.OutOfRange
           ? new Outdated("the changes that it needed were garbage collected, or too many")
@@ -191,10 +194,15 @@ public final class JobAttempt implements AutoCloseable {
 
   /// Does the dry run. Returns null if the statement no longer needs an online backfill.
   private @Nullable DryRun runDryRun() {
+    if (isMove()) {
+      LayoutCache layouts = storage.readSnapshot(catalogs::layouts).inDatabase(database);
+      BackfillPlan plan = MoveCutover.plan(lease.job(), layouts);
+      return new DryRun(plan, plan.digest(layouts.snapshot()), CheckpointKeys.of(storage, 0));
+    }
     EngineTransaction transaction = begin();
     try {
       CatalogSnapshot before = transaction.snapshot();
-      SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement);
+      SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement());
       BackfillPlan backfill =
           runner
               .applyToCatalog(openSession(transaction::snapshot), true, positions(transaction))
@@ -207,6 +215,18 @@ public final class JobAttempt implements AutoCloseable {
           : null;
     } finally {
       transaction.end();
+    }
+  }
+
+  /// A move may be given up often, so its copy does not wait for the shadow id to expire.
+  private void finishOrAbandon(DryRun dryRun, OnlineBackfill backfill) {
+    try {
+      finish(dryRun, backfill);
+    } catch (Outdated | SqlError e) {
+      if (isMove() && !(e instanceof SqlError error && Jobs.isTransient(error))) {
+        backfill.shadowIds().forEach(shadow -> StorageIdAllocator.abandon(storage, shadow));
+      }
+      throw e;
     }
   }
 
@@ -232,6 +252,12 @@ public final class JobAttempt implements AutoCloseable {
         } else {
           backfill.backfillNextRun(owner);
         }
+      }
+      if (isMove()) {
+        if (cutover.tryCommit(lease, dryRun.backfill(), backfill, ++conflicts, owner::save)) {
+          return;
+        }
+        continue;
       }
       try {
         commit(dryRun, backfill);
@@ -311,7 +337,7 @@ public final class JobAttempt implements AutoCloseable {
       }
       CatalogSnapshot before = transaction.snapshot();
       SessionContext session = openSession(transaction::snapshot);
-      SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement);
+      SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement());
       DdlExecutor.DdlResult changed = runner.applyToCatalog(session, true, positions(transaction));
       BackfillPlan backfill = changed.backfill();
       if (dryRun != null && backfill != null && !backfill.digest(before).equals(dryRun.digest())) {
@@ -334,7 +360,7 @@ public final class JobAttempt implements AutoCloseable {
 
   private void lockTables(EngineTransaction transaction, DryRun dryRun, OnlineBackfill backfill) {
     try {
-      new SchemaChangeRunner(backfills, transaction, statement)
+      new SchemaChangeRunner(backfills, transaction, statement())
           .lockTablesExclusive(
               dryRun.backfill().tables(),
               () -> {
@@ -349,6 +375,14 @@ public final class JobAttempt implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  private Statement statement() {
+    return Parser.parse(lease.job().statement()).getFirst();
+  }
+
+  private boolean isMove() {
+    return lease.job().move() != null;
   }
 
   private EngineTransaction begin() {

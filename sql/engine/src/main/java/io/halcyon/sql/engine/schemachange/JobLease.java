@@ -2,22 +2,28 @@ package io.halcyon.sql.engine.schemachange;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
+import io.halcyon.sql.catalog.store.PendingMoves;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,11 +89,55 @@ public final class JobLease implements AutoCloseable {
                   Randomness.identity(),
                   0,
                   null,
-                  0);
+                  0,
+                  null);
           JobStore.put(transaction, job);
           return new LeasedJob(job, leased(transaction, job, JobRun.FIRST, length));
         });
     return new JobLease(storage, length, held).startRenewing();
+  }
+
+  /// Stores the job of an automatic move, and returns its lease; null if another move is running.
+  static @Nullable JobLease ofMove(
+      Storage storage,
+      Duration length,
+      String statement,
+      TableDescriptor table,
+      Job.Submitter submitter,
+      TableMove move) {
+    return storage
+        .<Optional<LeasedJob>>transact(transaction -> {
+          List<PendingMoves.Entry> pending = PendingMoves.all(transaction);
+          if (Lists.any(pending, each -> each.isRunning(transaction))) {
+            return Optional.empty();
+          }
+          // Operators keep seeing why the last job failed, until one succeeds.
+          String heldBack =
+              pending.stream()
+                  .filter(each -> each.table() == table.id())
+                  .flatMap(each -> Stream.ofNullable(each.problemIn(transaction)))
+                  .findAny()
+                  .orElse("");
+          Job job =
+              new Job(
+                  JobStore.allocateId(transaction),
+                  statement,
+                  table.name(),
+                  new Job.InvolvedTables(table.id(), Set.of(table.id())),
+                  submitter,
+                  Job.State.RUNNING,
+                  Randomness.identity(),
+                  0,
+                  null,
+                  0,
+                  move);
+          JobStore.put(transaction, job);
+          PendingMoves.put(
+              transaction, new PendingMoves.Entry(table.id(), move, job.id(), heldBack));
+          return Optional.of(new LeasedJob(job, leased(transaction, job, JobRun.FIRST, length)));
+        })
+        .map(held -> new JobLease(storage, length, held).startRenewing())
+        .orElse(null);
   }
 
   /// Takes over a job whose lease has expired. Returns null if the lease is valid or the job has

@@ -6,6 +6,8 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.engine.catalog.CatalogCache;
@@ -182,6 +184,20 @@ public final class Jobs implements AutoCloseable {
     runInBackground(
         JobLease.ofNew(
             storage, leaseDuration, statement, backfill.after(), backfill.tables(), submitter));
+  }
+
+  /// Stores a job that spreads a table, and runs it on a new thread. Returns false, without effect,
+  /// if the cluster is already spreading a table.
+  ///
+  /// @param name the table's qualified name
+  public boolean startMove(
+      TableDescriptor table, String name, TableMove move, Job.Submitter submitter) {
+    JobLease lease =
+        JobLease.ofMove(storage, leaseDuration, "SPREAD " + name, table, submitter, move);
+    if (lease != null) {
+      runInBackground(lease);
+    }
+    return lease != null;
   }
 
   private void runInBackground(JobLease lease) {

@@ -13,10 +13,7 @@ import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.backfill.BackfillPlan;
-import io.halcyon.sql.table.backfill.BackfillRowProcessor;
-import io.halcyon.sql.table.backfill.ShadowStorageBuilder;
-import io.halcyon.sql.table.backfill.SourceScan;
-import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.table.backfill.ShadowBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -76,8 +73,7 @@ final class OnlineBackfill implements AutoCloseable {
   private final LongSupplier estimatedRows;
   private final List<Integer> shadowIds;
   private final Runnable checkCancelled;
-  private final BackfillRowProcessor processor;
-  private final ShadowStorageBuilder shadow;
+  private final ShadowBuilder shadow;
   private final KeyWatch changedKeys;
   private final BackfillThrottle throttle;
 
@@ -107,8 +103,7 @@ final class OnlineBackfill implements AutoCloseable {
       LongSupplier present,
       LongSupplier estimatedRows,
       List<Integer> shadowIds,
-      BackfillRowProcessor processor,
-      ShadowStorageBuilder shadow,
+      ShadowBuilder shadow,
       BackfillThrottle throttle,
       JobRun.@Nullable Checkpoint from,
       Runnable checkCancelled) {
@@ -117,13 +112,12 @@ final class OnlineBackfill implements AutoCloseable {
     this.present = present;
     this.estimatedRows = estimatedRows;
     this.shadowIds = shadowIds;
-    this.processor = processor;
     this.shadow = shadow;
     this.throttle = throttle;
     this.checkCancelled = checkCancelled;
     this.reportDueNanos = clock.monotonicNanos();
     if (from == null) {
-      this.next = processor.rows().start();
+      this.next = shadow.source().start();
       this.at = present.getAsLong();
     } else {
       this.next = from.next();
@@ -139,7 +133,7 @@ final class OnlineBackfill implements AutoCloseable {
       }
     }
     this.changedKeys =
-        storage.watch(processor.watchedRanges().stream().map(KeyRange::start).toList(), at);
+        storage.watch(shadow.watchedRanges().stream().map(KeyRange::start).toList(), at);
   }
 
   boolean hasMoreRuns() {
@@ -192,8 +186,12 @@ final class OnlineBackfill implements AutoCloseable {
     /// Returns the number of rows.
     long backfill() {
       byte[] end =
-          new SourceScan(processor, throttle.pageRows())
-              .read(snapshot, Objects.requireNonNull(next), this::hasEnough, this::add);
+          shadow.readRun(
+              snapshot,
+              Objects.requireNonNull(next),
+              throttle.pageRows(),
+              this::hasEnough,
+              this::count);
       // Another owner must know how far this run may have been written.
       owner.save();
       runMayBeWritten = true;
@@ -205,9 +203,8 @@ final class OnlineBackfill implements AutoCloseable {
       return read;
     }
 
-    private void add(Batch batch) {
-      shadow.add(batch, snapshot);
-      read += batch.size();
+    private void count(int added) {
+      read += added;
       rowsOfRun = Math.max(rowsOfRun, read);
       reportIfDue(owner);
     }
@@ -259,7 +256,7 @@ final class OnlineBackfill implements AutoCloseable {
   }
 
   private long catchUpTo(long timestamp, Runnable afterRound) {
-    KeyRange all = processor.rows();
+    KeyRange all = shadow.source();
     KeyRange done = next == null ? all : new KeyRange(all.start(), next, null);
     long moved = 0;
     while (at < timestamp) {
@@ -303,9 +300,8 @@ final class OnlineBackfill implements AutoCloseable {
   ///   statement
   /// @param finalPlan the backfill plan that this run of the statement produced
   void finish(EngineTransaction transaction, BackfillPlan finalPlan) {
-    var _ = catchUpTo(transaction.storage().readTimestamp());
-    processor.watchedRanges().forEach(range -> transaction.storage().assumeUnchanged(range, at));
-    TableDescriptor table = finalPlan.storedUnder(shadowIds);
+    runLastRound(transaction.storage().readTimestamp());
+    TableDescriptor table = completedIn(transaction.storage(), finalPlan);
     transaction.edit().put(table);
     transaction.catalogChanged();
     attachTo(transaction);
@@ -313,6 +309,22 @@ final class OnlineBackfill implements AutoCloseable {
       transaction.tableModifier().recordRewrite(table, rows);
     }
     transaction.advanceSnapshot();
+  }
+
+  /// Catches up with the writers, which are blocked from a timestamp on.
+  void runLastRound(long timestamp) {
+    var _ = catchUpTo(timestamp);
+  }
+
+  /// Returns the table with the shadow data, and makes a transaction fail if a write has followed
+  /// the last round.
+  TableDescriptor completedIn(StorageTransaction transaction, BackfillPlan finalPlan) {
+    shadow.watchedRanges().forEach(range -> transaction.assumeUnchanged(range, at));
+    return finalPlan.storedUnder(shadowIds);
+  }
+
+  List<Integer> shadowIds() {
+    return shadowIds;
   }
 
   @Override

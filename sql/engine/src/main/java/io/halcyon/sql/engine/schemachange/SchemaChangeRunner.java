@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.schemachange;
 
 import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.auth.check.Audit;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
@@ -105,8 +106,29 @@ public record SchemaChangeRunner(
     WriteAccess.require(transaction, statement);
     transaction.beginDdl();
     transaction.storage().markBulk();
-    return new DdlExecutor(transaction, session, transaction.engineStorage(), positions)
-        .run(statement, implicit);
+    DdlExecutor.DdlResult result =
+        new DdlExecutor(transaction, session, transaction.engineStorage(), positions)
+            .run(statement, implicit);
+    BackfillPlan plan = result.backfill();
+    return new DdlExecutor.DdlResult(
+        result.tag(),
+        plan == null ? null : copyingIfPossible(plan),
+        Lists.map(result.several(), this::copyingIfPossible));
+  }
+
+  /// A copy reads committed keys and loads them outside the transaction, so the transaction must
+  /// have left the table alone, and must be able to advance its snapshot.
+  private BackfillPlan copyingIfPossible(BackfillPlan plan) {
+    TableDescriptor table = plan.before().table();
+    boolean possible =
+        plan.onlyMoves()
+            && !table.partitioned()
+            && transaction.mode().isolation() != TransactionMode.Isolation.SNAPSHOT
+            && table.equals(transaction.edit().base().find(table.id()))
+            && !transaction.tableModifier().modifiedTables().contains(table.id());
+    return possible
+        ? new BackfillPlan(plan.before(), plan.catalog(), BackfillPlan.Rewrite.COPY)
+        : plan;
   }
 
   /// Returns whether a backfill can run while other transactions write.
@@ -193,6 +215,11 @@ public record SchemaChangeRunner(
   private void backfillInTransaction(BackfillPlan backfill, SessionContext session) {
     lockTablesExclusive(backfill.tables(), () -> {});
     if (!backfill.needsPass()) {
+      return;
+    }
+    if (backfill.copies()) {
+      // Feeds would show keys that the transaction itself writes as new rows.
+      backfillOnline(backfill, session);
       return;
     }
     int table = backfill.after().id();

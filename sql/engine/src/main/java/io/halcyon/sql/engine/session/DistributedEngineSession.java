@@ -132,9 +132,8 @@ public final class DistributedEngineSession implements EngineSession, StatementS
     // locks now.
     return state.hasBegun() && hasRead()
         ? new CachedStatement(
-            translatingErrors(() ->
-                binding.bindAndLockTables(
-                    prepared, currentTransaction(), context, state.isImplicit())))
+            translatingErrors(
+                () -> binding.bindAndLockTables(prepared, currentTransaction(), context, state)))
         : prepared;
   }
 
@@ -274,7 +273,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
         retryEscalation.escalateIfDue(transaction, sessionContext);
       }
       PreparedStatement statement =
-          binding.bindAndLockTables(cached, transaction, sessionContext, state.isImplicit());
+          binding.bindAndLockTables(cached, transaction, sessionContext, state);
       SessionContext context = withServices(sessionContext, transaction);
       statement.requireParameters(parameters);
       WriteStrategy strategy =

@@ -50,13 +50,15 @@ final class StatementBinding {
       CachedStatement cached,
       EngineTransaction transaction,
       SessionContext sessionContext,
-      boolean implicit) {
+      TransactionState state) {
     while (true) {
       PreparedStatement statement = bind(cached, transaction, sessionContext);
       transaction.actAs(sessionContext);
-      // A read-only statement in an implicit transaction needs no protection from DDL.
-      if ((implicit && statement.onlyReads())
-          || transaction.lockTablesShared(
+      // A read-only statement in an implicit transaction needs no protection from DDL. If more
+      // statements may follow, the transaction still needs its database's lock.
+      if ((state.isImplicit() && statement.onlyReads())
+          ? state.isAutocommit() || transaction.lockTablesShared(List.of(), List.of(), false)
+          : transaction.lockTablesShared(
               statement.tables(), statement.written(), statement.nowait())) {
         return statement;
       }

@@ -10,7 +10,6 @@ import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
-import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
@@ -67,6 +66,7 @@ public final class EngineTransaction implements DdlTransaction {
   private final LocalStatistics counters;
   private final ProcessMemory memory;
   private final long statementBytesMax;
+  private final long colocatedLoadBytesMax;
   private final PhysicalClock clock;
   private final SchemaBoundTransaction storage;
   private final Supplier<LockWaitTimeout> timeout;
@@ -115,12 +115,14 @@ public final class EngineTransaction implements DdlTransaction {
       LocalStatistics counters,
       ProcessMemory memory,
       long statementBytesMax,
+      long colocatedLoadBytesMax,
       PhysicalClock clock) {
     this.cluster = cluster;
     this.catalogs = catalogs;
     this.counters = counters;
     this.memory = memory;
     this.statementBytesMax = statementBytesMax;
+    this.colocatedLoadBytesMax = colocatedLoadBytesMax;
     this.clock = clock;
     this.storage = storage;
     this.timeout = timeout;
@@ -364,38 +366,8 @@ public final class EngineTransaction implements DdlTransaction {
   /// @throws io.halcyon.sql.error.SqlError 40001 if it cannot switch
   public boolean lockTablesShared(
       Collection<Integer> ids, Collection<Integer> written, boolean nowait) {
-    CatalogSnapshot seen = committed.snapshot();
-    List<Integer> shared = Lists.filter(ids, id -> isShared(seen, id));
-    List<Integer> wanted = new ArrayList<>(shared);
-    wanted.addAll(MetadataLocks.writerLocks(Lists.filter(shared, written::contains)));
-    int database = seen.database().id();
-    wanted.addAll(storage.roles().accessIds(shared, database));
-    boolean exclusive = exclusiveLocks.mayBeHeld();
-    if (exclusive) {
-      wanted.removeIf(lockId -> exclusiveLocks.holds(List.of(lockId)));
-    }
-    // A transaction whose snapshot is pinned cannot switch catalogs.
-    if (mode.readOnly()
-        || exclusiveLocks.isHeldForRetry()
-        || statementStack().isSnapshotPinned()
-        || !storage.lockTablesShared(wanted, nowait ? timeout().noWait() : timeout(), exclusive)) {
-      return true;
-    }
-    CatalogSnapshot newest = catalogs.current();
-    for (int id : shared) {
-      if (!storage.isUsable(id, written.contains(id), seen, newest)) {
-        advanceSnapshot();
-        if (seen.sameTable(id, storage.latest().snapshot())) {
-          throw SchemaConflicts.changedMeanwhile(seen.table(id));
-        }
-        return !switchToLatestCatalog();
-      }
-    }
-    RoleDescriptor revoked = storage.roles().revokedFrom(shared, database, seen, newest);
-    if (revoked != null && !refreshCatalog()) {
-      throw SchemaConflicts.revokedMeanwhile(revoked);
-    }
-    return revoked == null;
+    return new DmlLocks(this, storage, exclusiveLocks, catalogs)
+        .lockTables(committed.snapshot(), ids, written, nowait);
   }
 
   /// Like {@link #lockTablesShared}, for a table and all tables that its foreign keys reach.
@@ -600,6 +572,11 @@ public final class EngineTransaction implements DdlTransaction {
 
   public long bytesMax() {
     return statementBytesMax;
+  }
+
+  /// Returns the size at which a bulk load leaves its colocation group.
+  public long colocatedLoadBytesMax() {
+    return colocatedLoadBytesMax;
   }
 
   /// Chooses the locking policy, given whether the transaction is implicit and whether it is a

@@ -18,6 +18,7 @@ import io.halcyon.sql.engine.catalog.CatalogLeases;
 import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.engine.lock.DeadlockWatch;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import io.halcyon.sql.engine.lock.MetadataLocks;
 import io.halcyon.sql.engine.lock.SharedMetadataLocks;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -65,6 +66,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   private final StatementStack statementStack;
   private long lockRequests;
   private boolean hasRead;
+  private boolean defersMoves;
   private boolean hasBlindWrites;
   private boolean sharedLocksPassedOn;
 
@@ -175,6 +177,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     }
     latest = current;
     readUntil = inner.readTimestamp();
+    onSnapshot();
   }
 
   private void replaceLeaseByLocks() {
@@ -303,8 +306,27 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     return sharedLocks;
   }
 
+  /// See {@link SharedMetadataLocks#releaseTables}.
   void releaseSharedLocks() {
-    sharedLocks.close();
+    sharedLocks.releaseTables();
+  }
+
+  /// Keeps automatic moves out of the database until the transaction has a snapshot, which is all
+  /// that a read-only transaction with one snapshot needs. It must hold no other locks.
+  void deferMovesUntilSnapshot() {
+    if (lease != null && inner.readTimestamp() == 0 && !defersMoves) {
+      defersMoves = true;
+      if (registerSharedLocks(List.of(MetadataLocks.databaseLock(database)))) {
+        rereadCatalogVersion();
+      }
+    }
+  }
+
+  private void onSnapshot() {
+    if (defersMoves) {
+      defersMoves = false;
+      sharedLocks.close();
+    }
   }
 
   /// See {@link SharedMetadataLocks#release}.
@@ -335,6 +357,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
 
   private void checkCatalogAfterRead() {
     hasRead = true;
+    onSnapshot();
     if (inner.readTimestamp() > catalogValidUntil()) {
       rereadCatalogVersion();
     }

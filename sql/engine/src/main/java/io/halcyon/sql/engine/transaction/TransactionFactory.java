@@ -28,6 +28,7 @@ public final class TransactionFactory {
   private final LocalStatistics counters;
   private final ProcessMemory memory;
   private final long statementBytesMax;
+  private final long colocatedLoadBytesMax;
   private final PhysicalClock clock;
   private final Runnable onUse;
 
@@ -41,6 +42,7 @@ public final class TransactionFactory {
       LocalStatistics counters,
       ProcessMemory memory,
       long statementBytesMax,
+      long colocatedLoadBytesMax,
       PhysicalClock clock,
       Runnable onUse) {
     this.storage = storage;
@@ -50,6 +52,7 @@ public final class TransactionFactory {
     this.counters = counters;
     this.memory = memory;
     this.statementBytesMax = statementBytesMax;
+    this.colocatedLoadBytesMax = colocatedLoadBytesMax;
     this.clock = clock;
     this.onUse = onUse;
   }
@@ -196,6 +199,7 @@ public final class TransactionFactory {
               counters,
               memory,
               statementBytesMax,
+              colocatedLoadBytesMax,
               clock);
       begun = true;
       return made;

@@ -3,10 +3,12 @@ package io.halcyon.sql.pgcatalog.monitoring;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.catalog.store.ColocationListing;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
+import io.halcyon.sql.text.scalar.Calendar;
 import java.util.List;
 
 /// `halcyon_table_placement`: where the rows of each table of the database are. Stateless.
@@ -19,7 +21,8 @@ final class TablePlacementRows {
             9_050,
             "halcyon_table_placement",
             "relid oid,schemaname name,tablename name,placement text,mode text,"
-                + "colocation_group int4,shard int4,tablespace name",
+                + "colocation_group int4,shard int4,tablespace name,"
+                + "moved_at timestamptz,move_cause text,move_reason text",
             TablePlacementRows::fill));
   }
 
@@ -36,6 +39,13 @@ final class TablePlacementRows {
                 .set("placement", table.location().word())
                 .set("mode", table.placement().mode().word())
                 .set("tablespace", catalog.tablespaces().nameOf(table.group()));
+        TableMove move = table.lastMove();
+        if (move != null) {
+          var _ =
+              rows.set("moved_at", 1_000 * (move.millis() - 1_000 * Calendar.EPOCH_SECONDS))
+                  .set("move_cause", move.cause().word())
+                  .set("move_reason", move.reason());
+        }
         if (table.colocated()) {
           var _ =
               rows.set("colocation_group", table.colocationGroup())

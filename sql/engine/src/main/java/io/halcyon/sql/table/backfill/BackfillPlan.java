@@ -43,8 +43,15 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
   ///   columns keep their values, or are NULL
   /// @param converted the ids of those columns whose values may change their meaning
   /// @param repeatable whether the same row always produces the same values
+  /// @param copies whether the stored keys are only {@linkplain StorageCopy copied}
   public record Rewrite(
-      Map<Integer, BoundExpression> values, Set<Integer> converted, boolean repeatable) {
+      Map<Integer, BoundExpression> values,
+      Set<Integer> converted,
+      boolean repeatable,
+      boolean copies) {
+    /// The rewrite of a table that only leaves or joins its colocation group.
+    public static final Rewrite COPY = new Rewrite(Map.of(), Set.of(), true, true);
+
     public Rewrite {
       values = Map.copyOf(values);
       converted = Set.copyOf(converted);
@@ -61,6 +68,25 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
 
   String schema() {
     return catalog.schemaName(after().schema());
+  }
+
+  /// Returns whether the table leaves or joins its colocation group, and changes in no other way.
+  public boolean onlyMoves() {
+    TableDescriptor old = before.table();
+    return rewrite != null
+        && rewrite.values().isEmpty()
+        && old.colocated() != after().colocated()
+        && old.group() == after().group()
+        && old.stored(after().storage())
+            .withPlacement(after().placement())
+            .withLastMove(after().lastMove())
+            .unversioned()
+            .equals(after().unversioned());
+  }
+
+  /// Returns whether the stored keys are only {@linkplain StorageCopy copied}.
+  public boolean copies() {
+    return rewrite != null && rewrite.copies();
   }
 
   /// Returns whether no row has to be read.
@@ -143,6 +169,9 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
   private List<Reference> references() {
     TableDescriptor table = after();
     List<Reference> found = new ArrayList<>();
+    if (copies()) {
+      return found;
+    }
     for (TableDescriptor child :
         Stream.concat(Stream.of(table), catalog.referring(table.id()).stream())
             .distinct()
@@ -183,7 +212,8 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
   /// Returns the exclusion constraints that need validation. They are checked after the pass.
   public List<IndexDescriptor> exclusions() {
     return Lists.filter(
-        after().indexes(), index -> index.excludes() && indexesToBuild().contains(index.number()));
+        after().indexes(),
+        index -> index.excludes() && !copies() && indexesToBuild().contains(index.number()));
   }
 
   /// Returns the foreign keys that can be validated only after the pass.
@@ -220,7 +250,8 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
   /// Returns the table with its new entries under the given shadow storage ids.
   public TableDescriptor storedUnder(List<Integer> shadowIds) {
     if (rewrite != null) {
-      return after().stored(shadowIds.getFirst());
+      TableDescriptor stored = after().stored(shadowIds.getFirst());
+      return copies() ? stored.copyOf(before.table()) : stored;
     }
     TableDescriptor table = after();
     List<Integer> built = indexesToBuild();
@@ -263,6 +294,9 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
     PinnedFunctions pinned = new PinnedFunctions(catalog);
     Stream.concat(pinned.meaning(after()).stream(), pinned.castMeanings(after()).stream())
         .forEach(each -> digest.update(each.getBytes(StandardCharsets.UTF_8)));
+    if (copies()) {
+      digest.update((byte) 1);
+    }
     // The value of a constant default may differ between two runs of the statement.
     after()
         .columns()

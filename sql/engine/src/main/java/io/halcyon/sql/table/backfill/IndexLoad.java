@@ -55,6 +55,7 @@ public final class IndexLoad implements AutoCloseable {
 
   private final EvaluationContext context;
   private final TableWriter writer;
+  private long addedBytes;
 
   /// @param target takes the sorted runs, and is closed with this load
   public IndexLoad(
@@ -93,6 +94,11 @@ public final class IndexLoad implements AutoCloseable {
   /// Adds a key that belongs to no index to the run.
   void put(byte[] key, byte[] value) {
     sorter.add(key, value);
+  }
+
+  /// Returns the size of the entries of all runs so far.
+  public long bytes() {
+    return addedBytes;
   }
 
   /// See {@link EntrySorter#isFull}.
@@ -216,6 +222,7 @@ public final class IndexLoad implements AutoCloseable {
   private final class SortedWrites implements EntryWrites {
     @Override
     public void put(byte[] key, byte[] value) {
+      addedBytes += key.length + value.length;
       sorter.add(key, value);
     }
 

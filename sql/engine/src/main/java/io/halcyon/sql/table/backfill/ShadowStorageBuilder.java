@@ -1,7 +1,5 @@
 package io.halcyon.sql.table.backfill;
 
-import io.halcyon.core.failure.Failure;
-import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
@@ -29,7 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,26 +40,22 @@ import org.jspecify.annotations.Nullable;
 /// A changed row's old entries are found by recomputing them from its old version. If that could
 /// give other values (`nextval()`, a hidden key), a *ledger* maps `ledger's storage id | the rest
 /// of the row's key` to the keys of the row's entries. Owned by one thread.
-public final class ShadowStorageBuilder implements AutoCloseable {
+public final class ShadowStorageBuilder implements ShadowBuilder {
   /// The number of keys that one transaction processes.
   private static final int KEYS_PER_TRANSACTION = 500;
 
   /// The same with an inverted index, where a row may have thousands of entries.
   private static final int INVERTED_KEYS_PER_TRANSACTION = 32;
 
-  /// No other transaction writes these keys, so only a leader change forces a retry.
-  private static final int ATTEMPTS_MAX = 5;
-
   private final Storage storage;
   private final BackfillRowProcessor processor;
   private final List<Integer> storageIds;
-  private final LongSupplier notAfter;
+  private final ShadowWrites shadow;
   private final Runnable heartbeat;
   private final IndexLoad load;
   private final List<Integer> built;
   private final Set<Integer> distinct;
   private final boolean hasLedger;
-  private final int keysPerTransaction;
 
   /// Whether the deletion of an entry may still be an unresolved intent, which a bulk load would
   /// ignore.
@@ -90,7 +85,6 @@ public final class ShadowStorageBuilder implements AutoCloseable {
     this.storage = storage;
     this.processor = processor;
     this.storageIds = List.copyOf(storageIds);
-    this.notAfter = notAfter;
     this.heartbeat = heartbeat;
     this.built = backfill.indexesToBuild();
     this.distinct = backfill.knownDistinctIndexes();
@@ -103,40 +97,59 @@ public final class ShadowStorageBuilder implements AutoCloseable {
             processor.context());
     boolean inverted =
         Lists.any(built, number -> processor.target().indexNumbered(number).index().inverted());
-    this.keysPerTransaction = inverted ? INVERTED_KEYS_PER_TRANSACTION : KEYS_PER_TRANSACTION;
+    int keysPerTransaction = inverted ? INVERTED_KEYS_PER_TRANSACTION : KEYS_PER_TRANSACTION;
+    this.shadow =
+        new ShadowWrites(storage, this.storageIds, keysPerTransaction, notAfter, heartbeat);
     BackfillPlan.Rewrite rewrite = backfill.rewrite();
     this.hasLedger = rewrite != null && !rewrite.repeatable();
   }
 
-  /// Returns whether the backfill writes entries, rather than only validating rows.
+  @Override
+  public KeyRange source() {
+    return processor.rows();
+  }
+
+  @Override
+  public List<KeyRange> watchedRanges() {
+    return processor.watchedRanges();
+  }
+
+  @Override
   public boolean hasEntries() {
     return !built.isEmpty();
   }
 
-  /// Validates source rows that no earlier run had, and adds their entries to the run.
-  ///
-  /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
-  public void add(Batch rows, StorageTransaction snapshot) {
-    Batch converted = processor.convertAndCheck(rows, snapshot);
-    load.add(converted);
-    writeLedger(rows, converted, load::put);
+  @Override
+  public byte @Nullable [] readRun(
+      StorageTransaction snapshot,
+      byte[] from,
+      int pageRows,
+      BooleanSupplier enough,
+      IntConsumer onRead) {
+    return new SourceScan(processor, pageRows)
+        .read(
+            snapshot,
+            from,
+            enough,
+            rows -> {
+              Batch converted = processor.convertAndCheck(rows, snapshot);
+              load.add(converted);
+              writeLedger(rows, converted, load::put);
+              onRead.accept(rows.size());
+            });
   }
 
-  /// Returns whether the run should end.
+  @Override
   public boolean isFull() {
     return load.isFull();
   }
 
-  /// Returns whether the run must end.
+  @Override
   public boolean isOverfull() {
     return load.isOverfull();
   }
 
-  /// Writes the run, and waits until it is stored.
-  ///
-  /// @param snapshot the snapshot of the run's rows, which the earlier runs must have caught up to
-  /// @param progress called periodically; may throw
-  /// @throws io.halcyon.sql.error.SqlError if two rows have the same key in a unique index
+  @Override
   public void writeRun(StorageTransaction snapshot, Runnable progress) {
     awaitDeletesResolved();
     StorageTransaction earlier =
@@ -236,11 +249,7 @@ public final class ShadowStorageBuilder implements AutoCloseable {
     }
   }
 
-  /// Advances the entries from the rows of one snapshot to the rows at a later timestamp.
-  ///
-  /// @param loadedRange the range of rows that has been loaded
-  /// @param changed the keys of all watched rows that changed in between; may contain other keys
-  /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
+  @Override
   public void catchUp(
       KeyRange loadedRange, List<byte[]> changed, StorageTransaction before, long to) {
     if (changed.isEmpty()) {
@@ -248,14 +257,15 @@ public final class ShadowStorageBuilder implements AutoCloseable {
     }
     StorageTransaction after = storage.beginAt(to);
     try {
-      inChunks(changed, part -> processor.requireNoOrphans(part, before, after));
+      shadow.inChunks(changed, part -> processor.requireNoOrphans(part, before, after));
       // All deletions come first, because a unique value may have moved from one row to another.
       List<byte[]> toInsert = new ArrayList<>();
-      inChunks(
+      shadow.inChunks(
           changed.stream().filter(loadedRange::contains).toList(),
           part ->
               toInsert.addAll(hasLedger ? removeByLedger(part) : removeStale(part, before, after)));
-      inChunks(toInsert, part -> runWithRetries(transaction -> add(part, after, transaction)));
+      shadow.inChunks(
+          toInsert, part -> shadow.runWithRetries(transaction -> add(part, after, transaction)));
     } finally {
       after.rollback();
     }
@@ -330,47 +340,32 @@ public final class ShadowStorageBuilder implements AutoCloseable {
   private void remove(List<byte[]> keys) {
     if (!keys.isEmpty()) {
       hasUnresolvedDeletes = true;
-      runWithRetries(transaction -> keys.forEach(transaction::delete));
+      shadow.runWithRetries(transaction -> keys.forEach(transaction::delete));
     }
   }
 
-  /// Returns whether a row always gives the same entries, so that a run can be repeated.
+  @Override
   public boolean isRepeatable() {
     return !hasLedger;
   }
 
-  /// Continues the work of an earlier builder that can no longer write, and that wrote only a part
-  /// of one run after a timestamp. The next run must have all rows of that one, from the same
-  /// snapshot. It then overwrites those entries, which is much faster than deleting them.
+  @Override
   public void repeatRun(long before) {
     takeOver();
     hasUnresolvedDeletes = true;
     beforeInterruptedRun = before;
   }
 
-  /// Returns the key prefixes of the shadow storage, once the earlier builder's loads have ended.
-  private List<byte[]> takeOver() {
+  private void takeOver() {
     isEmpty = false;
-    List<byte[]> prefixes = storageIds.stream().map(StorageIdAllocator::prefix).toList();
-    for (byte[] prefix : prefixes) {
-      // A read waits for in-flight bulk loads, which a watch would not report.
-      KeyRange all = KeyRange.of(prefix);
-      var _ =
-          storage.readSnapshot(look ->
-              look.scan(
-                  new StorageTransaction.ScanRequest(all.start(), all.toBefore(), null, 1, false)));
-    }
-    return prefixes;
+    shadow.awaitLoads();
   }
 
-  /// Restores the shadow storage to its state at a timestamp. The earlier writer must no longer be
-  /// able to write. No undo log is needed, because the shards' MVCC history shows what was written.
-  ///
-  /// @param now supplies a timestamp above all acknowledged writes
-  /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` if that history is no
-  ///   longer available
+  /// No undo log is needed, because the shards' MVCC history shows what was written.
+  @Override
   public void rollBack(long to, LongSupplier now) {
-    List<byte[]> prefixes = takeOver();
+    takeOver();
+    List<byte[]> prefixes = Lists.map(storageIds, StorageIdAllocator::prefix);
     if (prefixes.isEmpty()) {
       return;
     }
@@ -378,62 +373,12 @@ public final class ShadowStorageBuilder implements AutoCloseable {
       long at = to;
       for (long until = now.getAsLong(); at < until; ) {
         KeyWatch.Round round = written.next(until, heartbeat);
-        inChunks(round.keys(), keys -> restore(keys, to));
+        shadow.copy(round.keys(), to, key -> key);
         at = round.upTo();
       }
       // Waits until the intents of the restoring transactions are resolved.
       for (long until = now.getAsLong(); at < until; ) {
         at = written.next(until, heartbeat).upTo();
-      }
-    }
-  }
-
-  private void restore(List<byte[]> keys, long to) {
-    List<byte @Nullable []> values = storage.readSnapshotAt(to, snapshot -> snapshot.get(keys));
-    runWithRetries(transaction -> {
-      for (int i = 0; i < keys.size(); i++) {
-        transaction.putDerived(keys.get(i), values.get(i));
-      }
-    });
-  }
-
-  private void inChunks(List<byte[]> keys, Consumer<List<byte[]>> task) {
-    for (int from = 0; from < keys.size(); from += keysPerTransaction) {
-      heartbeat.run();
-      splittingIfTooLarge(
-          keys.subList(from, Math.min(keys.size(), from + keysPerTransaction)), task);
-    }
-  }
-
-  /// Splits the keys in half and retries if wide rows make a transaction too large.
-  private static void splittingIfTooLarge(List<byte[]> keys, Consumer<List<byte[]>> task) {
-    try {
-      task.accept(keys);
-    } catch (HalcyonException e) {
-      boolean tooLarge =
-          e.failure() instanceof Failure.TxnTooLarge || e.failure() instanceof Failure.Overloaded;
-      if (!tooLarge || keys.size() == 1) {
-        throw e;
-      }
-      splittingIfTooLarge(keys.subList(0, keys.size() / 2), task);
-      splittingIfTooLarge(keys.subList(keys.size() / 2, keys.size()), task);
-    }
-  }
-
-  private void runWithRetries(Consumer<StorageTransaction> work) {
-    for (int tries = 1; ; tries++) {
-      StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
-      try {
-        transaction.markBulk();
-        work.accept(transaction);
-        transaction.commit(notAfter.getAsLong());
-        return;
-      } catch (HalcyonException e) {
-        if (tries == ATTEMPTS_MAX || !(e.failure() instanceof Failure.MustRestart)) {
-          throw e;
-        }
-      } finally {
-        transaction.rollback();
       }
     }
   }

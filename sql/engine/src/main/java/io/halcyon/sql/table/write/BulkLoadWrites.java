@@ -19,9 +19,13 @@ import org.jspecify.annotations.Nullable;
 /// read. Storage is read if a hash repeats. When the hash set is full it is discarded, and later
 /// checks read storage unless their keys are above all discarded keys of their index.
 final class BulkLoadWrites implements EntryWrites {
+  /// Keys are hashed and compared from their index number on, because their storage id may change.
+  private static final int FROM = 1 + Integer.BYTES;
+
   private final Storage storage;
-  private final KeyLoad load;
   private final int hashesMax;
+  private KeyLoad load;
+  private long bytes;
   private HashSet64 hashes = new HashSet64();
 
   // By index number: the greatest key so far, and the greatest key whose hash was discarded.
@@ -38,8 +42,23 @@ final class BulkLoadWrites implements EntryWrites {
     this.hashesMax = hashesMax;
   }
 
+  /// Returns the size of the keys and values so far.
+  long bytes() {
+    return bytes;
+  }
+
+  /// Continues under another storage id, which has a copy of all keys so far.
+  void continueIn(KeyLoad other) {
+    load = other;
+  }
+
+  private static int compare(byte[] one, byte[] other) {
+    return Arrays.compareUnsigned(one, FROM, one.length, other, FROM, other.length);
+  }
+
   @Override
   public void put(byte[] key, byte[] value) {
+    bytes += key.length + value.length;
     load.put(key, value);
   }
 
@@ -58,11 +77,11 @@ final class BulkLoadWrites implements EntryWrites {
     boolean repeated = false;
     boolean maybeDiscarded = false;
     for (byte[] key : keys) {
-      repeated |= !hashes.add(Tokens.of(key, 0, key.length));
+      repeated |= !hashes.add(Tokens.of(key, FROM, key.length - FROM));
       Integer index = StoredKey.indexNumber(key);
       byte[] bound = greatestDiscarded.get(index);
-      maybeDiscarded |= bound != null && Arrays.compareUnsigned(key, bound) <= 0;
-      greatest.merge(index, key, (a, b) -> Arrays.compareUnsigned(a, b) < 0 ? b : a);
+      maybeDiscarded |= bound != null && compare(key, bound) <= 0;
+      greatest.merge(index, key, (a, b) -> compare(a, b) < 0 ? b : a);
     }
     if (repeated || (maybeDiscarded && !discardedAreStored)) {
       load.finish();

@@ -6,6 +6,7 @@ import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.value.Batch;
+import java.util.function.Function;
 
 /// Bulk-loads new rows into an empty table, under a storage id that only this transaction knows
 /// (docs/adr/0025). A row that violates a constraint fails the call that adds it. Owned by the
@@ -19,8 +20,11 @@ public final class TableLoad implements AutoCloseable {
   /// The hashes may use at most the heap size divided by this.
   private static final int HEAP_PART = 4;
 
-  private final KeyLoad load;
-  private final TableWriter writer;
+  private final Function<TableLayout, KeyLoad> loads;
+  private final Function<TableLayout, TableWriter> writers;
+  private final BulkLoadWrites writes;
+  private KeyLoad load;
+  private TableWriter writer;
 
   /// @param heartbeat called periodically; may throw
   public TableLoad(
@@ -30,12 +34,29 @@ public final class TableLoad implements AutoCloseable {
       EvaluationContext context,
       ProcessMemory memory,
       Runnable heartbeat) {
-    this.load =
-        new InsertLoad(storage.load(), new EntrySorter(memory), layout.rows().all(), heartbeat);
+    this.loads =
+        target ->
+            new InsertLoad(storage.load(), new EntrySorter(memory), target.rows().all(), heartbeat);
+    this.load = loads.apply(layout);
     long hashBytes =
         Math.min(memory.statementBytesMax(), Runtime.getRuntime().maxMemory() / HEAP_PART);
-    var writes = new BulkLoadWrites(storage, load, (int) Math.min(1 << 29, hashBytes / HASH_BYTES));
-    this.writer = new TableWriter(writes, layout, schema, context);
+    this.writes =
+        new BulkLoadWrites(storage, load, (int) Math.min(1 << 29, hashBytes / HASH_BYTES));
+    this.writers = target -> new TableWriter(writes, target, schema, context);
+    this.writer = writers.apply(layout);
+  }
+
+  /// Returns the size of the keys and values so far.
+  public long bytes() {
+    return writes.bytes();
+  }
+
+  /// After {@link #finish}, continues in storage that has a copy of all keys so far.
+  public void continueIn(TableLayout layout) {
+    load.close();
+    load = loads.apply(layout);
+    writes.continueIn(load);
+    writer = writers.apply(layout);
   }
 
   /// Loads new rows that have all columns of the table.

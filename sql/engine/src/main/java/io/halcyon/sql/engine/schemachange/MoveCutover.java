@@ -1,0 +1,166 @@
+package io.halcyon.sql.engine.schemachange;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Placement;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.CatalogEdit;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.JobStore;
+import io.halcyon.sql.catalog.store.PendingMoves;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.catalog.CatalogLeases;
+import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
+import io.halcyon.sql.engine.lock.DatabasePause;
+import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.table.backfill.BackfillPlan;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Commits the automatic move of a table at a moment when no transaction of its database could
+/// notice, or gives up (docs/internals/colocation.md#the-cutover). Thread-safe.
+///
+/// @param pauseMax the longest time for which an attempt makes new transactions wait
+/// @param backoff the time between the first two attempts, which grows with each further one
+public record MoveCutover(
+    Storage storage,
+    CatalogCache catalogs,
+    CatalogLeases leases,
+    PhysicalClock clock,
+    Duration pauseMax,
+    Duration backoff) {
+  /// The job then ends, so that other tables can move and an erasure need not wait for the copy.
+  private static final int ATTEMPTS_MAX = 12;
+
+  /// How long the commit waits for that of other DDL.
+  private static final long VERSION_LOCK_MILLIS = 50;
+
+  private static final String OPEN_TRANSACTIONS = "transactions in its database stay open too long";
+  private static final String OTHER_DDL = "a schema change is in progress";
+  private static final String TOO_SLOW = "the cluster is too slow to switch within the pause";
+
+  /// Returns the plan of a move's job.
+  ///
+  /// @throws SqlError 57014 if the table is no longer one that spreads by itself
+  static BackfillPlan plan(Job job, LayoutCache layouts) {
+    CatalogSnapshot catalog = layouts.snapshot();
+    int id = Objects.requireNonNull(job.reach()).changed();
+    if (!(catalog.find(id) instanceof TableDescriptor table)
+        || !table.colocated()
+        || table.placement().mode() != Placement.Mode.AUTO) {
+      throw new SqlError(
+          SqlState.QUERY_CANCELED, "the table was dropped, or its placement altered");
+    }
+    // An object id stands for the spread storage id, which the backfill allocates.
+    TableDescriptor spread = table.stored(id).withLastMove(job.move());
+    return new BackfillPlan(
+        layouts.layout(id), catalog.with(List.of(spread), List.of()), BackfillPlan.Rewrite.COPY);
+  }
+
+  /// Makes one attempt, and returns whether the job has succeeded. Otherwise it has backed off.
+  ///
+  /// @param attempt counted from 1
+  /// @param save stores the job's progress; throws if the job is cancelled or its table has changed
+  /// @throws SqlError 55006 after the last attempt
+  boolean tryCommit(
+      JobLease lease, BackfillPlan plan, OnlineBackfill copy, int attempt, Runnable save) {
+    String obstacle = isUsedByOtherJob(plan) ? OTHER_DDL : commit(lease, plan, copy);
+    if (obstacle == null) {
+      return true;
+    }
+    if (attempt >= ATTEMPTS_MAX) {
+      throw new SqlError(SqlState.OBJECT_IN_USE, obstacle);
+    }
+    for (int i = 0; i < attempt; i++) {
+      LockWaitTimeout.sleep(backoff);
+      save.run();
+    }
+    return false;
+  }
+
+  /// The commit would make such a job start again.
+  private boolean isUsedByOtherJob(BackfillPlan plan) {
+    return storage.readSnapshot(snapshot ->
+        JobStore.runs(snapshot).keySet().stream()
+            .flatMap(id -> Stream.ofNullable(JobStore.job(snapshot, id)))
+            .filter(job -> job.end() == null && job.move() == null)
+            .map(job -> job.reach() == null ? Set.<Integer>of() : job.reach().read())
+            .anyMatch(tables -> tables.contains(plan.after().id())));
+  }
+
+  /// Returns what has prevented the commit; null if nothing has.
+  private @Nullable String commit(JobLease lease, BackfillPlan plan, OnlineBackfill copy) {
+    copy.catchUp();
+    try (SchemaChangeBarrier barrier =
+        new SchemaChangeBarrier(storage, leases, clock, () -> false)) {
+      barrier.fenceAndAwaitLeases(Duration.ZERO);
+      copy.catchUp();
+      Duration limit = Duration.ofNanos(clock.stretch(pauseMax.toNanos()));
+      try (DatabasePause pause = new DatabasePause(storage, limit)) {
+        if (!pause.begin(plan.catalog().database().id())) {
+          return OPEN_TRANSACTIONS;
+        }
+        copy.runLastRound(catalogs.now());
+        return publish(lease, plan, copy, barrier, pause);
+      }
+    }
+  }
+
+  private @Nullable String publish(
+      JobLease lease,
+      BackfillPlan plan,
+      OnlineBackfill copy,
+      SchemaChangeBarrier barrier,
+      DatabasePause pause) {
+    // This read keeps the commit above all copied keys, which feeds would otherwise show.
+    var _ = catalogs.now();
+    StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
+    try {
+      transaction.lockTimeout(() -> VERSION_LOCK_MILLIS);
+      var _ = CatalogStore.lockVersion(transaction);
+      CatalogSnapshot catalog = catalogs.snapshot(transaction).whole();
+      Job job = lease.readOwnedJob(transaction);
+      TableDescriptor planned = plan.before().table();
+      if (job.state() == Job.State.PAUSED
+          || !(catalog.find(planned.id()) instanceof TableDescriptor table)
+          || !table.unversioned().equals(planned.unversioned())) {
+        return OTHER_DDL;
+      }
+      int target = copy.completedIn(transaction, plan).storage();
+      CatalogEdit edit = new CatalogEdit(catalog);
+      edit.put(table.stored(target).copyOf(table).withLastMove(job.move()).next());
+      edit.write(transaction, storage.clusterVersion(), _ -> true);
+      StorageIdAllocator.publish(transaction, target);
+      StorageIdAllocator.drop(transaction, table);
+      JobStore.end(transaction, job, copy.rows(), null);
+      PendingMoves.remove(transaction, table.id());
+      if (!pause.holdUntilClosed()) {
+        return TOO_SLOW;
+      }
+      var _ = barrier.commit(transaction, Long.MAX_VALUE);
+      return null;
+    } catch (HalcyonException e) {
+      return switch (e.failure()) {
+        case Failure.LockNotAvailable _ -> OTHER_DDL;
+        case Failure.MustRestart _, Failure.Conflicted _ -> "other transactions conflicted with it";
+        default -> throw e;
+      };
+    } finally {
+      transaction.rollback();
+    }
+  }
+}
