@@ -197,7 +197,7 @@ class KeyBlocksTest {
   }
 
   @Test
-  void anExclusionConstraintOnTheKeyStillFindsConflicts() {
+  void theIndexOfAnExclusionConstraintKeepsWholeShardKeys() {
     sql.run(
         """
         create extension btree_gist;
