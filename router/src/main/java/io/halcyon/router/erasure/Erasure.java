@@ -20,6 +20,7 @@ import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.lease.LeaseErasure;
 import io.halcyon.router.peers.PeerRouters;
 import io.halcyon.sql.engine.DistributedSqlEngine;
+import io.halcyon.sql.engine.maintenance.SqlErasure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -138,12 +139,11 @@ public final class Erasure {
     retryLoop.await(cluster::nodesDown);
 
     var sql = engine.erasure(retryLoop);
-    retryLoop.await(() ->
-        obstacleIf(
-            sql.hasEarlierShadowStorage(),
-            "an earlier load, restore or schema change is running, or was abandoned in the last ten minutes"));
+    awaitShadowStorage(sql);
     retryLoop.reportProgress("refreshing statistics and other derived data");
     sql.deleteCopies(requestedAt);
+    awaitShadowStorage(sql);
+    sql.recordDropped();
     for (long lease : retryLoop.call(leases::leasesInUse)) {
       retryLoop.run(() -> leases.erase(lease));
     }
@@ -177,6 +177,13 @@ public final class Erasure {
         .addAllReleased(released)
         .addAllRemovedNodes(cluster.removedNodes())
         .build();
+  }
+
+  private void awaitShadowStorage(SqlErasure sql) {
+    retryLoop.await(() ->
+        obstacleIf(
+            sql.hasEarlierShadowStorage(),
+            "an earlier load, restore or schema change is running, or was abandoned in the last ten minutes"));
   }
 
   /// Returns a timestamp above every deletion and request id so far, after waiting for the clock to

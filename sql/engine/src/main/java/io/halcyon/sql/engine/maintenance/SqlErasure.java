@@ -58,6 +58,7 @@ public final class SqlErasure {
   private final Retry retry;
   private final Set<Integer> shadowIds;
   private List<UnreferencedStorage> dropped = List.of();
+  private boolean hasStripped;
 
   public SqlErasure(
       Storage storage,
@@ -72,7 +73,7 @@ public final class SqlErasure {
     this.maintenance = maintenance;
     this.storage = storage;
     this.retry = retry;
-    this.shadowIds = retry.call(this::currentShadowIds);
+    this.shadowIds = new HashSet<>(retry.call(this::currentShadowIds));
   }
 
   private Set<Integer> currentShadowIds() {
@@ -82,7 +83,8 @@ public final class SqlErasure {
         .collect(Collectors.toSet());
   }
 
-  /// Returns whether a load or schema change from before the erasure has uncommitted storage.
+  /// Returns whether a load or schema change from before the erasure has uncommitted storage. After
+  /// {@link #deleteCopies}, also one that may have copied dropped values.
   public boolean hasEarlierShadowStorage() {
     if (shadowIds.isEmpty()) {
       return false;
@@ -94,12 +96,7 @@ public final class SqlErasure {
   /// Deletes or replaces derived data in ordinary transactions, and records the dropped tables and
   /// indexes.
   public void deleteCopies(long requestedAt) {
-    CatalogSnapshot catalog = retry.call(catalogs::current);
-    for (Descriptor each : catalog.all()) {
-      if (each instanceof TableDescriptor table && !table.partitioned()) {
-        stripDroppedValues(new DroppedFields(table, catalog));
-      }
-    }
+    stripDroppedValues();
     change(transaction -> StatisticsStore.refuseSamplesBefore(transaction, requestedAt));
     retry.run(statistics::read);
     Set<Long> analyzed = new HashSet<>(statistics.all().keySet());
@@ -125,6 +122,11 @@ public final class SqlErasure {
     forEachPage(
         KeyRange.of(CatalogIndex.NOTIFICATIONS.key().toBytes()),
         page -> change(transaction -> page.keys().forEach(transaction::delete)));
+    recordDropped();
+  }
+
+  /// Records the dropped tables and indexes for {@link #removeDropped}.
+  public void recordDropped() {
     dropped =
         Lists.filter(
             retry.call(() -> storage.readSnapshot(StorageIdAllocator::listUnreferenced)),
@@ -137,6 +139,31 @@ public final class SqlErasure {
         page -> change(transaction -> MovedRows.erase(transaction, page.keys())));
   }
 
+  /// A table's move copies dropped values too. One that has committed meanwhile may have missed
+  /// their removal, and one that is running may still have them.
+  private void stripDroppedValues() {
+    CatalogSnapshot catalog = retry.call(catalogs::current);
+    for (List<Descriptor> left = List.copyOf(catalog.all()); !left.isEmpty(); ) {
+      for (Descriptor each : left) {
+        if (each instanceof TableDescriptor table && !table.partitioned()) {
+          stripDroppedValues(new DroppedFields(table, catalog));
+        }
+      }
+      if (hasStripped) {
+        shadowIds.addAll(retry.call(this::currentShadowIds));
+      }
+      CatalogSnapshot earlier = catalog;
+      catalog = retry.call(catalogs::current);
+      left =
+          Lists.filter(
+              catalog.all(),
+              each ->
+                  each instanceof TableDescriptor table
+                      && earlier.find(table.id()) instanceof TableDescriptor old
+                      && table.isMoveOf(old));
+    }
+  }
+
   private void stripDroppedValues(DroppedFields fields) {
     for (EntryLayout index : fields.affectedIndexes()) {
       var remover = new DroppedValueRemover(fields, index);
@@ -145,7 +172,10 @@ public final class SqlErasure {
           page ->
               remover
                   .batches(page)
-                  .forEach(keys -> change(transaction -> remover.strip(transaction, keys))));
+                  .forEach(keys -> {
+                    hasStripped = true;
+                    change(transaction -> remover.strip(transaction, keys));
+                  }));
     }
   }
 

@@ -17,6 +17,7 @@ import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,29 @@ class SqlErasureTest {
         .forEach((key, value) ->
             all.append(new String(key, ISO_8859_1)).append(new String(value, ISO_8859_1)));
     return all.toString();
+  }
+
+  @Test
+  void aMoveDuringTheErasureKeepsNoDroppedValue() {
+    sql.run("create table t (n int, v text) with (placement = colocated)");
+    sql.run("insert into t values (1, 'secret'); alter table t drop v");
+    AtomicBoolean moved = new AtomicBoolean();
+    SqlErasure erasure =
+        engine.erasure(
+            new SqlErasure.Retry() {
+              @Override
+              public <R> R call(Supplier<R> step) {
+                R result = step.get();
+                if (result instanceof CatalogSnapshot && !moved.getAndSet(true)) {
+                  sql.run("alter table t set (placement = spread)");
+                }
+                return result;
+              }
+            });
+    erasure.deleteCopies(engine.now());
+    erasure.removeDropped(engine.now());
+    assertThat(moved).isTrue();
+    assertThat(stored()).doesNotContain("secret");
   }
 
   static Stream<String> tablesThatStoreAContact() {
