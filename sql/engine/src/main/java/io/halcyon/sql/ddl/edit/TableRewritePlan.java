@@ -3,7 +3,6 @@ package io.halcyon.sql.ddl.edit;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
-import io.halcyon.sql.catalog.KeyBlocks;
 import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableMove;
@@ -67,10 +66,6 @@ public final class TableRewritePlan {
   /// Gives the table a new storage id if it is to be rewritten. Called after all actions.
   public void assignStorageId(CatalogEditor editor) {
     TableDescriptor table = editor.snapshot().table(before().id());
-    // A table of an earlier cluster version that is colocated now spreads like a new one.
-    if (rewrites && target.colocated() && table.keyBlocks() == KeyBlocks.NONE) {
-      table = table.withKeyBlocks(KeyBlocks.DEFAULT);
-    }
     rewrites |= table.hasKeyBlocks() != before().hasKeyBlocks();
     if (rewrites) {
       if (target.colocated() != table.colocated()) {

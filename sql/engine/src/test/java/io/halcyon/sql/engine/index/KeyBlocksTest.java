@@ -92,7 +92,7 @@ class KeyBlocksTest {
   }
 
   @Test
-  void tablesOfAnEarlierVersionKeepTheirTokensUntilTheyAreAltered() {
+  void tablesOfAnEarlierVersionKeepTheirTokensUntilTheyAskForBlocks() {
     sql.storage.level = CatalogVersionGate.COLOCATION - 1;
     sql.run("create table t (id int primary key)");
     assertThat(sql.sqlState("alter table t set (key_blocks = on)")).isEqualTo("55000");
@@ -103,8 +103,14 @@ class KeyBlocksTest {
         "alter table t alter id type bigint; truncate t; alter table t set (placement = spread)");
     assertThat(tokensOfNewRows()).isEqualTo(600);
 
-    sql.run("truncate t; alter table t set (placement = colocated)");
-    sql.run("alter table t set (placement = spread)");
+    for (String placement : List.of("colocated", "spread")) {
+      sql.run("alter table t set (placement = %s)".formatted(placement));
+      assertThat(sql.run("select id from t where id = 300")).containsExactly("300");
+    }
+    sql.run("delete from t");
+    assertThat(tokensOfNewRows()).isEqualTo(600);
+
+    sql.run("delete from t; alter table t set (key_blocks = on)");
     assertThat(tokensOfNewRows()).isEqualTo(3);
   }
 
