@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.catalog.KeyBlocks;
 import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
@@ -105,7 +106,8 @@ public final class StoredSettings {
             each -> SettingValues.namesUserConfiguration(each.getKey(), each.getValue()))) {
       throw CatalogVersionGate.versionTooLow();
     }
-    if (clusterVersion < CatalogVersionGate.COLOCATION && after.containsKey(Placement.SETTING)) {
+    if (clusterVersion < CatalogVersionGate.COLOCATION
+        && (after.containsKey(Placement.SETTING) || after.containsKey(KeyBlocks.SETTING))) {
       throw CatalogVersionGate.versionTooLow();
     }
     return Map.copyOf(after);
