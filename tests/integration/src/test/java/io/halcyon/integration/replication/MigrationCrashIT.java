@@ -162,6 +162,21 @@ class MigrationCrashIT {
     assertThat(changes).isGreaterThan(8);
   }
 
+  @Test
+  void aCutoverWithoutRollbackCanBeRepeated() throws IOException {
+    int changes = 0;
+    for (boolean crashed = true; crashed; createAgain()) {
+      start(database.addresses());
+      String last = crash(++changes, this::cutOverWithoutRollback);
+      crashed = !last.isEmpty();
+      assertThat(writers()).as("after %s", last).hasSizeLessThan(2);
+      cutOverWithoutRollback(database.addresses());
+      assertThat(writers()).as("after %s", last).containsExactly(Side.TARGET);
+      assertThat(database.query(Side.TARGET, "select id from public.t")).hasSize(rows);
+    }
+    assertThat(changes).isGreaterThan(15);
+  }
+
   /// Returns the command's last statement; empty if it has fewer changes, and has succeeded.
   private static String crash(int changes, Consumer<Addresses> command) throws IOException {
     try (CrashingProxy proxy = new CrashingProxy(changes)) {
@@ -205,6 +220,12 @@ class MigrationCrashIT {
   private void switchTo(Addresses addresses, Side to) {
     try (Migration migration = Migration.lock(addresses)) {
       new Switchover(migration, to, TIMEOUT, null, SILENT).run();
+    }
+  }
+
+  private void cutOverWithoutRollback(Addresses addresses) {
+    try (Migration migration = Migration.lock(addresses)) {
+      new Switchover(migration, Side.TARGET, TIMEOUT, null, SILENT).runWithoutRollback();
     }
   }
 
