@@ -139,6 +139,8 @@ final class PgRelations {
         rows.set("relam", HEAP)
             .set("reltablespace", PgTablespaces.oid(table, catalog))
             .set("reltuples", known == null ? -1.0 : (double) (float) known.rows())
+            // As in PostgreSQL, a rewrite or a truncation changes it.
+            .set("relfilenode", table.partitioned() ? 0 : Math.abs(table.storage()))
             .set("reloptions", DatabaseRows.config(table.declaredParameters()))
             .set("relispopulated", view == null || view.populated())
             .set("relreplident", String.valueOf(table.replication().identity().code()))
