@@ -2,7 +2,7 @@
 # migration.sh - `halcyon migrate` from a PostgreSQL under pgbench's TPC-B at a fixed rate. Prints the time of the
 # start, the rate that PostgreSQL reached, the lag, and for how long a cutover and a rollback stop the writes.
 # The lag is the age of the last applied commit, sampled each second.
-# Exits with 3 if the rate is missed by 5 %, the lag reaches 5 s, or the cutover takes 10 s.
+# Exits with 3 if the rate is missed by 5 %, the lag reaches 5 s, or the cutover stops the writes for 10 s.
 #
 # Environment: RATE (500), SCALE (10: a million rows), CLIENTS (8), WARM_UP (15) and DURATION (45) in seconds,
 # HALCYON (./halcyon), BENCH_WORK. Needs psql, pg_dump, pgbench and what peers/postgres.sh needs.
@@ -44,11 +44,10 @@ echo "start: $start_seconds s; $reached transactions a second; greatest lag: ${l
 began=$(date +%s%3N)
 cutover=$(migrate cutover | field writes_stopped_millis)
 command=$(($(date +%s%3N) - began))
-migrate verify >&2
 rollback=$(migrate rollback | field writes_stopped_millis)
 migrate abandon >&2
 
 printf '%s\t%s\n' 'start, s' "$start_seconds" 'transactions a second' "$reached" \
   'median lag, ms' "$(median <"$work/lag.txt")" 'greatest lag, ms' "$lag_max" 'cutover command, ms' "$command" \
   'writes stopped by the cutover, ms' "$cutover" 'writes stopped by the rollback, ms' "$rollback" | table measure value
-((reached * 100 >= rate * 95 && lag_max < 5000 && command < 10000)) || exit 3
+((reached * 100 >= rate * 95 && lag_max < 5000 && cutover < 10000)) || exit 3

@@ -3,13 +3,17 @@ package io.halcyon.integration.replication;
 import static io.halcyon.cli.migrate.database.Side.SOURCE;
 import static io.halcyon.cli.migrate.database.Side.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.cli.migrate.database.Side;
+import io.halcyon.cli.migrate.replication.Migration;
+import io.halcyon.cli.migrate.replication.Switchover;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -102,6 +106,72 @@ class CutoverIT {
     shop.execute(SOURCE, "alter role clerk nologin; drop role backup");
     assertThat(shop.refuse("rollback")).contains("differs in token");
     shop.succeed("finish");
+  }
+
+  @Test
+  void aSwitchoverComparesAllRowsItself() {
+    MigratedDatabase shop =
+        create(
+            "compared",
+            "create table price (id serial primary key, v int); insert into price values (1, 5)");
+    shop.succeed("start");
+    shop.succeed("verify");
+    shop.execute(TARGET, REPLICA + "update public.price set v = 6");
+    shop.execute(
+        SOURCE,
+        """
+        revoke execute on function pg_sleep from public; revoke select on pg_cast from public;
+        revoke usage on language plpgsql from public; alter sequence public.price_id_seq owned by none
+        """);
+    assertThat(shop.refuse("status"))
+        .contains("function pg_sleep", "catalog pg_cast", "language plpgsql", "price_id_seq");
+    shop.execute(
+        SOURCE,
+        """
+        grant execute on function pg_sleep to public; grant select on pg_cast to public;
+        grant usage on language plpgsql to public;
+        alter sequence public.price_id_seq owned by public.price.id
+        """);
+    assertThat(shop.refuse("cutover")).contains("public.price (id)=(1)", "differs in v");
+    shop.execute(TARGET, REPLICA + "update public.price set v = 5");
+    shop.succeed("cutover");
+
+    String added =
+        "create schema s; create table s.added (id int primary key);"
+            + " alter table s.added enable row level security";
+    shop.execute(TARGET, added + "; insert into s.added values (1)");
+    shop.execute(SOURCE, REPLICA + added);
+    shop.succeed("start", "--accept-schema-changes");
+    assertThat(shop.query(SOURCE, "select id from s.added")).containsExactly("1");
+    String name = shop.query(SOURCE, "select name from halcyon_migration.state").getFirst();
+    assertThat(
+            shop.query(
+                TARGET, "select has_table_privilege('%s', 's.added', 'select')".formatted(name)))
+        .containsExactly("f");
+
+    try (Migration migration = Migration.lock(shop.addresses())) {
+      Switchover.RowVerifier rewritesMeanwhile =
+          _ -> {
+            shop.execute(TARGET, "alter table public.price alter v type int using v * 10");
+            return List.of();
+          };
+      var rollback =
+          new Switchover(
+              migration, SOURCE, Duration.ofMinutes(1), rewritesMeanwhile, MigratedDatabase.SILENT);
+      assertThatThrownBy(rollback::run)
+          .hasMessageContainingAll("[public.price]", "Halcyon still takes");
+    }
+    assertThat(shop.refuse("rollback")).contains("differs in v");
+    shop.execute(
+        SOURCE,
+        REPLICA
+            + "alter table public.price disable trigger halcyon_migration_fence;"
+            + " update public.price set v = 500");
+    shop.succeed("start", "--accept-schema-changes");
+    // A restored copy of the database has such a grant.
+    shop.execute(TARGET, "grant connect on database halcyon to " + name);
+    shop.succeed("rollback");
+    shop.succeed("abandon");
   }
 
   @Test

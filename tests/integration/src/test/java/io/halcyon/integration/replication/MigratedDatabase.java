@@ -7,6 +7,7 @@ import io.halcyon.cli.migrate.database.Address;
 import io.halcyon.cli.migrate.database.Addresses;
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.Side;
+import io.halcyon.cli.migrate.replication.StepListener;
 import io.halcyon.testkit.EmbeddedCluster;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,6 +15,15 @@ import java.util.List;
 
 /// A database of one name on both sides of a migration.
 record MigratedDatabase(PrivatePostgres postgres, EmbeddedCluster cluster, String name) {
+  static final StepListener SILENT =
+      new StepListener() {
+        @Override
+        public void step(String description) {}
+
+        @Override
+        public void rows(long count, double fraction) {}
+      };
+
   MigratedDatabase create(String schema) {
     postgres.execute("postgres", "create database " + name);
     postgres.execute(name, schema);

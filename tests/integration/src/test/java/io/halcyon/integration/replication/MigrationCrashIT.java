@@ -1,5 +1,6 @@
 package io.halcyon.integration.replication;
 
+import static io.halcyon.integration.replication.MigratedDatabase.SILENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.migrate.check.MigrationCheck;
@@ -10,7 +11,6 @@ import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.replication.Ending;
 import io.halcyon.cli.migrate.replication.InitialCopy;
 import io.halcyon.cli.migrate.replication.Migration;
-import io.halcyon.cli.migrate.replication.StepListener;
 import io.halcyon.cli.migrate.replication.Switchover;
 import io.halcyon.cli.migrate.schema.PgDump;
 import io.halcyon.cli.migrate.schema.SchemaChoices;
@@ -38,14 +38,6 @@ class MigrationCrashIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String SCHEMA =
       "create table t (id serial primary key, n int); create index on t (n); insert into t default values";
-  private static final StepListener SILENT =
-      new StepListener() {
-        @Override
-        public void step(String description) {}
-
-        @Override
-        public void rows(long count, double fraction) {}
-      };
 
   private static MigratedDatabase database;
   private static SchemaPlan plan;

@@ -35,8 +35,7 @@ final class SwitchCommands {
 
     @Option(
         names = "--skip-verify",
-        description =
-            "Do not compare the rows of tables that were not verified since their last schema change.")
+        description = "Do not compare the rows, which takes as long as halcyon migrate verify.")
     private boolean skipVerify;
 
     int run(Side to, boolean withoutRollback, Terminal terminal) {

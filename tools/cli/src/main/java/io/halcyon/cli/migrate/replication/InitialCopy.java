@@ -302,13 +302,14 @@ public final class InitialCopy {
     // First so that a refusal changes nothing, and again when no row can be added.
     requireNewTablesEmpty.run();
     Publication.requireIdentities(migration.tables(writer), writer);
-    List<Table> unfenced = migration.fence(reader).unfenced(migration.tables(reader));
-    VerifiedTables.read(migration).forget(Lists.map(unfenced, Table::label));
     migration.fence(reader).claim();
     migration.fence(reader).close(migration.tables(reader), Deadline.after(Duration.ofMinutes(1)));
     requireNewTablesEmpty.run();
     catalogs.accept(accepted);
     publication.extend(source.excluded());
+    if (writer == Side.TARGET) {
+      migration.streamRole().allowCopying(uncopied(migration, subscription));
+    }
     if (subscription.exists()) {
       subscription.alter("refresh publication");
     }
@@ -322,5 +323,18 @@ public final class InitialCopy {
         wait.pause();
       }
     }
+    if (writer == Side.TARGET) {
+      migration.streamRole().endCopying();
+    }
+  }
+
+  /// Returns Halcyon's tables that PostgreSQL's subscription has yet to copy.
+  private static List<Table> uncopied(Migration migration, Subscription subscription) {
+    Set<String> ready = Set.copyOf(subscription.tablesWhere("srsubstate = 'r'"));
+    Set<String> labels = new HashSet<>();
+    Lists.filter(migration.tables(Side.SOURCE), table -> !ready.contains("" + table.oid()))
+        .forEach(table -> labels.add(table.label()));
+    return Lists.filter(
+        Table.withRows(migration.tables(Side.TARGET)), table -> labels.contains(table.label()));
   }
 }

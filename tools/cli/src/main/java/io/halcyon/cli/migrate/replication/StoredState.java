@@ -21,12 +21,11 @@ import java.util.stream.Stream;
 /// | Table | Holds |
 /// |---|---|
 /// | `state` | One row: the migration's name, its phase (on the source), whether this side takes writes, and the token of the last command that may change that |
-/// | `items` | Lists: the catalog's baseline and the pairing on both sides; exclusions and verified tables on the source; created roles and pending DDL on the target |
+/// | `items` | Lists: the catalog's baseline and the pairing on both sides; exclusions on the source; created roles and pending DDL on the target |
 /// | `heartbeat` | A counter for each side, and the beats that are awaited. Only this table is replicated. |
 public record StoredState(Database database) {
   static final String EXCLUDED = "excluded";
   static final String BASELINE = "baseline";
-  static final String VERIFIED = "verified";
   static final String PAIRING = "pairing";
   static final String ROLES = "role";
 

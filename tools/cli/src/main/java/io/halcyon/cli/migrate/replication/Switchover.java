@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// change can loop.
 ///
 /// A side opens only after a beat has proved that the stream connects these two databases, their
-/// catalogs are equal, and every table was verified since its columns last changed.
+/// catalogs are equal, and this run has found their rows equal. An earlier comparison would prove
+/// nothing, because a skipped transaction or a write past the fence leaves no trace.
 public final class Switchover {
   private final Migration migration;
   private final Side from;
@@ -33,8 +34,9 @@ public final class Switchover {
   private Deadline outage = Deadline.never();
   private @Nullable Address login;
   private boolean streamBack = true;
+  private TableVersions verified = TableVersions.NONE;
 
-  /// Compares the rows of some tables, and records the result in {@link VerifiedTables}.
+  /// Compares the rows of some tables.
   public interface RowVerifier {
     /// Returns a description of each row that differs.
     List<String> differences(Set<String> labels);
@@ -208,6 +210,8 @@ public final class Switchover {
     if (to == Side.SOURCE) {
       back.slots().reserve();
     }
+    // DDL and truncations have had as long as the whole comparison to change tables.
+    verifyRows();
     listener.step("waiting for " + to.product() + " to catch up");
     catchUp();
     new Publication(migration.database(to), migration.name())
@@ -218,20 +222,25 @@ public final class Switchover {
   }
 
   private List<String> unverified() {
-    return verifier == null ? List.of() : VerifiedTables.read(migration).pending();
+    return verifier == null
+        ? List.of()
+        : TableVersions.read(migration, from).changedSince(verified);
   }
 
   private void verifyRows() {
-    List<String> pending = unverified();
+    if (verifier == null) {
+      return;
+    }
+    TableVersions versions = TableVersions.read(migration, from);
+    List<String> pending = versions.changedSince(verified);
     List<String> differences =
-        verifier == null || pending.isEmpty()
-            ? List.of()
-            : verifier.differences(Set.copyOf(pending));
+        pending.isEmpty() ? List.of() : verifier.differences(Set.copyOf(pending));
     if (!differences.isEmpty()) {
       throw new MigrationException(
           "rows differ:\n%s\nList them with halcyon migrate verify, and correct them in %s"
               .formatted(String.join("\n", differences), to.product()));
     }
+    verified = versions;
   }
 
   private void catchUp() {
@@ -287,7 +296,7 @@ public final class Switchover {
       List<String> unverified = unverified();
       if (!unverified.isEmpty()) {
         throw new MigrationException(
-            "these tables were not verified since they last changed: %s; run the command again"
+            "these tables were altered or truncated after their rows were compared: %s; run the command again"
                 .formatted(unverified));
       }
       listener.step("setting the sequences");

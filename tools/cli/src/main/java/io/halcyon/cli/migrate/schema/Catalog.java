@@ -32,6 +32,7 @@ public record Catalog(Map<String, Definition> definitions, List<String> extensio
       queries.add(CatalogQueries.PASSWORDS);
     }
     if (database.side() == Side.SOURCE) {
+      queries.add(CatalogQueries.REVOCATIONS);
       boolean files =
           mayRead(database, "pg_file_settings")
               && database

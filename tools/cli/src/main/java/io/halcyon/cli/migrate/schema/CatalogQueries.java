@@ -158,7 +158,11 @@ public final class CatalogQueries {
           from pg_policy join relations c on c.oid = polrelid
           union all
           select 'sequence', label, name, concat_ws(' ', seqtypid::regtype, 'start', seqstart,
-            'increment', seqincrement, 'from', seqmin, 'to', seqmax, case when seqcycle then 'cycle' end)
+            'increment', seqincrement, 'from', seqmin, 'to', seqmax, case when seqcycle then 'cycle' end,
+            (select 'owned by ' || min(a.label || '.' || attname) from pg_depend
+             join columns a on attrelid = refobjid and attnum = refobjsubid
+             where objid = c.oid and deptype in ('a', 'i')
+               and classid = 'pg_class'::regclass and refclassid = classid))
           from pg_sequence join relations c on c.oid = seqrelid
           """;
 
@@ -261,6 +265,31 @@ public final class CatalogQueries {
         'search_path', 'default_text_search_config', 'bytea_output', 'statement_timeout',
         'lock_timeout', 'idle_in_transaction_session_timeout', 'timezone_abbreviations', 'lc_monetary',
         'lc_numeric', 'lc_time', 'array_nulls', 'transform_null_equals', 'standard_conforming_strings')
+      """;
+
+  /// What `PUBLIC` may no longer do with PostgreSQL's built-in objects. Halcyon has no such
+  /// revocations.
+  static final String REVOCATIONS =
+      """
+      select 'revocation from PUBLIC on', label, '', '' from (
+        select oid, tableoid, 'built-in function ' || oid::regprocedure as label from pg_proc
+        where pronamespace = 'pg_catalog'::regnamespace and proacl is not null
+          and not has_function_privilege('public', oid, 'execute')
+        union all
+        select oid, tableoid, 'catalog ' || relname from pg_class
+        where relnamespace = 'pg_catalog'::regnamespace and relacl is not null
+          and not has_table_privilege('public', oid, 'select')
+        union all
+        select oid, tableoid, 'built-in type ' || typname from pg_type
+        where typnamespace = 'pg_catalog'::regnamespace and typacl is not null
+          and not has_type_privilege('public', oid, 'usage')
+        union all
+        select oid, tableoid, 'language ' || lanname from pg_language
+        where lanpltrusted and not has_language_privilege('public', oid, 'usage')
+      ) denied (id, class, label)
+      where not exists (
+        select from pg_init_privs where objoid = id and classoid = class and objsubid = 0
+          and not exists (select from aclexplode(initprivs) where grantee = 0))
       """;
 
   /// Stands for `pg_file_settings` where the session may not read that.

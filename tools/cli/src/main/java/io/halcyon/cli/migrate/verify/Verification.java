@@ -9,7 +9,6 @@ import io.halcyon.cli.migrate.database.Table;
 import io.halcyon.cli.migrate.replication.ChangeStream;
 import io.halcyon.cli.migrate.replication.Migration;
 import io.halcyon.cli.migrate.replication.StepListener;
-import io.halcyon.cli.migrate.replication.VerifiedTables;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import java.nio.ByteBuffer;
@@ -17,7 +16,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.postgresql.replication.PGReplicationStream;
@@ -59,12 +57,11 @@ public final class Verification {
     return run(_ -> true);
   }
 
-  /// Compares the tables with these labels, and records which are equal.
+  /// Compares the tables with these labels.
   public Result run(Predicate<String> labels) {
     if (!migration.phase().isSteady()) {
       throw migration.phase().refusal("verify");
     }
-    VerifiedTables verified = VerifiedTables.read(migration);
     migration.requireNoSchemaChanges(publisher);
     List<Layout> tables =
         Table.withRows(migration.tables(publisher)).stream()
@@ -83,9 +80,6 @@ public final class Verification {
       }
       pending = compare(pending);
     }
-    verified.record(
-        Lists.map(tables, layout -> layout.table().label()),
-        Set.copyOf(Lists.map(differences, Difference::table)));
     return new Result(tables.size(), rows, List.copyOf(differences));
   }
 
