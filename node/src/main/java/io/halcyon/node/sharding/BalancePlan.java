@@ -141,14 +141,14 @@ final class BalancePlan {
     double mean = mean(among, Shard::rate);
     List<Shard> targets = idlestOfEachNode(among);
     for (Shard from : atLeast(busyShardRate(mean), among, Shard::rate)) {
+      String reason =
+          String.format(
+              Locale.ROOT, "%,.0f requests/s; the shards' mean is %,.0f", from.rate(), mean);
       for (Shard to : targets) {
         var amount = Amount.toEven(from.rate(), to.rate(), mean);
         if (hasGroups && from.leader() != to.leader()) {
           amount = amount.atMost(GAP_PART_MAX * (nodeRate(from) - nodeRate(to)));
         }
-        String reason =
-            String.format(
-                Locale.ROOT, "%,.0f requests/s; the shards' mean is %,.0f", from.rate(), mean);
         Optional<Move> move =
             move(
                 Cause.UNEVEN_LOAD,
@@ -170,7 +170,15 @@ final class BalancePlan {
     List<Shard> smallestFirst = atLeast(0, unpinned, Shard::groupBytes).reversed();
     for (Shard from :
         atLeast(Math.max(splitBytes / 4.0, UNEVEN * mean), unpinned, Shard::groupBytes)) {
-      for (Shard to : smallestFirst) {
+      String reason =
+          String.format(
+              Locale.ROOT,
+              "%,d MiB in colocation groups; the shards' mean is %,d MiB",
+              (long) from.groupBytes() >> 20,
+              (long) mean >> 20);
+      List<TokenRange> groups = Lists.filter(from.ranges(), TokenRange::hasGroup);
+      // A shard's only group would be as large on any other.
+      for (Shard to : groups.size() > 1 ? smallestFirst : List.<Shard>of()) {
         double spareRate =
             Math.max(
                 0,
@@ -181,17 +189,10 @@ final class BalancePlan {
             Amount.toEven(from.groupBytes(), to.groupBytes(), mean)
                 .atMost((double) (splitBytes - to.bytes()))
                 .choose(
-                    Lists.filter(from.ranges(), range -> range.rate() <= spareRate),
-                    BalancePlan::bytes);
+                    Lists.filter(groups, range -> range.rate() <= spareRate), BalancePlan::bytes);
         while (sum(chosen, TokenRange::rate) > spareRate) {
           chosen = chosen.subList(0, chosen.size() - 1);
         }
-        String reason =
-            String.format(
-                Locale.ROOT,
-                "%,d MiB in colocation groups; the shards' mean is %,d MiB",
-                (long) from.groupBytes() >> 20,
-                (long) mean >> 20);
         Optional<Move> move = move(Cause.UNEVEN_SIZE, reason, from, to, chosen);
         if (move.isPresent()) {
           return move;
