@@ -4,7 +4,10 @@ import static io.halcyon.testkit.Jdbc.rows;
 import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
@@ -109,12 +112,19 @@ class ColocationCostsIT {
 
   private static void awaitOnePhase(Costs costs, Costs.Work work) throws Exception {
     Eventually.matches(
-        "a commit without prepares",
+        "a commit without prepares or locks on other shards",
         Duration.ofSeconds(60),
         () -> costs.measure(work),
         cost ->
             cost.calls().stream().anyMatch(Request.CommitOnePhase.class::isInstance)
-                && cost.calls().stream().noneMatch(Request.Prepare.class::isInstance));
+                && cost.calls().stream().noneMatch(Request.Prepare.class::isInstance)
+                && cost.calls().stream().allMatch(ColocationCostsIT::locksOnlyInGroup));
+  }
+
+  private static boolean locksOnlyInGroup(Request call) {
+    long token = ColocationGroups.token(DatabaseDescriptor.FIRST.colocationGroup());
+    return !(call instanceof Request.Lock lock)
+        || lock.keys().stream().allMatch(key -> StoredKey.token(key.bytes()) == token);
   }
 
   private static List<String> shardsOfConcurrentDatabases(EmbeddedCluster cluster, int count)
