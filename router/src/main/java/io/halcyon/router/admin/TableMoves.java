@@ -2,6 +2,7 @@ package io.halcyon.router.admin;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.TableMove;
 import io.halcyon.sql.engine.spread.MoveReport;
 import io.halcyon.sql.error.SqlError;
@@ -17,6 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class TableMoves implements Supplier<List<TableMove>> {
   private static final Logger log = LoggerFactory.getLogger(TableMoves.class);
   private static final long WAIT_SECONDS = 3;
+  private static final String UNNAMED = "a table";
 
   private final Supplier<List<MoveReport>> reports;
   private volatile List<TableMove> last = List.of();
@@ -63,6 +65,22 @@ public final class TableMoves implements Supplier<List<TableMove>> {
         .build();
   }
 
+  /// Returns a cluster's description for readers who may not learn the names of tables. A reason or
+  /// an error can contain one too.
+  public static GetClusterResponse withoutNames(GetClusterResponse cluster) {
+    GetClusterResponse.Builder anonymous = cluster.toBuilder();
+    for (TableMove.Builder move : anonymous.getTableMovesBuilderList()) {
+      move.setTable(UNNAMED);
+      if (move.getCause().equals("foreign_key")) {
+        move.setReason("a foreign key links its shard key with that of a spread table");
+      }
+      if (!move.getHeldBack().isEmpty()) {
+        move.setHeldBack("it is held back; halcyon doctor says why");
+      }
+    }
+    return anonymous.build();
+  }
+
   /// Describes a move, for example `spread shop.public.orders`.
   public static String change(TableMove move) {
     return (move.getColocates() ? "colocate " : "spread ")
@@ -77,7 +95,7 @@ public final class TableMoves implements Supplier<List<TableMove>> {
         .map(move ->
             new Finding(
                 Finding.Severity.NOTICE,
-                "table " + move.getTable(),
+                move.getTable().equals(UNNAMED) ? UNNAMED : "table " + move.getTable(),
                 "should spread (%s), but %s".formatted(move.getReason(), move.getHeldBack()),
                 "one shard has all its data and load; ALTER TABLE ... SET (placement = spread) "
                     + "moves it now, and waits for the transactions that use it"))

@@ -12,6 +12,7 @@ import io.halcyon.router.access.RequestCategory;
 import io.halcyon.router.activity.ClusterEvents;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.admin.Finding;
+import io.halcyon.router.admin.TableMoves;
 import io.halcyon.router.health.Audience;
 import io.halcyon.router.health.HealthChecks;
 import io.halcyon.router.health.SqlCheck;
@@ -67,7 +68,9 @@ public final class Console {
         Map.of(
             "/cluster.json",
             new CachedPage(
-                clock, SHORT_LIFETIME, () -> clusterJson(admin.clusterWithRouters(), events)),
+                clock,
+                SHORT_LIFETIME,
+                () -> clusterJson(TableMoves.withoutNames(admin.clusterWithRouters()), events)),
             "/history.json",
             new CachedPage(clock, LONG_LIFETIME, () -> cluster.historyJson(clock.millis())));
     this.privileged =

@@ -41,8 +41,9 @@ public final class SqlReports {
       SELECT relid, schemaname AS schema, relname AS name, n_live_tup AS rows,
         seq_scan AS "seqScans", idx_scan AS "indexScans",
         seq_tup_read + coalesce(idx_tup_fetch, 0) AS read,
-        n_tup_ins AS inserted, n_tup_upd AS updated, n_tup_del AS deleted, count(*) OVER () AS total
-      FROM pg_stat_user_tables
+        n_tup_ins AS inserted, n_tup_upd AS updated, n_tup_del AS deleted, count(*) OVER () AS total,
+        placement, move_reason AS "moveReason"
+      FROM pg_stat_user_tables LEFT JOIN halcyon_table_placement USING (relid, schemaname)
       ORDER BY seq_tup_read + coalesce(idx_tup_fetch, 0) + n_tup_ins + n_tup_upd + n_tup_del
         DESC NULLS LAST, schemaname, relname
       LIMIT 100

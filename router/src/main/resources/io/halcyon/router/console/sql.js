@@ -86,6 +86,7 @@ export function showConnections(report) {
 
 const tables = listing("table-list", "those with the most rows read and written", "This database has no tables.", [
   column("Table", "name", (text, row) => [element("span", row.schema + ".", { class: "soft" }), text], "wide"),
+  column("Placement", "placement", (text, row) => row.moveReason ? [text, element("span", ` (${row.moveReason})`, { class: "soft" })] : text),
   numeric("Size", "bytes", size), numeric("Estimated rows", "rows"), numeric("Full scans", "seqScans"), numeric("Index scans", "indexScans"),
   numeric("Rows read", "read"), numeric("Inserted", "inserted"), numeric("Updated", "updated"), numeric("Deleted", "deleted")]);
 const hotKeys = table("hot-keys", [

@@ -16,6 +16,9 @@ import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -305,6 +308,12 @@ class SpreadingIT {
           return move("t").filter(move -> move.getHeldBack().contains("stay open")).isPresent();
         });
     assertThat(halcyon("doctor")).contains("table " + database + ".public.t", "should spread");
+    URI overview = URI.create("http://" + cluster.routerHttpAddress() + "/cluster.json");
+    try (InputStream page = overview.toURL().openStream()) {
+      assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
+          .contains("spread a table", "should spread")
+          .doesNotContain(".public.t");
+    }
     run(other, "update t set v = 5 where id = 1", "commit");
     var _ = await("t", TableMove.State.COMPLETE);
     assertThat(rows(sql, "select sum(v) from t")).containsExactly("5");
