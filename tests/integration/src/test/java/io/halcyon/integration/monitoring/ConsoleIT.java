@@ -267,10 +267,10 @@ class ConsoleIT {
         .doesNotContain("private");
 
     browser.show("Tables");
-    browser.awaitMatch("table-list", MARKUP + " [\\d.]+ \\w*B (\\S+ ){4}6,000 0 0");
-    browser.click("#table-list th:nth-child(7) button");
+    browser.awaitMatch("table-list", MARKUP + " spread [\\d.]+ \\w*B (\\S+ ){4}6,000 0 0");
+    browser.click("#table-list th:nth-child(8) button");
     browser.awaitText("table-list", "Deleted public." + MARKUP);
-    browser.click("#table-list th:nth-child(7) button");
+    browser.click("#table-list th:nth-child(8) button");
     browser.awaitMatch("table-list", "6,000 0 0 ?$");
     browser.click("#database option[value^='<']");
     browser.awaitText("table-list", "no tables");
