@@ -25,7 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Gatherers;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -39,8 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Puts the {@link SampleDatabase} through every operation that copies, moves or removes data.
 ///
-/// Each test also runs alone. The erasure comes last, so that the others meet rows that still hold
-/// dropped values.
+/// Each test also runs alone. The erasure and the moves of tables come last, so that the others
+/// meet rows that still hold dropped values. Until then some tables are colocated and the others
+/// spread.
 @Timeout(900)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -71,8 +72,21 @@ class EverythingIT {
   @BeforeAll
   void create() {
     samples.createClusterObjects(source);
-    samples.create(source);
+    samples.create(alternatingPlacements());
+    source.run("RESET default_table_placement");
     expected = Contents.of(samples, source);
+  }
+
+  private Sql alternatingPlacements() {
+    AtomicInteger tables = new AtomicInteger();
+    return statement -> {
+      if (statement.contains("CREATE TABLE") && !statement.contains("PARTITION OF")) {
+        source.run(
+            "SET default_table_placement = "
+                + (tables.getAndIncrement() % 2 == 0 ? "auto" : "spread"));
+      }
+      return source.run(statement);
+    };
   }
 
   @AfterAll
@@ -264,12 +278,28 @@ class EverythingIT {
 
   @Test
   void aFeedDeliversTheRowsAndTheirChanges() {
-    Contents.relations(source, "r").stream()
-        .gather(Gatherers.windowFixed(FEED_TABLES_MAX))
-        .forEach(this::assertFeedFollows);
+    assertFeedsFollow(this::changeTwice);
   }
 
-  private void assertFeedFollows(List<String> tables) {
+  private void changeTwice() {
+    change();
+    change();
+  }
+
+  private void assertFeedsFollow(Runnable changes) {
+    assertFeedsFollow(Contents.relations(source, "r"), changes);
+  }
+
+  /// Opens as many feeds as the tables need, and runs the changes once.
+  private void assertFeedsFollow(List<String> tables, Runnable changes) {
+    int first = Math.min(FEED_TABLES_MAX, tables.size());
+    List<String> rest = tables.subList(first, tables.size());
+    assertFeedFollows(
+        tables.subList(0, first),
+        rest.isEmpty() ? changes : () -> assertFeedsFollow(rest, changes));
+  }
+
+  private void assertFeedFollows(List<String> tables, Runnable changes) {
     String[] names = tables.stream().map(table -> DATABASE + "." + table).toArray(String[]::new);
     Map<String, String> rows = new HashMap<>();
     try (Feed feed =
@@ -281,8 +311,7 @@ class EverythingIT {
                     .withBefore()
                     .progress(Duration.ofMillis(100)))) {
       follow(feed, rows);
-      change();
-      change();
+      changes.run();
       follow(feed, rows);
     }
 
@@ -312,6 +341,10 @@ class EverythingIT {
 
   @Test
   void aSubscriptionCopiesAndFollows() throws SQLException {
+    assertSubscriptionFollows(this::changeTwice);
+  }
+
+  private void assertSubscriptionFollows(Runnable changes) throws SQLException {
     source.run("CREATE DATABASE subscriber");
     try (Connection copy = connect(cluster, "subscriber")) {
       Sql target = Sql.over(copy);
@@ -321,8 +354,7 @@ class EverythingIT {
               .formatted(conninfo(DATABASE)));
       try {
         awaitSubscriber(target);
-        change();
-        change();
+        changes.run();
         awaitSubscriber(target);
       } finally {
         target.run("DROP SUBSCRIPTION follower");
@@ -374,7 +406,7 @@ class EverythingIT {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE)
+  @Order(Integer.MAX_VALUE - 1)
   void anErasureRemovesOnlyWhatWasDropped() throws SQLException {
     source.run("ANALYZE");
     assertThat(FileSearch.filesContaining(cluster.directory(), SampleTable.DROPPED)).isNotEmpty();
@@ -383,5 +415,58 @@ class EverythingIT {
 
     assertThat(FileSearch.filesContaining(cluster.directory(), SampleTable.DROPPED)).isEmpty();
     assertHolds(expected, cluster, DATABASE);
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void tablesSpreadAndReturnBesideFeedsAndASubscription() throws SQLException {
+    assertThat(placements()).containsExactly("colocated", "spread");
+
+    assertSubscriptionFollows(() ->
+        assertFeedsFollow(() -> {
+          // All tables take both directions, whichever placement they began with.
+          for (String placement : List.of("spread", "colocated", "spread")) {
+            moveAll(placement);
+            change();
+          }
+        }));
+
+    alterAll("RESET (placement)");
+    assertHolds(expected, cluster, DATABASE);
+  }
+
+  private void moveAll(String placement) {
+    List<String> versions = rowVersions();
+
+    alterAll("SET (placement = %s)".formatted(placement));
+
+    assertThat(placements()).containsExactly(placement);
+    assertThat(rowVersions()).isEqualTo(versions);
+    Contents.ofData(samples, source).assertAsIn(expected);
+    Contents.checkIndexes(source);
+  }
+
+  private void alterAll(String action) {
+    String statements =
+        """
+        SELECT format('ALTER %s %s ', CASE relkind WHEN 'm' THEN 'MATERIALIZED VIEW' ELSE 'TABLE' END, relid::regclass)
+        FROM halcyon_table_placement JOIN pg_class ON oid = relid
+        WHERE tablespace = 'pg_default' AND NOT relispartition
+        """;
+    source.run(statements).forEach(start -> source.run(start + action));
+  }
+
+  private List<String> placements() {
+    return source.run(
+        "SELECT DISTINCT placement FROM halcyon_table_placement WHERE tablespace = 'pg_default' ORDER BY 1");
+  }
+
+  private List<String> rowVersions() {
+    return samples.tables().stream()
+        .flatMap(table ->
+            source
+                .run("SELECT concat(id, ' ', xmin) FROM %s ORDER BY id".formatted(table.name()))
+                .stream())
+        .toList();
   }
 }
