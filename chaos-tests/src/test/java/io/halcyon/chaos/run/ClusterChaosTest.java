@@ -163,7 +163,7 @@ class ClusterChaosTest {
             ThisBuild.launch(),
             image,
             LocalSpec.shortLogs(LOG_ENTRIES),
-            List.of(),
+            spec.kinds().stream().flatMap(kind -> kind.routerFlags().stream()).toList(),
             disks,
             Set.of());
 

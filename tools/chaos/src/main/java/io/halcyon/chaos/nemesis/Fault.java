@@ -148,6 +148,13 @@ public sealed interface Fault {
   /// Erases all deleted data; a node is killed meanwhile.
   record Erase(ServerId killed, Duration after, Duration down) implements Fault {}
 
+  /// Moves tables between colocated and spread before, during and after another fault.
+  ///
+  /// @param automatic whether the routers' policy spreads them, instead of `ALTER TABLE`
+  /// @param choice selects the order of the tables
+  /// @param after the time from the first move to the other fault
+  record Spread(boolean automatic, int choice, Duration after, Fault meanwhile) implements Fault {}
+
   /// Splits a data shard, and kills nodes once the split has begun.
   ///
   /// @param choice selects the shard; may be arbitrarily large
@@ -290,6 +297,12 @@ public sealed interface Fault {
           "change and restore the replication factor, kill -9 %s after %s"
               .formatted(f.killed(), seconds(f.after()));
       case Erase f -> "erase, kill -9 %s after %s".formatted(f.killed(), seconds(f.after()));
+      case Spread f ->
+          "spread tables %s; after %s: %s"
+              .formatted(
+                  f.automatic() ? "automatically" : "by ALTER TABLE",
+                  seconds(f.after()),
+                  f.meanwhile().describe());
       case Split f ->
           "split, kill -9 of a %s after %d ms"
               .formatted(

@@ -170,6 +170,16 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
     return new Planned(kind, fault(kind));
   }
 
+  private Fault spread(boolean automatic) {
+    Fault meanwhile =
+        switch (random.nextInt(3)) {
+          case 0 -> new Fault.Kill(any(nodes), down());
+          case 1 -> new Fault.Kill(any(routers), down());
+          default -> split();
+        };
+    return new Fault.Spread(automatic, random.nextInt(Integer.MAX_VALUE), cut(), meanwhile);
+  }
+
   private ServerId lostRouter() {
     return routers.get(outageRandom.nextInt(routers.size()));
   }
@@ -241,6 +251,7 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
               Operator.ERASURE_GRACE.plusMillis(random.nextInt(ERASURE_MILLIS)),
               down());
       case SPLIT -> split();
+      case SPREAD, AUTO_SPREAD -> spread(kind == NemesisKind.AUTO_SPREAD);
       case REPLICATION -> new Fault.Replication(random.nextBoolean(), any(nodes), down(), down());
       case ISOLATE -> new Fault.Cut(isolated(any(nodes)), cut());
       case MAJORITY -> new Fault.Cut(majority(), cut());

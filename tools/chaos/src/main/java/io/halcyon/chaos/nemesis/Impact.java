@@ -117,6 +117,7 @@ public record Impact(Set<Integer> shards, Set<ServerId> routers) {
       case Fault.Replication _ -> all;
       // Leaders may have moved by the time of its kill.
       case Fault.Erase _ -> all;
+      case Fault.Spread f -> victims(f.meanwhile(), topology, all);
       case Fault.Cut _, Fault.Flap _, Fault.Transfer _, Fault.Backup _ -> List.of();
       case Fault.KillLeader _, Fault.CutLeader _, Fault.CutAhead _, Fault.Silence _ ->
           throw new IllegalArgumentException("not aimed: " + fault);

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -303,6 +304,9 @@ public final class Nemesis {
       case Fault.Starve starve -> {
         return Optional.of(slowdowns.starve(starve));
       }
+      case Fault.Spread spread -> {
+        return Optional.of(spread(spread));
+      }
       case Fault.KillJoining joining -> {
         return Optional.of(killJoining(joining));
       }
@@ -318,6 +322,25 @@ public final class Nemesis {
     List<String> kills = new BootstrapKills(cluster, fault.seed(), timeout).join(fault.server());
     operator.replaceLost(fault.server());
     return String.join(", ", kills);
+  }
+
+  private String spread(Fault.Spread spread) throws InterruptedException {
+    cluster.awaitReady(timeout);
+    AtomicBoolean healed = new AtomicBoolean();
+    List<String> routers = cluster.routerAddresses();
+    CompletableFuture<String> moves =
+        CompletableFuture.supplyAsync(
+            () -> TableMoves.run(routers, spread, healed::get, timeout),
+            Thread::startVirtualThread);
+    try {
+      elapse(spread.after());
+      var _ = inflict(spread.meanwhile());
+      cluster.awaitReady(timeout);
+    } finally {
+      healed.set(true);
+    }
+    finished(moves);
+    return moves.join();
   }
 
   private void erase(Fault.Erase erase) throws InterruptedException {
@@ -474,7 +497,7 @@ public final class Nemesis {
   /// Waits for a command.
   ///
   /// @throws IllegalStateException with its output, if it has failed
-  public static void finished(CompletableFuture<Void> command) {
+  public static void finished(CompletableFuture<?> command) {
     try {
       command.join();
     } catch (CompletionException e) {

@@ -57,6 +57,13 @@ public enum NemesisKind {
   RESHARD(
       "reshard", "operation", 3, "a shard is added, or ended again, and a node killed meanwhile"),
   SPLIT("split", "operation", 3, "a shard is split, and nodes are killed during the split"),
+  SPREAD(
+      "spread",
+      "operation",
+      3,
+      "tables are spread and colocated by ALTER TABLE, during a kill or a split"),
+  AUTO_SPREAD(
+      "auto-spread", "operation", 3, "tables spread by themselves, during a kill or a split"),
   REPLICATION(
       "replication",
       "operation",
@@ -165,6 +172,11 @@ public enum NemesisKind {
   /// Returns whether it relies on Linux's `/proc`.
   public boolean needsProc() {
     return this == READ_ERROR || this == LOG_READ_ERROR;
+  }
+
+  /// Returns the flags that routers need for it.
+  public List<String> routerFlags() {
+    return this == AUTO_SPREAD ? TableMoves.EAGER_POLICY : List.of();
   }
 
   /// Returns the minimum number of nodes at which this kind differs from the others.

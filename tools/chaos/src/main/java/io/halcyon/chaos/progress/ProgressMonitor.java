@@ -2,6 +2,7 @@ package io.halcyon.chaos.progress;
 
 import io.halcyon.chaos.cluster.rpc.AdminClient;
 import io.halcyon.proto.v1.ReplicaStatus;
+import io.halcyon.verify.database.Placement;
 import io.halcyon.verify.run.FaultLog;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,11 +40,15 @@ public final class ProgressMonitor implements AutoCloseable {
   /// @param window the time over which throughput is measured
   /// @param timeout how long a call may take, and throughput to return
   public ProgressMonitor(
-      List<String> routers, AdminClient admin, Duration window, Duration timeout) {
+      List<String> routers,
+      AdminClient admin,
+      Placement placement,
+      Duration window,
+      Duration timeout) {
     this.admin = admin;
     this.window = window;
     this.timeout = timeout;
-    this.sessions = new UncontendedSessions(routers, timeout.plus(AbortCheck.GRACE));
+    this.sessions = new UncontendedSessions(routers, placement, timeout.plus(AbortCheck.GRACE));
   }
 
   /// Creates the sessions' tables and keys.

@@ -9,10 +9,12 @@ import java.util.Map;
 final class TableSession implements UncontendedSession {
   private final String level;
   private final String table;
+  private final boolean colocated;
   private final Map<HalcyonClient, SqlSession> idle = new HashMap<>();
 
   /// @param level as in `BEGIN ISOLATION LEVEL`
-  TableSession(String level) {
+  TableSession(String level, boolean colocated) {
+    this.colocated = colocated;
     this.level = level;
     this.table = "uncontended_" + level.replace(' ', '_');
   }
@@ -24,7 +26,14 @@ final class TableSession implements UncontendedSession {
 
   @Override
   public void setUp(HalcyonClient router) {
-    router.sql().update("CREATE TABLE IF NOT EXISTS " + table + " (id int PRIMARY KEY, n bigint)");
+    // Key blocks would put these few rows on one shard.
+    router
+        .sql()
+        .update(
+            "CREATE TABLE IF NOT EXISTS %s (id int PRIMARY KEY, n bigint) WITH (%s)"
+                .formatted(
+                    table,
+                    colocated ? "placement = colocated" : "placement = spread, key_blocks = off"));
     router
         .sql()
         .update(

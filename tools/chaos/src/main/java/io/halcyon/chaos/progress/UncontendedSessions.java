@@ -10,6 +10,7 @@ import io.halcyon.client.Watch;
 import io.halcyon.client.WatchSpec;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.verify.database.Placement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,19 +34,21 @@ final class UncontendedSessions implements AutoCloseable {
   private static final List<Shape> SHAPES = List.of(Shape.values());
 
   private final List<HalcyonClient> routers;
-  private final List<UncontendedSession> sessions =
-      List.of(
-          new TableSession("serializable"),
-          new TableSession("repeatable read"),
-          new TableSession("read committed"),
-          new KeyValueSession(Isolation.SERIALIZABLE),
-          new KeyValueSession(Isolation.SNAPSHOT),
-          new KeyValueSession(Isolation.READ_COMMITTED));
+  private final List<UncontendedSession> sessions;
   private final Loops loops = new Loops("chaos-uncontended");
   private final List<Attempt> attempts = new ArrayList<>();
 
   /// @param timeout of each call
-  UncontendedSessions(List<String> addresses, Duration timeout) {
+  UncontendedSessions(List<String> addresses, Placement placement, Duration timeout) {
+    boolean allColocated = placement == Placement.COLOCATED;
+    this.sessions =
+        List.of(
+            new TableSession("serializable", allColocated),
+            new TableSession("repeatable read", placement != Placement.SPREAD),
+            new TableSession("read committed", allColocated),
+            new KeyValueSession(Isolation.SERIALIZABLE),
+            new KeyValueSession(Isolation.SNAPSHOT),
+            new KeyValueSession(Isolation.READ_COMMITTED));
     this.routers =
         addresses.stream()
             .map(address -> HalcyonClient.builder().addresses(address).timeout(timeout).build())

@@ -76,6 +76,7 @@ public final class ChaosRun {
                   Endpoints.plain(cluster.routerAddresses()),
                   PREFIX,
                   spec.timeout(),
+                  spec.layout(),
                   connectionString(),
                   balancer == null ? null : Endpoints.plain(List.of(balancer.address())))) {
         verification =
@@ -128,7 +129,11 @@ public final class ChaosRun {
   private @Nullable ProgressMonitor monitor(AdminClient admin) {
     return spec.checksProgress()
         ? new ProgressMonitor(
-            cluster.routerAddresses(), admin, spec.throughputWindow(), spec.recoveryTimeout())
+            cluster.routerAddresses(),
+            admin,
+            spec.placement(),
+            spec.throughputWindow(),
+            spec.recoveryTimeout())
         : null;
   }
 

@@ -3,6 +3,8 @@ package io.halcyon.chaos.run;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.nemesis.FaultPlan;
 import io.halcyon.chaos.nemesis.NemesisKind;
+import io.halcyon.verify.database.Placement;
+import io.halcyon.verify.database.TableLayout;
 import io.halcyon.verify.run.RunSpec;
 import io.halcyon.verify.workload.WorkloadKind;
 import java.time.Duration;
@@ -23,6 +25,7 @@ import java.util.List;
 /// @param addedNodes started only once the workloads run; if there are any, the only faults are
 ///   kills during automatic splits, and the run ends when the cluster has spread over all nodes
 /// @param checksProgress whether uncontended sessions run, for the progress and recovery checks
+/// @param placement of the workloads' tables
 public record ChaosSpec(
     RunSpec traffic,
     List<WorkloadKind> workloads,
@@ -33,7 +36,8 @@ public record ChaosSpec(
     Duration recoveryTimeout,
     Duration calm,
     List<ServerId> addedNodes,
-    boolean checksProgress) {
+    boolean checksProgress,
+    Placement placement) {
   private static final Duration WINDOW_MIN = Duration.ofSeconds(1);
   private static final Duration WINDOW_MAX = Duration.ofSeconds(10);
 
@@ -62,7 +66,8 @@ public record ChaosSpec(
         recoveryTimeout,
         calm,
         List.of(),
-        false);
+        false,
+        Placement.MIXED);
   }
 
   public ChaosSpec withAddedNodes(List<ServerId> nodes) {
@@ -76,7 +81,8 @@ public record ChaosSpec(
         recoveryTimeout,
         calm,
         nodes,
-        checksProgress);
+        checksProgress,
+        placement);
   }
 
   public ChaosSpec withProgressChecks(boolean wanted) {
@@ -90,7 +96,27 @@ public record ChaosSpec(
         recoveryTimeout,
         calm,
         addedNodes,
+        wanted,
+        placement);
+  }
+
+  public ChaosSpec withPlacement(Placement wanted) {
+    return new ChaosSpec(
+        traffic,
+        workloads,
+        kinds,
+        rounds,
+        timeout,
+        startTimeout,
+        recoveryTimeout,
+        calm,
+        addedNodes,
+        checksProgress,
         wanted);
+  }
+
+  TableLayout layout() {
+    return new TableLayout(placement, traffic.seed());
   }
 
   /// Returns the time over which throughput is measured. It is short in short runs, to leave their

@@ -24,6 +24,7 @@ import io.halcyon.core.config.DurationText;
 import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.verify.database.Placement;
 import io.halcyon.verify.run.RunFiles;
 import io.halcyon.verify.run.RunSpec;
 import io.halcyon.verify.workload.HistoryChecker;
@@ -146,6 +147,14 @@ public final class ChaosCommand implements Callable<Integer> {
         "${COMPLETION-CANDIDATES}."
       })
   private List<String> workloads = List.of();
+
+  @Option(
+      names = "--placement",
+      paramLabel = "NAME",
+      defaultValue = "mixed",
+      description =
+          "Placement of the SQL workloads' tables: ${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
+  private Placement placement = Placement.MIXED;
 
   @Option(
       names = "--seed",
@@ -294,6 +303,7 @@ public final class ChaosCommand implements Callable<Integer> {
         new ChaosRun(
                 ChaosSpec.of(traffic, works, kinds, 0, timeout, calm)
                     .withAddedNodes(added)
+                    .withPlacement(placement)
                     .withProgressChecks(added.isEmpty() && defects.isEmpty()),
                 cluster,
                 new LiveView(terminal, traffic.length()))
@@ -351,6 +361,7 @@ public final class ChaosCommand implements Callable<Integer> {
         "%d nodes, %d routers, %d shards, %s".formatted(nodes, routers, shards, chosen.title()));
     facts.put(
         "clients", "%d of each workload, at most %d operations a second".formatted(clients, rate));
+    facts.put("placement", placement.toString());
     if (!settings.isEmpty()) {
       facts.put("settings", String.join(" ", settings));
     }
@@ -383,6 +394,9 @@ public final class ChaosCommand implements Callable<Integer> {
       List<String> nodeFlags =
           new ArrayList<>(logEntries == null ? List.of() : LocalSpec.shortLogs(logEntries));
       nodeFlags.addAll(LocalSpec.flags(ServerId.Kind.NODE, settings));
+      List<String> routerFlags = new ArrayList<>();
+      kinds.forEach(kind -> routerFlags.addAll(kind.routerFlags()));
+      routerFlags.addAll(LocalSpec.flags(ServerId.Kind.ROUTER, settings));
       return new LocalCluster(
           new LocalSpec(
               chosen,
@@ -393,7 +407,7 @@ public final class ChaosCommand implements Callable<Integer> {
               JvmLaunch.ofThisProcess(),
               image,
               nodeFlags,
-              LocalSpec.flags(ServerId.Kind.ROUTER, settings),
+              routerFlags,
               disks(kinds),
               defects()),
           commands,

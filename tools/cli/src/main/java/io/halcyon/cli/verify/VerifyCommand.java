@@ -10,6 +10,8 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.rpc.Endpoints;
 import io.halcyon.verify.database.ClientDatabase;
+import io.halcyon.verify.database.Placement;
+import io.halcyon.verify.database.TableLayout;
 import io.halcyon.verify.run.FaultInjector;
 import io.halcyon.verify.run.RunFiles;
 import io.halcyon.verify.run.RunSpec;
@@ -93,6 +95,14 @@ public final class VerifyCommand implements Callable<Integer> {
               + " (env HALCYON_VERIFY_SOURCE, for one with a password)."
               + " The workload subscription needs it, and is otherwise not among all.")
   private String source = "";
+
+  @Option(
+      names = "--placement",
+      paramLabel = "NAME",
+      defaultValue = "mixed",
+      description =
+          "Placement of the SQL workloads' tables: ${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
+  private Placement placement = Placement.MIXED;
 
   @Option(
       names = "--time",
@@ -265,7 +275,7 @@ public final class VerifyCommand implements Callable<Integer> {
             String.join(",", routers.addresses()),
             range,
             run.seed());
-    try (ClientDatabase database = database(routers, range)) {
+    try (ClientDatabase database = database(routers, range, run.seed())) {
       LiveView view = new LiveView(terminal, run.length());
       Verification verification;
       try {
@@ -291,6 +301,7 @@ public final class VerifyCommand implements Callable<Integer> {
             ? "as fast as they go"
             : "at most " + run.rateMax() + " operations a second together";
     facts.put("clients", run.clients() + " of each workload, " + pace);
+    facts.put("placement", placement.toString());
     facts.put("keys", range + "*" + (keep ? " (kept)" : " (deleted afterwards)"));
     return facts;
   }
@@ -307,9 +318,10 @@ public final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  private ClientDatabase database(Endpoints routers, String range) {
+  private ClientDatabase database(Endpoints routers, String range, long runSeed) {
     try {
-      return new ClientDatabase(routers, range, timeout, source);
+      return new ClientDatabase(
+          routers, range, timeout, new TableLayout(placement, runSeed), source, null);
     } catch (IllegalArgumentException e) {
       throw wrong(String.valueOf(e.getMessage()));
     }

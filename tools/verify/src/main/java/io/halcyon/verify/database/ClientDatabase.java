@@ -33,6 +33,7 @@ public final class ClientDatabase implements Database {
   private final List<HalcyonClient> connections = new ArrayList<>();
   private final String prefix;
   private final String source;
+  private final TableLayout layout;
   private final SqlOptions options;
   private final @Nullable BalancedClients balancedClients;
   private final Set<SqlSchema> schemas = ConcurrentHashMap.newKeySet();
@@ -43,25 +44,23 @@ public final class ClientDatabase implements Database {
   /// @param timeout of each call, retries included
   /// @throws IllegalArgumentException if an address or the timeout is wrong
   public ClientDatabase(Endpoints routers, String prefix, Duration timeout) {
-    this(routers, prefix, timeout, "");
+    this(routers, prefix, timeout, TableLayout.DEFAULT, "", null);
   }
 
   /// @param source the connection string by which the routers reach the cluster's own PostgreSQL
   ///   ports; only {@link #publishingSession} needs it
-  public ClientDatabase(Endpoints routers, String prefix, Duration timeout, String source) {
-    this(routers, prefix, timeout, source, null);
-  }
-
   /// @param loadBalancer one address in front of all routers, through which half of the [Streams]
   ///   connect; null if there is none
   public ClientDatabase(
       Endpoints routers,
       String prefix,
       Duration timeout,
+      TableLayout layout,
       String source,
       @Nullable Endpoints loadBalancer) {
     this.balancedClients = loadBalancer == null ? null : new BalancedClients(loadBalancer, timeout);
     this.source = source;
+    this.layout = layout;
     this.prefix = prefix;
     this.options = SERIALIZABLE.withStatementTimeout(timeout);
     for (int i = 0; i < routers.addresses().size(); i++) {
@@ -75,12 +74,12 @@ public final class ClientDatabase implements Database {
   @Override
   public Session session(int number) {
     HalcyonClient client = connections.get(number % connections.size());
-    return new ClientSession(client, prefix, () -> streams(client));
+    return new ClientSession(client, prefix, sharedSchema(), () -> streams(client));
   }
 
   private Streams streams(HalcyonClient client) {
     String name = prefix + "streamed";
-    SqlSchema schema = SqlSchema.of(name);
+    SqlSchema schema = SqlSchema.of(name, layout);
     // With a deadline, so that a frozen router does not stop the workload.
     Session rows = rows(client, client.sql(), name, schema, Lookup.BY_KEY);
     return new ClientStreams(client, name + "/", schema, rows, balancedClients);
@@ -88,7 +87,12 @@ public final class ClientDatabase implements Database {
 
   @Override
   public Session sqlSession(int number) {
-    return rows(number, prefix, Lookup.BY_KEY);
+    return rows(number, prefix, sharedSchema(), Lookup.BY_KEY);
+  }
+
+  /// Returns the schema of the workloads that need none of their own.
+  private SqlSchema sharedSchema() {
+    return SqlSchema.of(prefix, layout).mixing();
   }
 
   @Override
@@ -99,7 +103,7 @@ public final class ClientDatabase implements Database {
   @Override
   public Session pinnedSession(int number) {
     String name = prefix + "pinned";
-    return rows(number, name, SqlSchema.of(name).pinning(), Lookup.BY_KEY);
+    return rows(number, name, SqlSchema.of(name, layout).pinning(), Lookup.BY_KEY);
   }
 
   @Override
@@ -118,11 +122,11 @@ public final class ClientDatabase implements Database {
       throw new IllegalStateException("a subscription needs the cluster's connection string");
     }
     String name = prefix + "published";
-    return rows(number, name, SqlSchema.of(name).publishedAt(source), Lookup.BY_KEY);
+    return rows(number, name, SqlSchema.of(name, layout).publishedAt(source), Lookup.BY_KEY);
   }
 
   private Session rows(int number, String name, Lookup lookup) {
-    return rows(number, name, SqlSchema.of(name), lookup);
+    return rows(number, name, SqlSchema.of(name, layout), lookup);
   }
 
   private Session rows(int number, String name, SqlSchema schema, Lookup lookup) {
@@ -134,7 +138,10 @@ public final class ClientDatabase implements Database {
       HalcyonClient client, SqlClient sql, String name, SqlSchema schema, Lookup lookup) {
     schemas.add(schema);
     return new SqlPairs(
-        sql.with(options), schema, lookup, under -> FeedFollower.ofRows(client, name, under));
+        sql.with(options),
+        schema,
+        lookup,
+        under -> FeedFollower.ofRows(client, name, schema, under));
   }
 
   @Override

@@ -21,9 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class ClientSession implements Session {
   private final HalcyonClient client;
   private final String prefix;
+  private final SqlSchema schema;
   private final Supplier<Streams> streams;
 
-  ClientSession(HalcyonClient client, String prefix, Supplier<Streams> streams) {
+  ClientSession(HalcyonClient client, String prefix, SqlSchema schema, Supplier<Streams> streams) {
+    this.schema = schema;
     this.streams = streams;
     this.client = client;
     this.prefix = prefix;
@@ -82,8 +84,7 @@ final class ClientSession implements Session {
 
   @Override
   public Tables tables() {
-    return new SqlTables(
-        client.sql().withoutDeadline().with(ClientDatabase.SERIALIZABLE), SqlSchema.of(prefix));
+    return new SqlTables(client.sql().withoutDeadline().with(ClientDatabase.SERIALIZABLE), schema);
   }
 
   private static List<byte[]> bytes(List<String> keys, String prefix) {

@@ -49,13 +49,13 @@ final class FeedFollower implements Follower {
         client, prefix, FeedSpec.keys(prefix + under), event -> Optional.of(pair(event, prefix)));
   }
 
-  /// Follows the rows of the {@link SqlPairs} table whose keys begin with `under`.
-  static Follower ofRows(HalcyonClient client, String prefix, String under) {
-    FeedSpec table = FeedSpec.tables(SqlSchema.of(prefix).in("@pair"));
+  /// Follows the rows of the {@link SqlPairs} tables whose keys begin with `under`.
+  static Follower ofRows(HalcyonClient client, String prefix, SqlSchema schema, String under) {
+    FeedSpec tables = FeedSpec.tables(schema.pairTables().toArray(String[]::new));
     return new FeedFollower(
         client,
         prefix,
-        table,
+        tables,
         event -> Optional.of(row(event)).filter(row -> row.key().startsWith(under)));
   }
 

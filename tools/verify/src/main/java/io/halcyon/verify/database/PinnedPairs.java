@@ -1,5 +1,6 @@
 package io.halcyon.verify.database;
 
+import static io.halcyon.verify.database.SqlFailures.runTranslated;
 import static io.halcyon.verify.database.SqlFailures.translated;
 
 import io.halcyon.client.SqlClient;
@@ -31,11 +32,11 @@ record PinnedPairs(SqlClient sql, SqlSchema schema) {
   /// Idempotent.
   void create() {
     translated(this::createTablespace);
-    String partition =
-        "CREATE TABLE IF NOT EXISTS @%s PARTITION OF @pair FOR VALUES WITH (MODULUS 2, REMAINDER %d)";
+    String bound = "PARTITION OF @pair FOR VALUES WITH (MODULUS 2, REMAINDER %d)";
     String clause = hasTablespace() ? " TABLESPACE " + schema.name() : "";
-    translated(() -> sql.update(schema.in(partition.formatted("resident", 0) + clause)));
-    translated(() -> sql.update(schema.in(partition.formatted("moving", 1))));
+    String resident = "CREATE TABLE IF NOT EXISTS @resident " + bound.formatted(0) + clause;
+    translated(() -> sql.update(schema.in(resident)));
+    runTranslated(() -> schema.createTable(sql, "moving", bound.formatted(1)));
   }
 
   private long createTablespace() {

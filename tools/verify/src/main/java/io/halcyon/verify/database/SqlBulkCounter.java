@@ -1,5 +1,6 @@
 package io.halcyon.verify.database;
 
+import static io.halcyon.verify.database.SqlFailures.runTranslated;
 import static io.halcyon.verify.database.SqlFailures.translated;
 
 import io.halcyon.client.SqlClient;
@@ -44,8 +45,9 @@ final class SqlBulkCounter implements BulkCounter {
 
   @Override
   public void create() {
+    runTranslated(
+        () -> schema.createTable(sql, "bulk", "(id bigint PRIMARY KEY, v bigint NOT NULL)"));
     List.of(
-            "CREATE TABLE IF NOT EXISTS @bulk (id bigint PRIMARY KEY, v bigint NOT NULL)",
             "CREATE INDEX IF NOT EXISTS bulk_by_value ON @bulk (v)",
             insert(0, "<> 0") + " ON CONFLICT DO NOTHING")
         .forEach(statement -> translated(() -> sql.update(schema.in(statement))));

@@ -1,5 +1,6 @@
 package io.halcyon.verify.database;
 
+import static io.halcyon.verify.database.SqlFailures.runTranslated;
 import static io.halcyon.verify.database.SqlFailures.translated;
 
 import io.halcyon.client.SqlClient;
@@ -12,13 +13,8 @@ import java.util.List;
 final class SqlDeposits implements Deposits {
   private static final int PAGE_ROWS = 5_000;
 
-  private static final List<String> CREATION =
-      List.of(
-          """
-          CREATE TABLE IF NOT EXISTS @deposit (id bigserial PRIMARY KEY, balance bigint NOT NULL,
-          token bigint NOT NULL)\
-          """,
-          "INSERT INTO @deposit VALUES (0, 0, 0) ON CONFLICT DO NOTHING");
+  private static final String COLUMNS =
+      "(id bigserial PRIMARY KEY, balance bigint NOT NULL, token bigint NOT NULL)";
 
   /// Returns no row, so that a replay after a conflict succeeds.
   private static final String DEPOSIT =
@@ -40,7 +36,10 @@ final class SqlDeposits implements Deposits {
 
   @Override
   public void create() {
-    CREATION.forEach(statement -> translated(() -> sql.update(schema.in(statement))));
+    runTranslated(() -> {
+      schema.createTable(sql, "deposit", COLUMNS);
+      sql.update(schema.in("INSERT INTO @deposit VALUES (0, 0, 0) ON CONFLICT DO NOTHING"));
+    });
   }
 
   @Override

@@ -23,6 +23,15 @@ final class SqlFailures {
     }
   }
 
+  /// As {@link #translated(Supplier)}, for code without a result.
+  static void runTranslated(Runnable work) {
+    try {
+      work.run();
+    } catch (SqlException e) {
+      throw translated(e);
+    }
+  }
+
   private static RuntimeException translated(SqlException e) {
     return failure(e.sqlState(), String.valueOf(e.getMessage()))
         .<RuntimeException>map(failure -> new HalcyonException(failure, e))

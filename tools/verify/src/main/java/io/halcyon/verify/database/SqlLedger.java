@@ -12,13 +12,6 @@ import java.util.List;
 
 /// A ledger in a schema's tables. Its publication has the schema's name.
 final class SqlLedger implements Ledger {
-  private static final List<String> TABLES =
-      List.of(
-          "CREATE TABLE IF NOT EXISTS @head (id int PRIMARY KEY, n bigint NOT NULL)",
-          "CREATE TABLE IF NOT EXISTS @journal (n bigint NOT NULL)",
-          "CREATE TABLE IF NOT EXISTS @cell (id bigint PRIMARY KEY, n bigint NOT NULL)",
-          "CREATE TABLE IF NOT EXISTS @recent (n bigint PRIMARY KEY)");
-
   private static final String STATE =
       """
       SELECT coalesce((SELECT n FROM @head), 0), count(*), count(DISTINCT n), coalesce(max(n), 0),
@@ -48,7 +41,10 @@ final class SqlLedger implements Ledger {
 
   static void createTables(SqlClient side, SqlSchema schema) {
     side.update("CREATE SCHEMA IF NOT EXISTS " + schema.name());
-    TABLES.forEach(table -> side.update(schema.in(table)));
+    schema.createTable(side, "head", "(id int PRIMARY KEY, n bigint NOT NULL)");
+    schema.createTable(side, "journal", "(n bigint NOT NULL)");
+    schema.createTable(side, "cell", "(id bigint PRIMARY KEY, n bigint NOT NULL)");
+    schema.createTable(side, "recent", "(n bigint PRIMARY KEY)");
   }
 
   /// A refusal before the first fault, such as for a wrong address or a missing privilege, is no

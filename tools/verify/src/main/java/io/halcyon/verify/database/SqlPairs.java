@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Stores key-value pairs as rows of a table, so that the key-value workloads can also run over
-/// SQL.
+/// Stores key-value pairs as rows, so that the key-value workloads can also run over SQL.
 final class SqlPairs implements Session {
   private static final String PUT =
-      "INSERT INTO @pair VALUES ($1, $2) ON CONFLICT (k) DO UPDATE SET v = excluded.v";
+      "INSERT INTO %s VALUES ($1, $2) ON CONFLICT (k) DO UPDATE SET v = excluded.v";
 
   /// How the rows of several keys are found. A single key is always looked up by primary key.
   enum Lookup {
@@ -56,8 +56,11 @@ final class SqlPairs implements Session {
     return translated(() -> single.scan(prefix));
   }
 
-  private long update(String statement, Object... parameters) {
-    return translated(() -> sql.update(schema.in(statement), parameters));
+  /// @param statement has `%s` for the table
+  /// @param parameters begin with the key
+  private long update(String statement, String... parameters) {
+    String text = statement.formatted(schema.pairTable(parameters[0]));
+    return translated(() -> sql.update(text, (Object[]) parameters));
   }
 
   @Override
@@ -67,15 +70,15 @@ final class SqlPairs implements Session {
 
   @Override
   public boolean delete(String key) {
-    return update("DELETE FROM @pair WHERE k = $1", key) > 0;
+    return update("DELETE FROM %s WHERE k = $1", key) > 0;
   }
 
   @Override
   public boolean compareAndSet(String key, @Nullable String expected, String value) {
     long rows =
         expected == null
-            ? update("INSERT INTO @pair VALUES ($1, $2) ON CONFLICT DO NOTHING", key, value)
-            : update("UPDATE @pair SET v = $3 WHERE k = $1 AND v = $2", key, expected, value);
+            ? update("INSERT INTO %s VALUES ($1, $2) ON CONFLICT DO NOTHING", key, value)
+            : update("UPDATE %s SET v = $3 WHERE k = $1 AND v = $2", key, expected, value);
     return rows > 0;
   }
 
@@ -83,11 +86,12 @@ final class SqlPairs implements Session {
   public long increment(String key, long delta) {
     String statement =
         """
-        INSERT INTO @pair AS pair VALUES ($1, $2)
+        INSERT INTO %s AS pair VALUES ($1, $2)
         ON CONFLICT (k) DO UPDATE SET v = (pair.v::bigint + excluded.v::bigint)::text RETURNING v\
-        """;
+        """
+            .formatted(schema.pairTable(key));
     String added = Long.toString(delta);
-    return translated(() -> sql.query(schema.in(statement), key, added)).getFirst().getLong(0);
+    return translated(() -> sql.query(statement, key, added)).getFirst().getLong(0);
   }
 
   @Override
@@ -119,9 +123,14 @@ final class SqlPairs implements Session {
   /// Reads rows through the given query function.
   private record Rows(
       SqlSchema schema, Lookup lookup, BiFunction<String, Object[], List<SqlRow>> query) {
-    private Map<String, String> pairs(String condition, Object... parameters) {
+    /// Reads the tables in one statement, and so from one snapshot.
+    private Map<String, String> pairs(
+        List<String> tables, String condition, String end, Object... parameters) {
       Map<String, String> pairs = new LinkedHashMap<>();
-      String statement = schema.in("SELECT k, v FROM @pair WHERE " + condition);
+      String statement =
+          tables.stream()
+              .map(table -> "SELECT k, v FROM " + table + " WHERE " + condition)
+              .collect(Collectors.joining(" UNION ALL ", "", end));
       query
           .apply(statement, parameters)
           .forEach(row -> pairs.put(text(row.getString(0)), text(row.getString(1))));
@@ -133,16 +142,30 @@ final class SqlPairs implements Session {
     }
 
     List<@Nullable String> getAll(List<String> keys) {
-      return getAll(keys, "");
+      return values(keys, pairs(tablesOf(keys), among(keys), "", keys.toArray()));
     }
 
-    List<@Nullable String> getAll(List<String> keys, String lock) {
+    /// Takes a statement for each table, because a union cannot lock.
+    List<@Nullable String> lock(List<String> keys) {
+      Map<String, String> found = new HashMap<>();
+      tablesOf(keys)
+          .forEach(table ->
+              found.putAll(pairs(List.of(table), among(keys), " FOR UPDATE", keys.toArray())));
+      return values(keys, found);
+    }
+
+    private List<String> tablesOf(List<String> keys) {
+      return keys.stream().map(schema::pairTable).distinct().sorted().toList();
+    }
+
+    private String among(List<String> keys) {
       List<String> places = new ArrayList<>();
       keys.forEach(_ -> places.add("$" + (places.size() + 1)));
       String searched = lookup == Lookup.BY_SCAN && keys.size() > 1 ? "k || ''" : "k";
-      Map<String, String> found =
-          new HashMap<>(
-              pairs(searched + " IN (" + String.join(", ", places) + ")" + lock, keys.toArray()));
+      return searched + " IN (" + String.join(", ", places) + ")";
+    }
+
+    private static List<@Nullable String> values(List<String> keys, Map<String, String> found) {
       List<@Nullable String> values = new ArrayList<>(keys.size());
       keys.forEach(key -> values.add(found.get(key)));
       return Collections.unmodifiableList(values);
@@ -150,7 +173,7 @@ final class SqlPairs implements Session {
 
     /// Keys are ASCII and contain no tilde.
     Map<String, String> scan(String prefix) {
-      return pairs("k >= $1 AND k < $2 ORDER BY k", prefix, prefix + "~");
+      return pairs(schema.pairTables(), "k >= $1 AND k < $2", " ORDER BY k", prefix, prefix + "~");
     }
   }
 
@@ -176,12 +199,12 @@ final class SqlPairs implements Session {
 
     @Override
     public List<@Nullable String> lock(List<String> keys) {
-      return rows().getAll(keys, " FOR UPDATE");
+      return rows().lock(keys);
     }
 
     @Override
     public void put(String key, String value) {
-      session.update(schema.in(PUT), key, value);
+      session.update(PUT.formatted(schema.pairTable(key)), key, value);
     }
   }
 

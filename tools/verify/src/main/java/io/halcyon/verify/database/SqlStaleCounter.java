@@ -1,5 +1,6 @@
 package io.halcyon.verify.database;
 
+import static io.halcyon.verify.database.SqlFailures.runTranslated;
 import static io.halcyon.verify.database.SqlFailures.translated;
 
 import io.halcyon.client.SqlClient;
@@ -39,8 +40,9 @@ final class SqlStaleCounter implements BulkCounter {
   /// The index comes last: no snapshot is older than the schema, so none lacks the rows.
   @Override
   public void create() {
+    runTranslated(
+        () -> schema.createTable(sql, "stale", "(id bigint PRIMARY KEY, v bigint NOT NULL)"));
     List.of(
-            "CREATE TABLE IF NOT EXISTS @stale (id bigint PRIMARY KEY, v bigint NOT NULL)",
             "INSERT INTO @stale SELECT i, i FROM generate_series(0, %s) i ON CONFLICT DO NOTHING"
                 .formatted(ROWS - 1),
             "CREATE INDEX IF NOT EXISTS stale_by_value ON @stale (v)")

@@ -1,5 +1,6 @@
 package io.halcyon.verify.database;
 
+import static io.halcyon.verify.database.SqlFailures.runTranslated;
 import static io.halcyon.verify.database.SqlFailures.translated;
 
 import io.halcyon.client.SqlClient;
@@ -33,7 +34,6 @@ final class SqlTables implements Tables {
 
   private static final List<String> SHADOW =
       List.of(
-          "CREATE TABLE IF NOT EXISTS @shadow (id bigint PRIMARY KEY, terms bigint[])",
           "CREATE INDEX IF NOT EXISTS shadow_by_terms ON @shadow USING gin (terms)",
           """
           CREATE OR REPLACE FUNCTION @follow() RETURNS trigger LANGUAGE plpgsql AS $$
@@ -65,7 +65,7 @@ final class SqlTables implements Tables {
 
   @Override
   public void create() {
-    schema.creation().forEach(this::update);
+    runTranslated(() -> schema.create(sql));
     if (schema.pinned()) {
       new PinnedPairs(sql, schema).create();
     }
@@ -194,13 +194,16 @@ final class SqlTables implements Tables {
 
   @Override
   public void shadow() {
+    runTranslated(
+        () -> schema.createTable(sql, "shadow", "(id bigint PRIMARY KEY, terms bigint[])"));
     SHADOW.forEach(this::update);
   }
 
   @Override
   public void openRooms() {
-    update(
-        "CREATE TABLE IF NOT EXISTS @booking (room bigint, hours int8range, EXCLUDE USING gist (room WITH =, hours WITH &&))");
+    String columns =
+        "(room bigint, hours int8range, EXCLUDE USING gist (room WITH =, hours WITH &&))";
+    runTranslated(() -> schema.createTable(sql, "booking", columns));
   }
 
   @Override
