@@ -12,7 +12,9 @@ final class LevelSixteen {
   /// Each statement is prepared as intent batches. The node is killed as soon as the last one has
   /// committed, while it resolves that one's batches.
   static void write(SqlClient sql) {
-    sql.update("CREATE TABLE batched (id int PRIMARY KEY, v int); CREATE INDEX ON batched (v)");
+    sql.update(
+        "CREATE TABLE batched (id int PRIMARY KEY, v int) WITH (placement = spread, key_blocks = off)");
+    sql.update("CREATE INDEX ON batched (v)");
     sql.update("INSERT INTO batched SELECT i, i FROM generate_series(1, 6000) i");
     sql.update("DELETE FROM batched WHERE id % 6 = 0");
     sql.update("UPDATE batched SET v = -v");

@@ -15,6 +15,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.integration.Erasures;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.rpc.version.ClusterVersions;
+import io.halcyon.testkit.ClusterBuilder;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -139,7 +141,11 @@ class RecordedFormatIT {
   @TempDir Path directory;
 
   private EmbeddedCluster cluster() throws IOException {
-    return Halcyon.cluster(1).shards(2).directory(directory).readyWithin(PATIENCE).start();
+    return builder().start();
+  }
+
+  private ClusterBuilder builder() {
+    return Halcyon.cluster(1).shards(2).directory(directory).readyWithin(PATIENCE);
   }
 
   /// The last cluster versions of the releases 0.1.0, 0.2.0 and 0.3.0.
@@ -169,7 +175,8 @@ class RecordedFormatIT {
         ClusterVersions.PARTITIONS,
         ClusterVersions.INTENT_BATCHES,
         ClusterVersions.PREDEFINED_ROLES,
-        ClusterVersions.CHANGE_RECORDS);
+        ClusterVersions.CHANGE_RECORDS,
+        ClusterVersions.COLOCATION);
   }
 
   @Tag("slow")
@@ -282,6 +289,9 @@ class RecordedFormatIT {
     if (level < ClusterVersions.PREDEFINED_ROLES) {
       refusedUntilFinalized(sql, LevelEighteen.DEFINITIONS.toArray(String[]::new));
     }
+    if (level < ClusterVersions.COLOCATION) {
+      refusedUntilFinalized(sql, LevelTwenty.DEFINITIONS.toArray(String[]::new));
+    }
   }
 
   /// Reads what each cluster version has added to the archive.
@@ -297,6 +307,12 @@ class RecordedFormatIT {
           }
           return level >= version || completes;
         };
+    if (level >= ClusterVersions.COLOCATION) {
+      LevelTwenty.readAutomaticMoves(sql);
+    }
+    if (has.test(ClusterVersions.COLOCATION, () -> LevelTwenty.write(sql))) {
+      LevelTwenty.read(sql);
+    }
     if (has.test(ClusterVersions.CHANGE_RECORDS, () -> LevelNineteen.write(sql))) {
       LevelNineteen.read(sql);
     }
@@ -584,7 +600,16 @@ class RecordedFormatIT {
   @Tag("manual")
   @EnabledIfSystemProperty(named = "halcyon.record.format", matches = ".+")
   void record() throws IOException {
-    try (EmbeddedCluster cluster = cluster()) {
+    AtomicBoolean eager = new AtomicBoolean(true);
+    try (EmbeddedCluster cluster =
+        builder().routerSettings(router -> LevelTwenty.spreading(router, eager.get())).start()) {
+      // The erasure runs first, because it empties the Raft logs.
+      Erasures.erase(cluster);
+      LevelTwenty.writeAutomaticMoves(cluster.client().sql());
+      eager.set(false);
+      cluster.stopRouter();
+      cluster.startRouter();
+      cluster.awaitReady(PATIENCE);
       write(cluster);
       cluster.node(1).kill();
     }
@@ -592,8 +617,6 @@ class RecordedFormatIT {
   }
 
   private static void write(EmbeddedCluster cluster) {
-    // The erasure runs first, because it empties the Raft logs.
-    Erasures.erase(cluster);
     HalcyonClient client = cluster.client().withTimeout(PATIENCE);
     for (String version : List.of("first", "second")) {
       for (int i = 0; i < KEYS; i++) {
@@ -642,6 +665,7 @@ class RecordedFormatIT {
     LevelSeventeen.write(sql);
     LevelEighteen.write(sql);
     LevelNineteen.write(sql);
+    LevelTwenty.write(sql);
     LevelSixteen.write(sql);
   }
 
