@@ -23,6 +23,7 @@ import io.halcyon.proto.v1.CompareReplicasResponse;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.FileSearch;
 import io.halcyon.testkit.HalcyonTest;
+import io.halcyon.testkit.WithSpreadTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /// Erases on three nodes, and searches their decompressed files.
 @HalcyonTest(nodes = 3, shards = 1)
+@WithSpreadTables
 @Tag("release")
 class ErasureIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -89,6 +89,7 @@ class HistoryProtectionIT {
     try (EmbeddedCluster cluster =
         Halcyon.cluster(1)
             .shards(1)
+            .spreadTables()
             .tls()
             .nodeSettings(
                 config -> ConfigLoader.of("node", config).file("test", NODE).load().value())

@@ -34,7 +34,7 @@ class IndexIngestionIT {
 
   @Test
   void noRecordIsCopiedOnOneShardAcrossSplitsOrOnThree() throws Exception {
-    try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start();
+    try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).spreadTables().start();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       assertLinks(cluster, TABLE);
       assertLinks(cluster, "alter table t add primary key (id)");

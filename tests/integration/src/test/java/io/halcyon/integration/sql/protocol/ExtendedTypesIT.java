@@ -33,7 +33,7 @@ import org.postgresql.copy.CopyManager;
 /// A table with composite types, user-defined ranges, the less common scalar types and those of
 /// extensions, on each path by which rows enter or leave a cluster.
 class ExtendedTypesIT {
-  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1);
+  @RegisterExtension static final SharedCluster CLUSTER = SharedCluster.ofNodes(1).spreadTables();
 
   /// A column and its value in PostgreSQL's text and binary formats.
   private record Sample(String column, String text, String binary) {}

@@ -48,6 +48,7 @@ class LongTransactionsIT {
         "router: {transactions: {hold-after: 500ms, lifetime: %ds}}".formatted(2 * windowSeconds);
     return Halcyon.cluster(nodes)
         .shards(1)
+        .spreadTables()
         .readyWithin(PATIENCE)
         .nodeSettings(config -> ConfigLoader.of("node", config).file("test", node).load().value())
         .routerSettings(
