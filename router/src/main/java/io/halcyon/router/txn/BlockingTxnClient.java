@@ -247,6 +247,7 @@ public final class BlockingTxnClient {
       case TxnCommand.Get _, TxnCommand.Scan _, TxnCommand.Ranges _, TxnCommand.Advance _ ->
           Phase.READ;
       case TxnCommand.Lock _,
+          TxnCommand.LockFirst _,
           TxnCommand.Prefetch _,
           TxnCommand.CheckReads _,
           TxnCommand.VerifyLocks _ ->

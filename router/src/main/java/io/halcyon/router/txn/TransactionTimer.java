@@ -40,6 +40,7 @@ final class TransactionTimer {
           TxnCommand.Lock _,
           TxnCommand.Put _,
           TxnCommand.AssumeAbsent _,
+          TxnCommand.LockFirst _,
           TxnCommand.Prefetch _,
           TxnCommand.EndPrefetch _,
           TxnCommand.LockRemoved _,

@@ -75,6 +75,8 @@ final class TxnClient {
         run(TxnProgram.large(nextRequest(), context.keysOfLarge(), random));
       } else if (context.replaying() && random.nextInt(4) > 0) {
         run(TxnReplay.program(nextRequest(), context.locking(), random));
+      } else if (context.lockingFirst() && random.nextBoolean()) {
+        run(TxnLockFirst.program(context, nextRequest(), random));
       } else if (context.lockingKeys() && random.nextInt(5) > 0) {
         run(TxnKeyLocks.program(nextRequest(), random));
       } else if (context.holding()) {

@@ -130,6 +130,13 @@ final class TxnDriver {
         && program.steps().get(next - 1) instanceof TxnProgram.Step.Say(TxnCommand.CheckReads _);
   }
 
+  /// Returns whether the last command is a {@link TxnCommand.LockFirst}.
+  boolean locksFirst() {
+    return !committing
+        && next > 0
+        && program.steps().get(next - 1) instanceof TxnProgram.Step.Say(TxnCommand.LockFirst _);
+  }
+
   /// Returns the key whose new value is the commit's response, or null if the commit supplies its
   /// own response.
   @Nullable Key answeredKey() {
@@ -447,6 +454,7 @@ final class TxnDriver {
           TxnCommand.Scan _,
           TxnCommand.Ranges _,
           TxnCommand.AssumeAbsent _,
+          TxnCommand.LockFirst _,
           TxnCommand.Prefetch _,
           TxnCommand.EndPrefetch _,
           TxnCommand.LockRemoved _,

@@ -103,6 +103,9 @@ final class TxnHistory {
       unchangedAsReliedOn(each);
       locksHeld(each);
       patchedWhatWasThere(each);
+      if (TxnLockFirst.made(each.program)) {
+        oneSnapshotForEachStatement(each);
+      }
       each.absent.forEach(key -> expect(each, key, Version.ABSENT, each.owner));
       switch (each.isolation) {
         case SERIALIZABLE -> asOfItsCommit(each);
@@ -115,6 +118,18 @@ final class TxnHistory {
             each.seen.stream()
                 .filter(seen -> seen.command() instanceof TxnCommand.Lock)
                 .forEach(seen -> firstCommitterWins(each, seen));
+      }
+    }
+  }
+
+  /// Checks each read of all rows, and the read of one row before it, against one snapshot.
+  private void oneSnapshotForEachStatement(Committed txn) {
+    for (int i = 1; i < txn.seen.size(); i++) {
+      Seen all = txn.seen.get(i);
+      if (all.command() instanceof TxnCommand.Get get && get.keys().size() > 1) {
+        Seen one = txn.seen.get(i - 1);
+        asOfItsSnapshot(txn, all);
+        asOfItsSnapshot(txn, new Seen(one.command(), all.readAt(), one.rows()));
       }
     }
   }

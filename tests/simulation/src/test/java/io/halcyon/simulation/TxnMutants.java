@@ -240,6 +240,9 @@ final class TxnMutants {
     return response instanceof Response.Prepared
             && context.hasMutation(TxnMutation.IGNORE_PREPARED_TIMESTAMP)
         ? new Response.Prepared(0)
-        : TxnIndexReads.rewritten(context, response, TxnMutation.NEWER_ANSWER_KEPT);
+        : TxnIndexReads.rewritten(
+            context,
+            TxnLockFirst.rewritten(context, driver, response),
+            TxnMutation.NEWER_ANSWER_KEPT);
   }
 }

@@ -192,6 +192,10 @@ public enum TxnMutation {
   SEARCH_PASSES_INTENT(TxnScenario.KEY_LOCKS, 2),
   /// Writes from before the end of a snapshot are validated from the later snapshot.
   WRITES_FOLLOW_THE_SNAPSHOT(TxnScenario.KEY_LOCKS, 7),
+  /// A lock that a statement takes before its read does not begin the statement's snapshot.
+  LOCK_FIRST_KEEPS_NO_SNAPSHOT(TxnScenario.LOCK_FIRST, 1),
+  /// Such a lock begins a snapshot above the timestamp at which the shard has read the row.
+  LOCK_FIRST_SNAPSHOT_ABOVE_READ(TxnScenario.LOCK_FIRST, 1),
   /// T1: a batch's timestamp exceeds only the reads of its first key.
   BATCH_BELOW_READ(TxnScenario.BATCHES, 33),
   /// A batch blocks the writers of all keys between its first and its last.

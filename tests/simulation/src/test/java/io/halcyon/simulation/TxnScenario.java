@@ -46,7 +46,9 @@ enum TxnScenario {
   /// Upserts and updates lock one row and its index entry, and nothing fails.
   UPSERTS(10),
   /// Some or all keys are in colocation groups, which move between the shards.
-  COLOCATION(40);
+  COLOCATION(40),
+  /// `READ_COMMITTED` statements lock their row before they read it.
+  LOCK_FIRST(15);
 
   private final int seeds;
 
@@ -85,6 +87,7 @@ enum TxnScenario {
       case LEDGER -> features.ledger();
       case UPSERTS -> features.upserts();
       case COLOCATION -> features.colocation();
+      case LOCK_FIRST -> features.lockFirst();
     }
   }
 
@@ -264,6 +267,19 @@ enum TxnScenario {
       someIn(2, 7, context::holdRows);
       someIn(2, 11, context::slowDownDisks);
       someIn(3, 13, context::readAtFollowers);
+    }
+
+    void lockFirst() {
+      context.lockKeys();
+      context.holdRows();
+      context.lockFirst();
+      oneIn(3, context::move);
+      oneIn(4, context::slowDownDisks);
+      if (seed % 5 == 0) {
+        context.abandonAtRandom();
+      } else {
+        oneIn(7, context::handOver);
+      }
     }
 
     /// The mover performs the split, with a handover of the locks.

@@ -44,6 +44,7 @@ final class TxnSimulationContext {
   private boolean slowDisks;
   private boolean locking;
   private boolean lockingKeys;
+  private boolean lockingFirst;
   private boolean handingOver;
   private final TxnLockChain lockChain = new TxnLockChain();
   private long participantsMade;
@@ -334,6 +335,15 @@ final class TxnSimulationContext {
 
   boolean lockingKeys() {
     return lockingKeys;
+  }
+
+  /// Makes half of the programs those of {@link TxnLockFirst}.
+  void lockFirst() {
+    lockingFirst = true;
+  }
+
+  boolean lockingFirst() {
+    return lockingFirst;
   }
 
   /// Enables planned leader changes with lock handover.

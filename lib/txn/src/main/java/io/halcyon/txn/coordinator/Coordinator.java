@@ -3,6 +3,7 @@ package io.halcyon.txn.coordinator;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.txn.coordinator.TxnCommand.Lock.Purpose;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.record.Key;
@@ -170,6 +171,7 @@ public final class Coordinator {
     WriteBuffer writes = context.attempt().writes();
     return !isWriter()
         && (command instanceof TxnCommand.Lock
+            || command instanceof TxnCommand.LockFirst
             || (command instanceof TxnCommand.Prefetch prefetch && !prefetch.locks().isEmpty())
             || command instanceof TxnCommand.Restart
             || (command instanceof TxnCommand.Put && writes.bytes() > writerThresholdBytes())
@@ -455,6 +457,7 @@ public final class Coordinator {
                           new TxnResult.Locked(
                               attempt.readAt(), List.copyOf(rows.values()), skipped)))
               .start(step);
+      case TxnCommand.LockFirst first -> lockFirst(step, first);
       case TxnCommand.Prefetch prefetch -> new PrefetchTask(context).start(step, prefetch);
       case TxnCommand.EndPrefetch _ -> {
         context.releaseSpeculative(step);
@@ -517,6 +520,33 @@ public final class Coordinator {
         context.returnResult(step, new TxnResult.Done());
       }
     }
+  }
+
+  private void lockFirst(CoordinatorStep step, TxnCommand.LockFirst first) {
+    Attempt attempt = context.attempt();
+    Key key = first.key();
+    // A row that is locked at a later time may not exist at the snapshot. A speculative lock has
+    // the timestamp of an earlier statement.
+    if (attempt.isolation() != Isolation.READ_COMMITTED
+        || attempt.readAt() != 0
+        || attempt.speculative().contains(key)
+        || attempt.writes().contains(key)
+        || attempt.superseded()
+        || !context.routing().cachesRows()
+        || locks() >= LOCKS_MAX) {
+      context.returnResult(step, new TxnResult.Done());
+      return;
+    }
+    Purpose purpose = first.removes() ? Purpose.REMOVAL : Purpose.ROWS;
+    new LockTask(
+            context,
+            pusher,
+            refresher,
+            new TxnCommand.Lock(List.of(key), first.mode(), WaitPolicy.SKIP_LOCKED, purpose),
+            true,
+            (next, _, _) -> context.returnResult(next, new TxnResult.Done()))
+        .beginningSnapshot()
+        .start(step);
   }
 
   private void rollbackTo(CoordinatorStep step, TxnCommand.RollbackTo back) {

@@ -70,6 +70,7 @@ final class LockTask {
   private boolean probes;
   // Whether a probe has met another transaction's lock.
   private boolean contended;
+  private boolean beginsSnapshot;
   private long latest;
   private long bytes;
   private int pendingChunks;
@@ -94,6 +95,13 @@ final class LockTask {
     LockMode coarse = lock.mode().isExclusive() ? LockMode.EXCLUSIVE : LockMode.SHARED;
     this.mode = modes ? lock.mode() : coarse;
     this.sequence = modes && required ? context.attempt().locks().nextSequence() : 0;
+  }
+
+  /// Makes the timestamp at which the shard reads the only key the snapshot; see {@link
+  /// TxnCommand.LockFirst}.
+  LockTask beginningSnapshot() {
+    beginsSnapshot = true;
+    return this;
   }
 
   void start(CoordinatorStep step) {
@@ -390,6 +398,12 @@ final class LockTask {
     // Record the grants only now: after a refused lock the transaction continues with its old
     // snapshot and without these rows.
     grants.forEach(this::recordGrant);
+    if (beginsSnapshot && !grants.isEmpty()) {
+      attempt.snapshot().moveTo(latest);
+      attempt
+          .rows()
+          .read(Lists.map(needless, key -> Objects.requireNonNull(rows.get(key))), latest);
+    }
     if (mode == LockMode.KEY_SHARED) {
       if (before == 0 && attempt.isolation() != Isolation.READ_COMMITTED) {
         attempt.snapshot().moveTo(latest);

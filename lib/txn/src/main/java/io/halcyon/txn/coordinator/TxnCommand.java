@@ -172,6 +172,21 @@ public sealed interface TxnCommand {
     }
   }
 
+  /// Under `READ_COMMITTED`, begins the snapshot by locking a row that the session is about to
+  /// read, and to lock if it exists. The shard is then asked for neither
+  /// (docs/internals/two-phase-commit.md#lock-first). It never waits for a lock, and does nothing
+  /// if the snapshot has begun or another transaction holds the row. Result: `Done`.
+  ///
+  /// @param mode not `KEY_SHARED`, which does not keep the row unchanged
+  /// @param removes whether the row is about to be deleted
+  record LockFirst(Key key, LockMode mode, boolean removes) implements TxnCommand {
+    public LockFirst {
+      if (mode == LockMode.KEY_SHARED) {
+        throw new IllegalArgumentException("a key-share lock is no read");
+      }
+    }
+  }
+
   /// Fetches in one round trip the keys that the next commands will read and lock. It does not
   /// change their results and never waits for a lock. Result: `Done`.
   record Prefetch(List<Key> reads, Map<Key, LockMode> locks) implements TxnCommand {

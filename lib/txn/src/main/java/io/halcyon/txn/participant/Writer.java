@@ -139,7 +139,11 @@ final class Writer {
     boolean mayRead =
         switch (lock.readsIfLocked()) {
           case NONE -> false;
-          case ABSENT -> isOnlyLockedByOthers(step, lock.txn(), key, lock.mode());
+          // A statement that begins with such a request must leave no lock on an absent row.
+          case ABSENT ->
+              (lock.policy() == WaitPolicy.SKIP_LOCKED && lock.keys().size() == 1)
+                  ? isNeitherHeldNorWritten(lock.txn(), key)
+                  : isOnlyLockedByOthers(step, lock.txn(), key, lock.mode());
           // Even a free key: a request that waits for another must not hold this one meanwhile.
           case EXISTING ->
               isNeitherHeldNorWritten(lock.txn(), key) && !context.locks().isBeingRemoved(key);

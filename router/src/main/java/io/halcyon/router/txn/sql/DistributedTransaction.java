@@ -404,6 +404,11 @@ final class DistributedTransaction implements StorageTransaction {
   }
 
   @Override
+  public void lockFirst(byte[] key, RowLock lock) {
+    txnClient.run(new TxnCommand.LockFirst(new Key(key), mode(lock.strength()), lock.removes()));
+  }
+
+  @Override
   public LockedRows lockForInsert(List<byte[]> keys, InsertLock kind) {
     refusesToWait = false;
     WaitPolicy policy =

@@ -75,11 +75,13 @@ public final class LockRows {
         Lists.any(lock.locks().inputs(), LockPlan.Input::skipsLockedRows)
             ? search().enter(outer, lock.searchesAll())
             : outer;
+    LockDemand lockDemand = new LockDemand();
     LockingSource rows =
         new LockingSource(
             executor,
             lock.locks(),
-            executor.open(lock.input(), context),
+            executor.open(lock.input(), lockDemand.enter(lock.input(), context)),
+            lockDemand,
             plan.columns(),
             lock.needed(),
             lock.rowsWanted(),

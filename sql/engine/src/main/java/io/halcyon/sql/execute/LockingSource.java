@@ -28,6 +28,7 @@ final class LockingSource implements BatchSource {
   private final List<OutputColumn> columns;
   private final BitSet needed;
   private final EvaluationContext context;
+  private final LockDemand lockDemand;
   private BatchSource candidates;
   private @Nullable OperatorMemory detached;
   private long wanted;
@@ -42,6 +43,7 @@ final class LockingSource implements BatchSource {
       Executor executor,
       LockPlan plan,
       BatchSource candidates,
+      LockDemand lockDemand,
       List<OutputColumn> columns,
       BitSet needed,
       long wanted,
@@ -49,6 +51,7 @@ final class LockingSource implements BatchSource {
     this.executor = executor;
     this.plan = plan;
     this.candidates = candidates;
+    this.lockDemand = lockDemand;
     this.columns = columns;
     this.needed = needed;
     this.wanted = wanted;
@@ -99,7 +102,7 @@ final class LockingSource implements BatchSource {
     while (true) {
       Batch rows = ahead;
       if (rows == null || from == rows.size()) {
-        rows = candidates.next();
+        rows = lockDemand.next(candidates);
         ahead = rows;
         from = 0;
       }

@@ -137,6 +137,13 @@ public interface StorageTransaction {
     return lock(keys, lock.strength(), lock.policy(), true);
   }
 
+  /// Under `READ_COMMITTED`, announces that a row is read next, and then passed to {@link
+  /// #lockRows} if it exists, so that both can share one request. This is a hint: it changes no
+  /// result, and waits for no lock.
+  ///
+  /// @param lock stronger than `KEY_SHARE`
+  default void lockFirst(byte[] key, RowLock lock) {}
+
   /// How {@link #lockForInsert} treats keys that exist or that another transaction has locked.
   enum InsertLock {
     /// Locks all keys, and waits for their holders.

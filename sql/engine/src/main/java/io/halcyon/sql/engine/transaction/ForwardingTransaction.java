@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.transaction;
 
+import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.sql.storage.ReadObserver;
@@ -179,6 +180,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   @Override
   public void prefetch(List<byte[]> reads, List<KeyLock> locks) {
     inner.prefetch(reads, locks);
+  }
+
+  @Override
+  public void lockFirst(byte[] key, RowLock lock) {
+    inner.lockFirst(key, lock);
   }
 
   @Override

@@ -421,6 +421,13 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     return locking(() -> inner.lockForInsert(keys, kind));
   }
 
+  /// The read that follows checks the catalog.
+  @Override
+  public void lockFirst(byte[] key, RowLock lock) {
+    lockRequests++;
+    inner.lockFirst(key, lock);
+  }
+
   private LockedRows locking(Supplier<LockedRows> request) {
     lockRequests++;
     mayBeWaitingForLock = true;

@@ -109,6 +109,13 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
+  public void lockFirst(byte[] key, RowLock lock) {
+    if (!TemporaryRows.isTemporaryKey(key)) {
+      inner.lockFirst(key, lock);
+    }
+  }
+
+  @Override
   public LockedRows lockForInsert(List<byte[]> keys, InsertLock kind) {
     // The keys belong to one table.
     return temporary(keys)

@@ -173,6 +173,12 @@ public final class DmlLockPolicy {
     return locked ? lock : null;
   }
 
+  /// Returns the lock that a lookup of one row by its key alone tries to take before it reads; null
+  /// if there is none. Only `READ COMMITTED` needs that, because it cannot lock as it reads.
+  @Nullable RowLock lockBeforeRead(RowLock lock) {
+    return readCommitted && lock.strength() != LockStrength.KEY_SHARE ? lockAfterRead(lock) : null;
+  }
+
   /// Returns the lock to take on rows after they were read; null if none is taken.
   public @Nullable RowLock lockAfterRead(@Nullable RowLock lock) {
     if (lock == null || !lock.namedOnly()) {

@@ -72,6 +72,7 @@ public final class EntrySource {
   private @Nullable BlockReader blockReader;
   private DoubleSupplier density = () -> 1;
   private boolean peeks;
+  private @Nullable Runnable beforeFirstRead;
   private @Nullable RowHint hint;
   private int pageRows;
   private int pointsMax = Batch.ROWS;
@@ -119,6 +120,11 @@ public final class EntrySource {
     return this;
   }
 
+  /// Sets an action that runs just before the first entry is requested, if any is.
+  void beforeFirstRead(Runnable action) {
+    beforeFirstRead = action;
+  }
+
   /// Sets the hint about the table rows that will be fetched for later pages; null if they are
   /// unknown.
   void hint(@Nullable RowHint wanted) {
@@ -135,6 +141,11 @@ public final class EntrySource {
 
   /// Returns the next non-empty page; null at the end.
   public @Nullable Page next() {
+    Runnable first = beforeFirstRead;
+    if (first != null) {
+      beforeFirstRead = null;
+      first.run();
+    }
     while (hasMore()) {
       Page page = remaining.getFirst().end() == null ? points() : ranges();
       if (!page.keys().isEmpty()) {

@@ -21,6 +21,7 @@ import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.execute.LockDemand;
 import io.halcyon.sql.execute.SkipLockedSearch;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.index.IndexMatch;
@@ -326,11 +327,16 @@ public final class TableReader implements Tables {
     DoubleSupplier density =
         () -> BlockReader.density(layout.table(), statistics.of(layout.table().id()));
     boolean atShards = inAnyOrder && (access.rowsMax() > SHARD_ROWS_MIN || !exact);
+    // With a further predicate the row could fail it, and must then not have been locked.
+    boolean byKeyAlone = isPointLookup && exact && ranges.size() == 1 && !match.equatesLossyKeys();
     if (requestedLock == null || deferred) {
       EntrySource entries =
           byTerms == null
               ? new EntrySource(reader, inOrder, options, null).expecting(density)
               : byTerms.apply(reader);
+      if (requestedLock != null && byKeyAlone) {
+        lockFirst(entries, ranges.getFirst(), requestedLock, LockDemand.of(context));
+      }
       RowSource found =
           new RowSource(reader, layout, index.entries(), entries, access.locking(null), context)
               .countedBy(counter)
@@ -361,11 +367,29 @@ public final class TableReader implements Tables {
         byTerms == null
             ? new EntrySource(transaction, inOrder, options, onRead).expecting(density)
             : byTerms.apply(transaction);
+    if (byKeyAlone) {
+      lockFirst(entries, ranges.getFirst(), requestedLock, () -> true);
+    }
     RowSource rows =
         lockingSource(index.entries(), entries, access, context)
             .countedBy(counter)
             .withIndexFilter(match);
     return atShards ? rows.withPushdown(pushdown) : rows;
+  }
+
+  /// Lets the read of a row share a request with its lock.
+  ///
+  /// @param locksAtOnce whether the row is locked as soon as it has been read
+  private void lockFirst(
+      EntrySource entries, KeyRange point, RowLock requested, BooleanSupplier locksAtOnce) {
+    RowLock lock = locks.lockBeforeRead(requested);
+    if (lock != null) {
+      entries.beforeFirstRead(() -> {
+        if (locksAtOnce.getAsBoolean()) {
+          transaction.lockFirst(point.start(), lock);
+        }
+      });
+    }
   }
 
   /// Returns the points whose rows satisfy the predicates in the snapshot and therefore have to be

@@ -9,6 +9,7 @@ import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
+import io.halcyon.txn.participant.Request;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -174,10 +175,10 @@ class WriteCostsIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"serializable, 1", "repeatable read, 1", "read committed, 2"})
-  void onlyTheFirstStatementOnALockedRowAsksItsShard(String isolation, int first) throws Exception {
+  @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
+  void onlyTheFirstStatementOnALockedRowAsksItsShard(String isolation) throws Exception {
     takes(
-        first,
+        1,
         isolation,
         () -> {
           run(
@@ -189,6 +190,64 @@ class WriteCostsIT {
           assertThat(rows(sql, "delete from account where id = 101 returning n"))
               .containsExactly("2");
         });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
+  void aStatementThatLocksARowByKeyIsOneRequest(String isolation) throws Exception {
+    List<String> statements =
+        List.of(
+            "update account set n = n + 1 where id = ?",
+            "delete from account where id = ?",
+            "select * from account where id = ? for update",
+            "select n + 1 from account where id = ? order by id limit 1 for no key update",
+            "select * from account where id = ? for share",
+            "select * from account where id = ? for update nowait",
+            "select * from account where id = ? for update skip locked");
+    awaitCost(
+        () -> {
+          run(sql, "begin isolation level " + isolation);
+          int id = 110;
+          for (String statement : statements) {
+            try (PreparedStatement prepared = sql.prepareStatement(statement)) {
+              prepared.setInt(1, id++);
+              prepared.execute();
+            }
+          }
+          run(sql, "rollback");
+        },
+        cost ->
+            cost.requests() == statements.size()
+                && cost.calls().stream().allMatch(Request.Lock.class::isInstance));
+  }
+
+  @Test
+  void readCommittedMissesARowInOneRequest() throws Exception {
+    awaitCost(
+        () ->
+            run(
+                sql,
+                "begin isolation level read committed",
+                "update account set n = 1 where id = -1",
+                "rollback"),
+        cost -> cost.requests() == 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "update account set n = 1 where id = 120 and version = 7",
+        "delete from account where id = 120 and n < 0",
+        "select from account where id = 120 and n < 0 for update",
+        "select from account where id = 120 limit 0 for update",
+        "select from account a, topic t where a.id = 120 and t.id < a.n for update of a",
+        "update account a set n = 1 from topic t where a.id = 120 and t.id < a.n",
+        "declare c cursor for select * from account where id = 120 for update; select 1"
+      })
+  void aRowThatIsNotReturnedIsNeverLocked(String statement) throws Exception {
+    awaitCost(
+        () -> run(sql, "begin isolation level read committed", statement, "rollback"),
+        cost -> cost.calls().stream().noneMatch(Request.Lock.class::isInstance));
   }
 
   @ParameterizedTest
