@@ -21,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,11 @@ public final class Coordinator {
 
   /// Locks are not spilled to disk, either here or at the leaders.
   private static final int LOCKS_MAX = 2_000_000;
+
+  /// So many random keys miss a shard of half the average size once in nine million searches.
+  private static final int CANDIDATES_PER_SHARD = 32;
+
+  private static final int CANDIDATES_MAX = 1_024;
 
   private final CoordinatorContext context;
   private final Pusher pusher;
@@ -155,6 +161,28 @@ public final class Coordinator {
   public @Nullable Key anchorOfCommit() {
     TxnRef txn = ref();
     return txn == null ? context.attempt().writes().first() : txn.anchor();
+  }
+
+  /// Returns the first of some keys that lies on a shard which the commit needs anyway: that of a
+  /// write or, if there is none yet, the anchor's.
+  ///
+  /// @param keys supplies the keys by their index
+  /// @return the key's index; 0 if a bounded search finds none
+  public int chooseKey(IntFunction<Key> keys) {
+    Key written = context.attempt().writes().first();
+    Key beside = written == null ? anchorOfCommit() : written;
+    if (beside == null) {
+      return 0;
+    }
+    Routing routing = context.routing();
+    ShardId wanted = routing.shardOf(beside);
+    int count = Math.min(CANDIDATES_MAX, CANDIDATES_PER_SHARD * routing.shards().size());
+    for (int i = 0; i < count; i++) {
+      if (routing.shardOf(keys.apply(i)).equals(wanted)) {
+        return i;
+      }
+    }
+    return 0;
   }
 
   /// Returns the oldest timestamp whose versions the transaction may need; 0 if it has read

@@ -55,6 +55,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -300,6 +301,13 @@ final class DistributedTransaction implements StorageTransaction {
   @Override
   public boolean hasWritten(byte[] key) {
     return writeCount > 0 && txnClient.callOnStrand(() -> coordinator.hasWritten(new Key(key)));
+  }
+
+  @Override
+  public int chooseKey(IntFunction<byte[]> keys) {
+    return writeCount == 0 && lockCount() == 0
+        ? 0
+        : txnClient.callOnStrand(() -> coordinator.chooseKey(i -> new Key(keys.apply(i))));
   }
 
   /// A node of release 0.2.0 would ignore the writes in a request.

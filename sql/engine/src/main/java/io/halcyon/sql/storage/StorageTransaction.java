@@ -6,6 +6,7 @@ import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.KeyRange;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,15 @@ public interface StorageTransaction {
 
   /// Returns whether the transaction has written or removed a key.
   boolean hasWritten(byte[] key);
+
+  /// Chooses among interchangeable new keys one that adds no shard to the commit.
+  ///
+  /// @param keys supplies any number of keys with random tokens, by their index; may be called by
+  ///   another thread until this returns
+  /// @return the index of such a key; 0 if none was found
+  default int chooseKey(IntFunction<byte[]> keys) {
+    return 0;
+  }
 
   /// Returns whether {@link #scanAtShards} can read a range. Below cluster version 16 the range
   /// must have no buffered writes.

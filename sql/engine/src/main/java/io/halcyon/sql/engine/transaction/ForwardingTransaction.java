@@ -9,6 +9,7 @@ import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.storage.WritePage;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -185,6 +186,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   @Override
   public void lockFirst(byte[] key, RowLock lock) {
     inner.lockFirst(key, lock);
+  }
+
+  @Override
+  public int chooseKey(IntFunction<byte[]> keys) {
+    return inner.chooseKey(keys);
   }
 
   @Override

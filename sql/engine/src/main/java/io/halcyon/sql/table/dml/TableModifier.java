@@ -75,7 +75,7 @@ public final class TableModifier {
   private final ExclusionConstraints exclusions;
   private final MovedRows moved;
   private final ChangeRecorder changes;
-  private final Triggers triggers = new Triggers(this);
+  private final Triggers triggers;
   // The statements that are suspended until a function returns, the innermost first.
   private final Deque<DmlStatementState> suspended = new ArrayDeque<>();
   private final Map<Integer, TableWriter> writers = new HashMap<>();
@@ -104,6 +104,7 @@ public final class TableModifier {
     this.prefetches = new Prefetches(transaction, tables.locks(), isolation);
     this.writes = new StatementWriteBuffer(transaction, tables, prefetches, rowVersion);
     this.exclusions = new ExclusionConstraints(this, writes);
+    this.triggers = new Triggers(this, new HiddenKeys(transaction, layouts));
     this.moved = new MovedRows(transaction);
     this.catalog = catalog;
     this.layouts = layouts;

@@ -40,8 +40,10 @@ import org.jspecify.annotations.Nullable;
 /// session's thread.
 public final class Triggers {
   private final TableModifier tableModifier;
+  private final HiddenKeys hiddenKeys;
 
-  Triggers(TableModifier tableModifier) {
+  Triggers(TableModifier tableModifier, HiddenKeys hiddenKeys) {
+    this.hiddenKeys = hiddenKeys;
     this.tableModifier = tableModifier;
   }
 
@@ -141,7 +143,7 @@ public final class Triggers {
   }
 
   /// Fires the `BEFORE INSERT` row triggers for one batch, and returns the resulting rows with
-  /// their generated columns.
+  /// their generated columns and final hidden keys.
   public Batch fireBeforeInsert(TableDescriptor table, Batch rows) {
     Batch proposed =
         withGeneratedColumns(
@@ -157,7 +159,7 @@ public final class Triggers {
             "moving row to another partition during a BEFORE FOR EACH ROW trigger");
       }
     }
-    return proposed;
+    return hiddenKeys.place(table, proposed);
   }
 
   /// Inserts rows that {@link #fireBeforeInsert} returned.

@@ -52,6 +52,10 @@ class WriteCostsIT {
           create table topic (id int primary key);
           create table post (id int primary key, author int references author, topic int references topic);
           create table event (id serial primary key);
+          create table teller (id int primary key, n int) with (placement = spread);
+          create table history (teller int, note text) with (placement = spread);
+          insert into teller select g, 0 from generate_series(1, 15) g;
+          insert into history values (0, '');
           create sequence busy;
           insert into counter select g, 0, g from generate_series(1, 3) g;
           insert into account select g, 0, 0 from generate_series(1, 200) g;
@@ -284,6 +288,46 @@ class WriteCostsIT {
             "insert into account values (0, 0, 0) on conflict (id) do update set n = 1")) {
       takes(1, isolation, () -> run(sql, statement));
     }
+  }
+
+  /// A random key would be on the row's shard in a third of these transactions.
+  @ParameterizedTest
+  @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
+  void aRowWithoutAPrimaryKeyAddsNoShardToACommit(String isolation) throws Exception {
+    for (int id = 1; id <= 15; id++) {
+      String[] statements = {
+        "begin isolation level " + isolation,
+        "update teller set n = n + 1 where id = " + id,
+        "insert into history values (%d, '%s')".formatted(id, isolation),
+        "insert into history select %d, '%s' from generate_series(1, 3)".formatted(id, isolation),
+        "commit"
+      };
+      assertThat(costs.measure(() -> run(sql, statements)).calls())
+          .isNotEmpty()
+          .noneMatch(Request.Prepare.class::isInstance);
+    }
+    assertThat(
+            rows(
+                sql,
+                "select count(*), count(distinct ctid) from history where note = '%s'"
+                    .formatted(isolation)))
+        .containsExactly("60|60");
+  }
+
+  @Test
+  void theRowsOfALargeStatementStayEven() throws Exception {
+    Costs.Cost cost =
+        costs.measure(() ->
+            run(
+                sql,
+                "begin",
+                "update teller set n = n + 1 where id = 1",
+                "insert into history select 1, 'large' from generate_series(1, 1500)",
+                "commit"));
+    assertThat(cost.calls())
+        .filteredOn(Request.Prepare.class::isInstance)
+        .hasSizeGreaterThanOrEqualTo(2)
+        .allSatisfy(call -> assertThat(((Request.Prepare) call).writes()).hasSizeBetween(350, 650));
   }
 
   private int[] batch(String statement) throws SQLException {
