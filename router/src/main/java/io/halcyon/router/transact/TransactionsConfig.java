@@ -159,6 +159,7 @@ public record TransactionsConfig(
         limited(lifeMillis, readLifetime),
         base.restMillis(),
         base.pieceKeysMax(),
+        base.batchedKeysMax(),
         base.pieceBytesMax(),
         base.movesMax(),
         base.locksInOrderMax(),

@@ -51,10 +51,16 @@ final class TxnDisk implements ShardState {
     this.intents = state;
     var random = scheduler.random();
     this.missRate = context.slowDisks() ? MISS_RATES[random.nextInt(MISS_RATES.length)] : 0;
+    PageLimits usual = PageLimits.DEFAULT;
+    int entryKeys = context.entryKeysMax();
+    // A full prepare makes several batches, and an entry resolves several.
+    int batchKeys = Math.min(usual.batchKeys(), entryKeys - 1);
     this.limits =
         context.slowDisks()
-            ? new PageLimits(random.nextInt(1, 4), random.nextInt(1, 3), random.nextInt(3))
-            : PageLimits.DEFAULT;
+            ? new PageLimits(
+                random.nextInt(1, 4), random.nextInt(1, 3), random.nextInt(3), batchKeys, entryKeys)
+            : new PageLimits(
+                usual.inlineKeys(), usual.pageKeys(), usual.indexedKeys(), batchKeys, entryKeys);
   }
 
   /// Runs a read after a delay, and reports its completion after another delay.

@@ -110,7 +110,7 @@ public enum TxnMutation {
   /// `NO_KEY_EXCLUSIVE` locks admit `SHARED` ones, and each other.
   NO_KEY_LOCKS_SHARED(TxnScenario.LOCK_MODES, 59),
   /// Writes that change a key do not wait for `KEY_SHARED` locks.
-  KEY_CHANGES_PASS_KEY_SHARE(TxnScenario.LOCK_MODES, 7),
+  KEY_CHANGES_PASS_KEY_SHARE(TxnScenario.LOCK_MODES, 17),
   /// A `KEY_SHARED` lock is verified, but a key may then change below the commit timestamp.
   KEY_SHARE_NOT_PINNED(TxnScenario.LOCK_MODES, 17),
   /// A follower reads above its closed timestamp.
@@ -225,7 +225,7 @@ public enum TxnMutation {
   /// R4: a purge removes a batch that has a key of the other half.
   PURGE_OF_BATCHES(TxnScenario.BATCHES, 27),
   /// A coordinator resolves only on the shards that it prepared on, although the ring has changed.
-  RESOLVE_ALL_IGNORES_RING(TxnScenario.BATCHES, 34),
+  RESOLVE_ALL_IGNORES_RING(TxnScenario.BATCHES, 21),
   /// A shard reports a resolution as complete to a coordinator with a stale ring.
   RESOLVE_ALL_NOT_FENCED(TxnScenario.BATCHES, 9),
   /// The source of a move releases its keys while it has batches, which stay behind.

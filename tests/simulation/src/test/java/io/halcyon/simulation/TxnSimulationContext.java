@@ -125,6 +125,7 @@ final class TxnSimulationContext {
         lifetime,
         8,
         chunkKeysMax(),
+        chunkKeysMax(),
         1_000,
         12,
         1,
@@ -140,7 +141,7 @@ final class TxnSimulationContext {
 
   /// Returns how many keys of batches one log entry may write or resolve.
   int entryKeysMax() {
-    return hasLatency ? CoordinatorConfig.DEFAULT.pieceKeysMax() : CHUNK_KEYS_MAX;
+    return hasLatency ? CoordinatorConfig.DEFAULT.batchedKeysMax() : CHUNK_KEYS_MAX;
   }
 
   private long lifetime() {

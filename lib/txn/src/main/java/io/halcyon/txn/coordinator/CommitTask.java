@@ -44,6 +44,9 @@ final class CommitTask {
   /// The number of moves that go exactly to the anchor's reserved timestamp.
   private static final int EXACT_MOVES = 3;
 
+  private static final int SHARDS_PER_BATCH = 3;
+  private static final int BATCHES_PER_STEP_MAX = 4;
+
   private final CoordinatorContext context;
   private final Pusher pusher;
   private final Refresher refresher;
@@ -301,6 +304,7 @@ final class CommitTask {
     prepared.remove(writesWithCommit);
     if (!again && context.routing().storesBatches() && isLarge(prepared)) {
       context.attempt().intents().useBatches(context.routing());
+      prepared = context.merged(prepared);
     }
     pendingChunks = prepared.size();
     prepared.forEach(chunk -> prepareOne(step, txn, chunk));
@@ -322,7 +326,7 @@ final class CommitTask {
   /// Sends more spilled writes if few are pending, or refreshes if all writes are prepared.
   private void proceed(CoordinatorStep step, TxnRef txn) {
     if (unsent != null && pendingChunks <= refillAt && unsent.hasNext()) {
-      List<BufferedWrite> batch = unsent.next();
+      List<BufferedWrite> batch = unsent.next(batchesPerStep());
       context.attempt().intents().markPreparedUpTo(batch.getLast().key());
       List<List<Write>> chunks = context.chunks(batch.iterator());
       pendingChunks += chunks.size();
@@ -334,6 +338,13 @@ final class CommitTask {
     } else if (pendingChunks == 0) {
       refresh(step, txn);
     }
+  }
+
+  /// Returns how many batches of spilled writes to read at once, so that each shard's part of them
+  /// makes a large prepare.
+  private int batchesPerStep() {
+    return Math.clamp(
+        Math.ceilDiv(context.routing().shards().size(), SHARDS_PER_BATCH), 1, BATCHES_PER_STEP_MAX);
   }
 
   private void prepareOne(CoordinatorStep step, TxnRef txn, List<Write> chunk) {

@@ -264,8 +264,8 @@ public final class Coordinator {
     return context.state() instanceof CoordinatorState.Committing;
   }
 
-  /// Makes later prepares and resolutions a quarter of their usual size. Other transactions wait
-  /// for one at a time, which takes long where CPU is short.
+  /// Limits later prepares and resolutions to a quarter of an unbatched one. Other transactions
+  /// wait for one at a time, which takes long where CPU is short.
   public void useSmallChunks() {
     context.useSmallChunks();
   }

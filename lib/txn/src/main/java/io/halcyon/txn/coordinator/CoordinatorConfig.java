@@ -15,6 +15,7 @@ package io.halcyon.txn.coordinator;
 /// @param readLifetimeMillis longest life of one that is not; each of its statements has a lifetime
 /// @param restMillis rest before something undelivered is sent again
 /// @param pieceKeysMax keys of one prepare or resolve message
+/// @param batchedKeysMax keys of one prepare message that is stored as intent batches
 /// @param pieceBytesMax bytes of the keys and values of one message, unless one write is larger
 /// @param movesMax how often a commit timestamp that readers pushed is moved before the transaction
 ///   restarts
@@ -35,6 +36,7 @@ public record CoordinatorConfig(
     long readLifetimeMillis,
     long restMillis,
     int pieceKeysMax,
+    int batchedKeysMax,
     long pieceBytesMax,
     int movesMax,
     int locksInOrderMax,
@@ -53,6 +55,7 @@ public record CoordinatorConfig(
           86_400_000,
           10,
           1_000,
+          6_000,
           1 << 20,
           16,
           4,
@@ -64,6 +67,9 @@ public record CoordinatorConfig(
     }
     if (pieceBytesMax <= 0 || piecesAheadMax <= 0 || movesMax < 0) {
       throw new IllegalArgumentException("piece and moves must be positive");
+    }
+    if (batchedKeysMax < pieceKeysMax) {
+      throw new IllegalArgumentException("batchedKeysMax must be at least pieceKeysMax");
     }
     if (heartbeatMillis <= 0 || restMillis <= 0 || lifetimeMillis <= 0) {
       throw new IllegalArgumentException("heartbeat, rest and lifetime must be positive");
@@ -94,6 +100,7 @@ public record CoordinatorConfig(
         readLifetimeMillis,
         restMillis,
         pieceKeysMax,
+        batchedKeysMax,
         pieceBytesMax,
         movesMax,
         locksInOrderMax,

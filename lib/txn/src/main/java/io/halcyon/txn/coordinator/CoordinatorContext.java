@@ -8,10 +8,13 @@ import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Write;
 import io.halcyon.txn.spill.BufferedWrite;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -332,17 +335,31 @@ final class CoordinatorContext {
 
   /// Splits the given writes into chunks by shard.
   List<List<Write>> chunks(Iterator<BufferedWrite> some) {
+    return split(attempt.byShard(some, routing).values());
+  }
+
+  /// Merges chunks up to the size that intent batches allow.
+  List<List<Write>> merged(List<List<Write>> chunks) {
+    Map<ShardId, List<Write>> byShard = new LinkedHashMap<>();
+    for (List<Write> chunk : chunks) {
+      byShard
+          .computeIfAbsent(routing.shardOf(chunk.getFirst().key()), _ -> new ArrayList<>())
+          .addAll(chunk);
+    }
+    return split(byShard.values());
+  }
+
+  private List<List<Write>> split(Collection<List<Write>> byShard) {
+    boolean large = attempt.intents().batchedShards() != null && chunkDivisor == 1;
+    int keysMax = large ? config.batchedKeysMax() : chunkKeysMax();
     List<List<Write>> chunks = new ArrayList<>();
     // Each intent contains the anchor, so its size counts for every write.
     TxnRef txn = attempt.ref();
     long anchor = txn == null ? 0 : RequestChunker.size(txn.anchor());
-    for (List<Write> writes : attempt.byShard(some, routing).values()) {
+    for (List<Write> writes : byShard) {
       chunks.addAll(
           RequestChunker.split(
-              writes,
-              write -> anchor + RequestChunker.size(write),
-              chunkBytesMax(),
-              chunkKeysMax()));
+              writes, write -> anchor + RequestChunker.size(write), chunkBytesMax(), keysMax));
     }
     return chunks;
   }

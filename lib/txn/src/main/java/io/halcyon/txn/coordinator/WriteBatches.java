@@ -27,10 +27,17 @@ final class WriteBatches {
   }
 
   List<BufferedWrite> next() {
+    return next(1);
+  }
+
+  /// Returns a batch with up to `count` times as many keys, and no more bytes.
+  List<BufferedWrite> next(int count) {
     List<BufferedWrite> batch = new ArrayList<>();
     long bytes = 0;
     incomplete = true;
-    while (batch.size() < config.batchKeys() && bytes < config.batchBytes() && writes.hasNext()) {
+    while (batch.size() < (long) count * config.batchKeys()
+        && bytes < config.batchBytes()
+        && writes.hasNext()) {
       batch.add(writes.next());
       bytes += batch.getLast().bytes();
     }

@@ -10,6 +10,7 @@ import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,11 +27,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - The first proposal stores the marker that stops late prepares, and no other precedes it.
 /// - Reads never wait for a resolution. They merge the batches on a snapshot.
+/// - While the shard has readers, a resolution rests after each entry for as long as that took.
 /// - A call that locks keys waits while a batch around one of them is being resolved, so it reads a
 ///   state that does not change. A batch that holds one of its keys is resolved next.
 final class BatchResolver {
-  /// The most batches of one attempt in flight. They also have about a page of keys at most.
-  private static final int IN_FLIGHT_MAX = 4;
+  /// The most batches that one entry resolves. Routers that lack CPU send small ones.
+  private static final int ENTRY_BATCHES_MAX = 6;
+
+  /// The most bytes of batches that one entry resolves, unless it has one.
+  private static final long ENTRY_BYTES_MAX = 1 << 20;
+
+  /// One entry of an attempt is in flight, and a second one only for batches that calls wait for.
+  private static final int ENTRIES_MAX = 2;
+
+  /// The shard counts as having readers for this long after a read.
+  private static final long READERS_MILLIS = 1_000;
+
+  private static final long REST_MILLIS_MAX = 250;
 
   private static final class Resolution {
     private final TxnRef txn;
@@ -39,6 +52,9 @@ final class BatchResolver {
     private final List<BatchHeader> inFlight = new ArrayList<>();
     // The first keys of the batches that calls wait for.
     private final SequencedSet<Key> urgent = new LinkedHashSet<>();
+    private int entriesInFlight;
+    // Until then, only urgent batches are resolved.
+    private long restsUntilMillis = Long.MIN_VALUE;
     private boolean marked;
     // Whether the marker, or a page of unbatched intents, is in progress.
     private boolean busy;
@@ -56,16 +72,17 @@ final class BatchResolver {
   private final Resolver resolver;
   private final Prefetched.Registry prefetches;
   private final UnlockListener unlockListener;
-  private final BiConsumer<ParticipantStep, Span> spanListener;
+  private final BiConsumer<ParticipantStep, List<Span>> spanListener;
   private final Map<TxnId, Resolution> resolutions = new LinkedHashMap<>();
+  private long readersUntilMillis = Long.MIN_VALUE;
 
-  /// @param spanListener is told the span of each batch whose resolution has completed
+  /// @param spanListener is told the spans of the batches that an entry has resolved
   BatchResolver(
       ParticipantContext context,
       Resolver resolver,
       Prefetched.Registry prefetches,
       UnlockListener unlockListener,
-      BiConsumer<ParticipantStep, Span> spanListener) {
+      BiConsumer<ParticipantStep, List<Span>> spanListener) {
     this.context = context;
     this.index = context.intents();
     this.resolver = resolver;
@@ -132,6 +149,16 @@ final class BatchResolver {
     return true;
   }
 
+  /// Records that a read has arrived.
+  void onRead(long nowMillis) {
+    readersUntilMillis = nowMillis + READERS_MILLIS;
+  }
+
+  /// Returns whether a resolution continues only when time has passed.
+  boolean isResting() {
+    return Lists.any(resolutions.values(), each -> each.restsUntilMillis != Long.MIN_VALUE);
+  }
+
   /// Allows a retry after a proposal made no progress.
   void wake() {
     resolutions.values().forEach(resolution -> resolution.stalled = false);
@@ -156,6 +183,9 @@ final class BatchResolver {
 
   private void advance(ParticipantStep step, Resolution resolution) {
     IntentIndex.Entry entry = index.entryOf(resolution.txn.id());
+    if (step.millis() >= resolution.restsUntilMillis) {
+      resolution.restsUntilMillis = Long.MIN_VALUE;
+    }
     if (resolution.busy || resolution.stalled || (entry != null && entry.preparing > 0)) {
       return;
     }
@@ -164,7 +194,7 @@ final class BatchResolver {
             || context.isTooOld(resolution.txn)
             || resolver.isKnownEnded(resolution.txn.id());
     if (!resolution.marked) {
-      propose(step, resolution, entry == null ? null : next(resolution, entry));
+      propose(step, resolution, entry == null ? List.of() : next(resolution, entry));
     } else if (entry == null) {
       if (index.isComplete()) {
         finish(step, resolution);
@@ -172,46 +202,65 @@ final class BatchResolver {
     } else if (entry.batches.isEmpty()) {
       resolveUnbatched(step, resolution, entry);
     } else {
-      for (BatchHeader batch; (batch = next(resolution, entry)) != null; ) {
-        propose(step, resolution, batch);
+      List<BatchHeader> batches = next(resolution, entry);
+      while (!batches.isEmpty()) {
+        propose(step, resolution, batches);
+        batches = next(resolution, entry);
       }
     }
   }
 
-  /// Returns the batch to resolve now; null if there is none, or enough are in flight.
-  private @Nullable BatchHeader next(Resolution resolution, IntentIndex.Entry entry) {
-    if (resolution.inFlight.size() >= IN_FLIGHT_MAX
-        || resolution.inFlight.stream().mapToInt(BatchHeader::count).sum()
-            > context.state().limits().pageKeys() / 2) {
-      return null;
+  /// Returns the batches of the next entry; none if it is not due.
+  private List<BatchHeader> next(Resolution resolution, IntentIndex.Entry entry) {
+    if (resolution.entriesInFlight >= ENTRIES_MAX) {
+      return List.of();
     }
-    while (!resolution.urgent.isEmpty()) {
-      BatchHeader batch = entry.batches.get(resolution.urgent.removeFirst());
-      if (batch != null && !resolution.inFlight.contains(batch)) {
-        return batch;
-      }
+    resolution.urgent.removeIf(first ->
+        !entry.batches.containsKey(first)
+            || resolution.inFlight.contains(entry.batches.get(first)));
+    if (!resolution.urgent.isEmpty()) {
+      return fitting(
+          Lists.map(
+              List.copyOf(resolution.urgent),
+              first -> Objects.requireNonNull(entry.batches.get(first))));
     }
-    for (BatchHeader batch : entry.batches.values()) {
-      if (!resolution.inFlight.contains(batch)) {
-        return batch;
-      }
-    }
-    return null;
+    return resolution.entriesInFlight > 0 || resolution.restsUntilMillis != Long.MIN_VALUE
+        ? List.of()
+        : fitting(entry.batches.values());
   }
 
-  /// Proposes the marker unless it is stored, and the resolution of a batch unless it is null.
-  private void propose(ParticipantStep step, Resolution resolution, @Nullable BatchHeader batch) {
-    List<Change> changes = new ArrayList<>(2);
+  /// Returns the leading batches that fit in one entry; at least one if there is any.
+  private List<BatchHeader> fitting(Collection<BatchHeader> batches) {
+    List<BatchHeader> taken = new ArrayList<>();
+    long keys = 0;
+    long bytes = 0;
+    for (BatchHeader batch : batches) {
+      keys += batch.count();
+      bytes += batch.bytes();
+      boolean exceeds = keys > context.state().limits().entryKeys() || bytes > ENTRY_BYTES_MAX;
+      if (taken.size() == ENTRY_BATCHES_MAX || (exceeds && !taken.isEmpty())) {
+        break;
+      }
+      taken.add(batch);
+    }
+    return taken;
+  }
+
+  /// Proposes the marker unless it is stored, and the resolution of some batches.
+  private void propose(ParticipantStep step, Resolution resolution, List<BatchHeader> batches) {
+    List<Change> changes = new ArrayList<>();
     boolean marks = !resolution.marked;
     if (marks) {
       changes.add(new Change.RememberEnded(resolution.txn.id(), resolution.outcome));
       resolution.busy = true;
     }
-    if (batch != null) {
+    for (BatchHeader batch : batches) {
       boolean inherited = Objects.requireNonNull(index.entryOf(resolution.txn.id())).inherited;
       changes.add(new Change.ResolveBatch(batch, resolution.outcome, inherited));
       resolution.inFlight.add(batch);
     }
+    resolution.entriesInFlight++;
+    long proposedMillis = step.millis();
     long at = resolution.outcome instanceof TxnOutcome.Committed committed ? committed.at() : 0;
     context
         .inFlight()
@@ -222,27 +271,39 @@ final class BatchResolver {
             at,
             null,
             (then, applied) -> {
+              resolution.entriesInFlight--;
               resolution.stalled = !applied;
               if (marks) {
                 resolution.busy = false;
                 resolution.marked = applied;
                 prefetches.invalidateDecision(resolution.txn.id().request());
               }
-              if (batch != null) {
-                onBatchCompleted(then, resolution, batch, applied);
+              if (!batches.isEmpty()) {
+                restIfRead(resolution, proposedMillis, then.millis());
+                onBatchesCompleted(then, resolution, batches, applied);
               }
             });
   }
 
-  private void onBatchCompleted(
-      ParticipantStep step, Resolution resolution, BatchHeader batch, boolean applied) {
-    resolution.inFlight.remove(batch);
-    if (applied) {
-      index.removedBatch(batch);
+  private void restIfRead(Resolution resolution, long proposedMillis, long nowMillis) {
+    if (nowMillis < readersUntilMillis) {
+      long until = nowMillis + Math.min(nowMillis - proposedMillis, REST_MILLIS_MAX);
+      resolution.restsUntilMillis = Math.max(resolution.restsUntilMillis, until);
+    }
+  }
+
+  private void onBatchesCompleted(
+      ParticipantStep step, Resolution resolution, List<BatchHeader> batches, boolean applied) {
+    // The listeners evaluate calls, for which the index must agree with the store.
+    for (BatchHeader batch : batches) {
+      resolution.inFlight.remove(batch);
+      if (applied) {
+        index.removedBatch(batch);
+      }
     }
     // Each time, because a waiter may have acquired a lock on the attempt's behalf.
     Set<Key> released = context.locks().release(resolution.txn.id());
-    spanListener.accept(step, batch.span());
+    spanListener.accept(step, Lists.map(batches, BatchHeader::span));
     unlockListener.onUnlocked(step, released);
   }
 

@@ -121,7 +121,7 @@ public final class Participant {
     this.validator = new Validator(context);
     this.batchResolver =
         new BatchResolver(
-            context, resolver, prefetches, this::wakeLockWaiters, this::onBatchResolved);
+            context, resolver, prefetches, this::wakeLockWaiters, this::onBatchesResolved);
     this.loader = new IntentLoader(context);
     this.reader = new Reader(context, resolver, validator, locator);
     this.writer = new Writer(context, txnRecords, reader, validator, this::wakeLockWaiters);
@@ -185,6 +185,11 @@ public final class Participant {
     return !waitQueue.isEmpty();
   }
 
+  /// Returns whether a call or a resolution waits, so that a tick may have work.
+  public boolean needsTicks() {
+    return hasWaiters() || batchResolver.isResting();
+  }
+
   /// Returns whether a call waits for in-flight changes, so that the host should not delay
   /// proposals.
   public boolean awaitsProposal() {
@@ -208,6 +213,9 @@ public final class Participant {
 
   private void onRequest(ParticipantStep step, Call call) {
     intents.recordActivity(call.request, step.millis());
+    if (call.request instanceof Request.Read || call.request instanceof Request.Lock) {
+      batchResolver.onRead(step.millis());
+    }
     if (RequestKeys.keysOf(call.request).size() > state.limits().inlineKeys()) {
       waitQueue.park(call, prefetch(step, call));
     } else {
@@ -387,9 +395,10 @@ public final class Participant {
     wakeLockWaiters(step, proposal.keys());
   }
 
-  private void onBatchResolved(ParticipantStep step, Span span) {
-    prefetches.invalidate(span);
-    evaluate(step, waitQueue.takeWaitersIn(span));
+  private void onBatchesResolved(ParticipantStep step, List<Span> spans) {
+    // A call that waits for one span may have prefetched keys of another.
+    spans.forEach(prefetches::invalidate);
+    spans.forEach(span -> evaluate(step, waitQueue.takeWaitersIn(span)));
   }
 
   /// Re-evaluates the calls that wait for locks on these keys.

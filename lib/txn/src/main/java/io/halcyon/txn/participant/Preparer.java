@@ -168,7 +168,15 @@ final class Preparer {
       long at,
       InFlightProposals.CompletionCallback answer) {
     List<Key> keys = Lists.map(writes, Write::key);
-    List<IntentBatch> batches = Lists.map(byTable(writes), part -> new IntentBatch(txn, at, part));
+    List<IntentBatch> batches = new ArrayList<>();
+    int keysMax = context.state().limits().batchKeys();
+    for (List<Write> ofTable : byTable(writes)) {
+      int size = Math.ceilDiv(ofTable.size(), Math.ceilDiv(ofTable.size(), keysMax));
+      for (int from = 0; from < ofTable.size(); from += size) {
+        batches.add(
+            new IntentBatch(txn, at, ofTable.subList(from, Math.min(from + size, ofTable.size()))));
+      }
+    }
     List<BatchHeader> headers = Lists.map(batches, IntentBatch::header);
     headers.forEach(header -> context.intents().preparingBatch(header, step.millis()));
     context

@@ -57,6 +57,7 @@ class AbandonedCommitTest {
             LIFETIME_MILLIS,
             10,
             100,
+            100,
             10_000,
             4,
             4,

@@ -36,6 +36,7 @@ class CoordinatorBoundsTest {
               300_000,
               10,
               100,
+              100,
               PIECE_BYTES,
               4,
               4,

@@ -173,6 +173,7 @@ public final class FakeCluster implements Routing {
 
   private boolean lockModes;
   private boolean keepsRows;
+  private boolean storesBatches;
   private boolean oneRoundReads;
 
   private record Place(ShardId shard, long call) {}
@@ -369,6 +370,21 @@ public final class FakeCluster implements Routing {
   @Override
   public boolean cachesRows() {
     return keepsRows;
+  }
+
+  public void storeBatches() {
+    storesBatches = true;
+  }
+
+  @Override
+  public boolean storesBatches() {
+    return storesBatches;
+  }
+
+  /// Returns how many proposals all shards have applied. A node puts a large one in a log entry of
+  /// its own.
+  public int proposalCount() {
+    return shards.values().stream().mapToInt(FakeShard::proposalCount).sum();
   }
 
   @Override

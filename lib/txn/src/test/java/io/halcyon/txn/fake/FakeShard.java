@@ -36,6 +36,7 @@ public final class FakeShard {
   private final FakeState state = new FakeState();
   private final LogBound bound = new LogBound(LEAD_MILLIS);
   private final List<Effect.Propose> held = new ArrayList<>();
+  private int proposalCount;
   private final Map<Long, Response> answers = new HashMap<>();
   private final Map<Long, Long> shown = new HashMap<>();
   private final Map<Long, Long> lockWaits = new HashMap<>();
@@ -134,6 +135,10 @@ public final class FakeShard {
     landing.forEach(this::apply);
   }
 
+  int proposalCount() {
+    return proposalCount;
+  }
+
   public int inFlight() {
     return held.size();
   }
@@ -228,6 +233,7 @@ public final class FakeShard {
   }
 
   private void apply(Effect.Propose propose) {
+    proposalCount++;
     observe(propose.latest());
     propose.changes().forEach(state::apply);
     bound.applied(term, bound.next(propose.latest(), millis));

@@ -148,13 +148,91 @@ class IntentBatchTest {
 
     assertThat(shard.participant().intents().earliest()).isLessThanOrEqualTo(committed.at());
     assertThat(shard.changesInFlight())
-        .hasExactlyElementsOfTypes(Change.RememberEnded.class, Change.ResolveBatch.class);
+        .hasExactlyElementsOfTypes(
+            Change.RememberEnded.class,
+            Change.ResolveBatch.class,
+            Change.ResolveBatch.class,
+            Change.ResolveBatch.class);
     assertThat(shard.answer(resolve)).isNull();
     shard.land();
     assertThat(shard.answer(resolve)).isInstanceOf(Response.Done.class);
     assertThat(shard.state().batches()).isEmpty();
     assertThat(shard.state().newest(row(5998)).timestamp()).isEqualTo(committed.at());
     assertThat(shard.participant().intents().isEmpty()).isTrue();
+  }
+
+  /// Prepares 18,000 keys, and holds the first entry of their resolution for 100 ms.
+  private void beginLongResolution() {
+    for (int from = 0; from < 36_000; from += 12_000) {
+      prepare(batch(from, from + 12_000));
+    }
+    TxnOutcome committed = new TxnOutcome.Committed(shard.now());
+    shard.hold();
+    shard.ask(new Request.ResolveAll(LARGE, committed));
+    shard.pass(100);
+  }
+
+  @Test
+  void aLargePrepareIsOneEntryOfSmallBatches() {
+    shard.hold();
+    shard.ask(batch(0, 11_000));
+
+    assertThat(shard.inFlight()).isOne();
+    shard.land();
+    assertThat(shard.state().batches())
+        .hasSize(6)
+        .allSatisfy(batch -> assertThat(batch.count()).isBetween(900, 1_000));
+  }
+
+  @Test
+  void aResolutionHasOneBoundedEntryInFlightAndDoesNotRestWithoutReaders() {
+    beginLongResolution();
+
+    assertThat(shard.inFlight()).isOne();
+    assertThat(shard.changesInFlight())
+        .filteredOn(Change.ResolveBatch.class::isInstance)
+        .hasSize(6);
+    shard.land();
+    assertThat(shard.state().intentCount()).isZero();
+  }
+
+  @Test
+  void anEntryResolvesFewerBatchesOfLargeValues() {
+    Value large = new Value(new byte[400_000], 0);
+    for (int row = 0; row < 6; row++) {
+      prepare(
+          new Request.Prepare(LARGE, List.of(new Write(row(row), large, Write.BLIND)), 1, true));
+    }
+    shard.hold();
+    shard.ask(new Request.ResolveAll(LARGE, ABORTED));
+
+    assertThat(shard.changesInFlight())
+        .filteredOn(Change.ResolveBatch.class::isInstance)
+        .hasSize(2);
+  }
+
+  @Test
+  void aResolutionRestsAsLongAsItWorkedWhileTheShardHasReaders() {
+    beginLongResolution();
+    shard.ask(read(Span.point(row(1)), 0));
+    shard.land();
+
+    shard.pass(90);
+    assertThat(shard.state().intentCount()).isEqualTo(12_000);
+    assertThat(shard.participant().needsTicks()).isTrue();
+    shard.pass(10);
+    assertThat(shard.state().intentCount()).isZero();
+    assertThat(shard.participant().needsTicks()).isFalse();
+  }
+
+  @Test
+  void aCallThatNeedsABatchDoesNotWaitForTheRest() {
+    beginLongResolution();
+    shard.ask(read(Span.point(row(1)), 0));
+    shard.land();
+
+    assertThat(shard.answer(lock(30_000))).isInstanceOf(Response.Locked.class);
+    assertThat(shard.state().intentCount()).isEqualTo(11_000);
   }
 
   @Test
@@ -258,7 +336,7 @@ class IntentBatchTest {
 
   @Test
   void unbatchedIntentsBeyondTheIndexLimitStillBlockAndAreResolved() {
-    shard.state().limit(new PageLimits(256, 30, 50));
+    shard.state().limit(new PageLimits(256, 30, 50, 1_000, 6_000));
     shard.elect();
     shard.participant().avoidBatches(true);
     long at = Math.max(prepare(batch(0, 2000)), prepare(batch(2000, 4000)));

@@ -417,7 +417,7 @@ public final class ParticipantHost {
 
   /// Returns the time until the participant needs its next tick, if no request arrives.
   public long nextTickMillis() {
-    if (participant.hasWaiters()) {
+    if (participant.needsTicks()) {
       return participantConfig.tickMillis() * clock.physical().slowdown();
     }
     return proposals.hasDeferrable()

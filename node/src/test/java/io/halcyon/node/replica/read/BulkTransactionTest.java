@@ -105,7 +105,7 @@ class BulkTransactionTest {
   }
 
   @Test
-  void oneResolveEndsAllIntentsWithAnEntryForEachBatch() {
+  void oneResolveEndsAllIntentsWithAnEntryForSeveralBatches() {
     assertThat(shard.replica(1).intentStats().count()).isEqualTo(ROWS);
     long before = shard.node(1).store().appliedIndex();
 
@@ -113,8 +113,9 @@ class BulkTransactionTest {
 
     assertThat(ReplicaInternals.data(shard.replica(1)).shardState().allIntents()).isEmpty();
     assertThat(shard.replica(1).intentStats().count()).isZero();
-    assertThat(shard.node(1).store().appliedIndex() - before)
-        .isBetween(ROWS / 1000L, ROWS / 1000 + 2L);
+    // The batch of the named key may have an entry of its own.
+    long entries = Math.ceilDiv(ROWS, PageLimits.DEFAULT.entryKeys());
+    assertThat(shard.node(1).store().appliedIndex() - before).isBetween(entries, entries + 3);
     assertThat(shard.read(1, Requests.get(row(ROWS - 1))).value()).isEqualTo("v");
   }
 

@@ -53,6 +53,16 @@ class LargeWriteCostsIT {
       };
     }
 
+    /// Small transactions of earlier statements and of background work may end meanwhile.
+    List<TxnRef> forgottenWithBatches() {
+      List<TxnRef> large =
+          of(Request.ResolveAll.class).stream().map(Request.ResolveAll::txn).toList();
+      return of(Request.Forget.class).stream()
+          .map(Request.Forget::txn)
+          .filter(large::contains)
+          .toList();
+    }
+
     <R extends Request> List<R> of(Class<R> kind) {
       return answered.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
@@ -107,7 +117,7 @@ class LargeWriteCostsIT {
     cluster.router().observe(requests);
     PrometheusText before = PrometheusText.of(node);
     run(sql, statement);
-    Eventually.holds("the record is removed", () -> !requests.of(Request.Forget.class).isEmpty());
+    Eventually.holds("the record is removed", () -> !requests.forgottenWithBatches().isEmpty());
     PrometheusText after = PrometheusText.of(node);
     cluster.router().observe(RequestObserver.NONE);
     return new Cost(
@@ -121,7 +131,7 @@ class LargeWriteCostsIT {
   }
 
   private static void assertOnlyAMarkerIsLeft(Path data, int shard, Requests requests) {
-    TxnRef txn = requests.of(Request.Forget.class).getFirst().txn();
+    TxnRef txn = requests.forgottenWithBatches().getFirst();
     try (var environment = StorageEnvironment.open(StorageConfig.DEFAULT);
         var store =
             ShardStore.open(new ShardId(shard), data.resolve("stores/s" + shard), environment)) {
