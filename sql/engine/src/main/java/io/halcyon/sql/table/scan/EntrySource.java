@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// a consumer that stops early causes few reads. Owned by one thread.
 public final class EntrySource {
   private static final int FIRST_PAGE = 128;
+  private static final int LONG_PAGE_ROWS_MAX = 8 * Batch.ROWS;
+  private static final long LONG_PAGE_BYTES_MAX = 1 << 20;
 
   /// A page of entries. The entries of one range are in ascending or descending key order.
   ///
@@ -72,6 +74,7 @@ public final class EntrySource {
   private @Nullable BlockReader blockReader;
   private DoubleSupplier density = () -> 1;
   private boolean peeks;
+  private boolean hasLongPages;
   private @Nullable Runnable beforeFirstRead;
   private @Nullable RowHint hint;
   private int pageRows;
@@ -118,6 +121,12 @@ public final class EntrySource {
   EntrySource expecting(DoubleSupplier keyDensity) {
     density = keyDensity;
     return this;
+  }
+
+  /// Lets the pages of a long range of small entries grow beyond {@link Batch#ROWS}, if the
+  /// consumer is expected to take all entries.
+  void allowLongPages() {
+    hasLongPages = options.rowsMax() == Long.MAX_VALUE;
   }
 
   /// Sets an action that runs just before the first entry is requested, if any is.
@@ -257,8 +266,17 @@ public final class EntrySource {
     rows += page.keys().size();
     // A consumer that reads more than expected may read much more.
     long expected = rows < options.rowsMax() ? options.rowsMax() : Long.MAX_VALUE;
-    pageRows = Math.clamp(expected, 1, Math.min(Batch.ROWS, pageRows * 4));
+    pageRows = Math.clamp(expected, 1, Math.min(rowsMaxAfter(page), pageRows * 4));
     return page;
+  }
+
+  /// Returns the limit of the next page. A long page at most doubles the rows that have been read.
+  private int rowsMaxAfter(Page page) {
+    if (!hasLongPages || remaining.size() != 1 || rangeRows <= Batch.ROWS) {
+      return Batch.ROWS;
+    }
+    long fitting = LONG_PAGE_BYTES_MAX * page.keys().size() / Math.max(1, page.bytes());
+    return Math.clamp(Math.min(rangeRows, fitting), Batch.ROWS, LONG_PAGE_ROWS_MAX);
   }
 
   /// Estimates from the ranges read so far how many ranges fill one page.

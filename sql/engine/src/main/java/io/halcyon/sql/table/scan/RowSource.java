@@ -160,6 +160,14 @@ public final class RowSource implements BatchSource {
     return this;
   }
 
+  /// Reads ahead further than usual in a long range, as suits the search for rows to modify. Shards
+  /// cannot evaluate that if most rows match.
+  void readLongPages() {
+    if (!fetches) {
+      entries.allowLongPages();
+    }
+  }
+
   /// Makes the scan stop when the callback returns false, as in {@link
   /// io.halcyon.sql.access.Tables#openWhile}.
   RowSource onlyWhile(DoublePredicate shouldContinue) {
@@ -321,7 +329,8 @@ public final class RowSource implements BatchSource {
   /// values is processed separately.
   private Batch matchingRows(EntrySource.Page page) {
     int count = 0;
-    while (count < page.keys().size() && !decoder.needsOutOfLineValues(page.values().get(count))) {
+    int countMax = Math.min(page.keys().size(), Batch.ROWS);
+    while (count < countMax && !decoder.needsOutOfLineValues(page.values().get(count))) {
       count++;
     }
     examined += Math.max(1, count);

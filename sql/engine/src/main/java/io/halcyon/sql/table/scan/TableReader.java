@@ -341,6 +341,9 @@ public final class TableReader implements Tables {
           new RowSource(reader, layout, index.entries(), entries, access.locking(null), context)
               .countedBy(counter)
               .withIndexFilter(match);
+      if (requestedLock != null && requestedLock.namedOnly()) {
+        found.readLongPages();
+      }
       if (!atShards || (deferred && wanted < Long.MAX_VALUE)) {
         return found;
       }
@@ -374,6 +377,9 @@ public final class TableReader implements Tables {
         lockingSource(index.entries(), entries, access, context)
             .countedBy(counter)
             .withIndexFilter(match);
+    if (requestedLock.namedOnly()) {
+      rows.readLongPages();
+    }
     return atShards ? rows.withPushdown(pushdown) : rows;
   }
 

@@ -103,6 +103,11 @@ class LargeWriteCostsIT {
       assertThat(delete.logBytesPerRow).isBetween(1.0, 120.0);
       assertThat(delete.requests.of(Request.ResolveAll.class)).hasSize(shards);
       assertThat(delete.requests.of(Request.Resolve.class)).isEmpty();
+      // Pages of 1,024 rows would take 22 reads of each shard.
+      TxnRef deleter = delete.requests.forgottenWithBatches().getFirst();
+      assertThat(delete.requests.of(Request.Read.class))
+          .filteredOn(read -> read.limit() > 1 && isOf(deleter, read))
+          .hasSizeBetween(shards, 12 * shards);
       cluster.node(1).stop();
       for (int shard = 1; shard <= shards; shard++) {
         assertOnlyAMarkerIsLeft(cluster.node(1).config().data(), shard, delete.requests);
@@ -124,6 +129,11 @@ class LargeWriteCostsIT {
         growth(before, after, "halcyon_storage_writes_total") / ROWS,
         growth(before, after, "halcyon_replica_entry_bytes_sum") / ROWS,
         requests);
+  }
+
+  /// A transaction gets another request id when it begins to write.
+  private static boolean isOf(TxnRef txn, Request.Read read) {
+    return read.reader() != null && read.reader().coordinator() == txn.id().coordinator();
   }
 
   private static double growth(PrometheusText before, PrometheusText after, String metric) {
