@@ -8,6 +8,7 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.engine.prepare.CommandVisibility;
+import io.halcyon.sql.engine.prepare.StatementProperty;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
@@ -24,6 +25,8 @@ import java.util.function.Supplier;
 /// see the data as it was before the statement. A CTE runs to completion when its rows are first
 /// read. CTEs that were never read run after the main part, last one first, as in PostgreSQL.
 public final class DmlStatementRunner implements Executor.CteDmlExecutor {
+  private static final StatementProperty DEFERS_WRITES = new StatementProperty();
+
   private final EngineTransaction transaction;
   private final Executor executor;
   private final EvaluationContext context;
@@ -57,7 +60,9 @@ public final class DmlStatementRunner implements Executor.CteDmlExecutor {
 
   /// Runs a DML statement.
   public Rows run(BoundDml dml, WriteStrategy strategy) {
-    begin(mustDeferWrites(dml));
+    begin(
+        DEFERS_WRITES.holds(
+            dml, transaction.snapshot(), context.executorState(), () -> mustDeferWrites(dml)));
     SpooledRows returned = new SpooledRows(dml.returning().columns(), executor);
     DmlRunner runner = new DmlRunner(transaction, executor, context, returned::add);
     DmlRunner.Result result =

@@ -11,6 +11,7 @@ import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.engine.prepare.CommandVisibility;
+import io.halcyon.sql.engine.prepare.StatementProperty;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
@@ -24,9 +25,12 @@ import java.util.function.Consumer;
 /// functions are called for the next. See {@link CommandVisibility} and {@link VolatileCalls}.
 record RowAtATimeSource(CatalogSnapshot catalog, Executor executor, EvaluationContext context) {
   private static final Batch ONE = new Batch(1, List.of());
+  private static final StatementProperty IS_NEEDED = new StatementProperty();
+  private static final StatementProperty NEEDS_ROW_ORDER = new StatementProperty();
 
   boolean isNeededBy(BoundDml dml) {
-    return isObserved(dml) || sharesStateWithWrites(dml);
+    return IS_NEEDED.holds(
+        dml, catalog, context.executorState(), () -> isObserved(dml) || sharesStateWithWrites(dml));
   }
 
   /// Returns whether a function must see the rows that were written before the current one.
@@ -38,9 +42,14 @@ record RowAtATimeSource(CatalogSnapshot catalog, Executor executor, EvaluationCo
   /// Returns whether the calls that produce an insert's rows must be evaluated row by row. The rows
   /// may still be written together.
   boolean needsRowOrder(BoundDml.Insert insert) {
-    return VolatileCalls.in(insert.source())
-        .and(insert.values())
-        .shareState(catalog.routines()::usesSequences);
+    return NEEDS_ROW_ORDER.holds(
+        insert,
+        catalog,
+        context.executorState(),
+        () ->
+            VolatileCalls.in(insert.source())
+                .and(insert.values())
+                .shareState(catalog.routines()::usesSequences));
   }
 
   /// Returns whether an expression evaluated when a row is written (`SET`, `RETURNING`, a trigger)

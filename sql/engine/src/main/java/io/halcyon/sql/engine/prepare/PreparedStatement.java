@@ -33,6 +33,7 @@ import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,12 @@ public record PreparedStatement(
     List<Integer> tables,
     List<Integer> written,
     PlanCache plans) {
+  private static final StatementProperty SCANS_NOTHING = new StatementProperty();
+  private static final StatementProperty WRITES_IN_STEPS = new StatementProperty();
+  private static final StatementProperty LOCKS_ROWS = new StatementProperty();
+  private static final StatementProperty CALLS_WRITERS = new StatementProperty();
+  private static final StatementProperty READS_ITS_WRITES = new StatementProperty();
+
   public PreparedStatement(
       Statement statement,
       List<SqlType> declared,
@@ -235,7 +242,7 @@ public record PreparedStatement(
     boolean onlyInserts =
         plain
             && bound instanceof OfDml(BoundDml.Insert insert, _)
-            && ScannedRelations.of(insert.source()).isEmpty();
+            && has(SCANS_NOTHING, () -> ScannedRelations.of(insert.source()).isEmpty());
     return !onlyInserts && !isTableless() && !onlyReads();
   }
 
@@ -272,7 +279,19 @@ public record PreparedStatement(
     if (routines.isEmpty() || onlyReads()) {
       return false;
     }
-    return isQuery() || changesViews() || callsWriters() || fires(routines::mayWrite);
+    return isQuery()
+        || has(
+            WRITES_IN_STEPS,
+            () -> changesViews() || calls(routines::mayWrite) || fires(routines::mayWrite));
+  }
+
+  private boolean has(StatementProperty property, BooleanSupplier derive) {
+    return property.holds(bound, catalog, plans.executorState(), derive);
+  }
+
+  /// Returns whether the statement has a locking clause, not counting those inside functions.
+  public boolean locksRows() {
+    return has(LOCKS_ROWS, () -> scans(BoundQuery.Scan::locks));
   }
 
   /// Returns whether the statement has a matching scan, not counting scans inside functions.
@@ -283,7 +302,8 @@ public record PreparedStatement(
   /// Returns whether the statement calls functions that may modify or lock rows before it writes
   /// its own.
   public boolean callsWriters() {
-    return !catalog.routines().isEmpty() && calls(catalog.routines()::mayWrite);
+    return !catalog.routines().isEmpty()
+        && has(CALLS_WRITERS, () -> calls(catalog.routines()::mayWrite));
   }
 
   /// Tests the ids of the functions that each part of the statement calls, including `BEFORE` row
@@ -390,7 +410,9 @@ public record PreparedStatement(
   public boolean hasFunctionsReadingItsWrites() {
     return !catalog.routines().isEmpty()
         && modifiesRows()
-        && (calls(this::anySeesEarlierRows) || fires(this::anySeesEarlierRows));
+        && has(
+            READS_ITS_WRITES,
+            () -> calls(this::anySeesEarlierRows) || fires(this::anySeesEarlierRows));
   }
 
   private boolean anySeesEarlierRows(Collection<Integer> functions) {

@@ -103,6 +103,7 @@ public final class DistributedSessionServices extends CatalogServices
   private Supplier<@Nullable CatalogView> catalog = () -> null;
   private Runnable confirm = () -> {};
   private LongSupplier snapshot = SessionServices.NONE::snapshot;
+  private final PrivilegeCheckerCache checkers = new PrivilegeCheckerCache();
   private @Nullable PrivilegeChecker privilegeChecker;
   // The transaction of the session's last statement; null for a job.
   private @Nullable EngineTransaction currentTransaction;
@@ -435,7 +436,7 @@ public final class DistributedSessionServices extends CatalogServices
     attach(
         session.services(),
         () -> transaction.view(session),
-        PrivilegeChecker.of(transaction.snapshot(), session),
+        checkers.in(transaction.snapshot(), session),
         transaction.catalogCheck()::verifyIfUnconfirmed,
         () -> {
           snapshotCallback.run();

@@ -5,7 +5,6 @@ import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
-import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.dml.DmlStatementRunner;
@@ -169,7 +168,7 @@ record StatementDispatcher(
                 .run(frame, () -> run(execution, statement, parameters, budget, frame));
     return transaction.hasSnapshotPerStatement()
             && statement.modifiesRows()
-            && (statement.scans(BoundQuery.Scan::locks) || statement.callsWriters())
+            && (statement.locksRows() || statement.callsWriters())
         ? transaction.tables().locks().lockingAllRows(work)
         : work.get();
   }

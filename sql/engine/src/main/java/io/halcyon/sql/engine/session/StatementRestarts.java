@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine.session;
 
-import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
@@ -50,7 +49,7 @@ final class StatementRestarts {
     if (statement.modifiesRows()) {
       return new StatementRestarts(session, transaction, inputs, start).open();
     }
-    return statement.scans(BoundQuery.Scan::locks)
+    return statement.locksRows()
         ? new StatementRestarts(session, transaction, inputs, start).new LockingQuery()
         : start.get();
   }
