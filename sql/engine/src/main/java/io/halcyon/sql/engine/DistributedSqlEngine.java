@@ -11,6 +11,7 @@ import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.CatalogLeases;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
+import io.halcyon.sql.engine.catalog.TableCache;
 import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
 import io.halcyon.sql.engine.maintenance.BackgroundMaintenance;
 import io.halcyon.sql.engine.maintenance.SqlErasure;
@@ -111,7 +112,13 @@ public final class DistributedSqlEngine implements SqlEngine {
     this.memory = memory;
     this.sequences = new Sequences(storage);
     this.catalogs = new CatalogCache(storage);
-    this.leases = new CatalogLeases(storage, catalogs::layouts, config.catalogLease(), clock);
+    this.leases =
+        new CatalogLeases(
+            storage,
+            catalogs::layouts,
+            new TableCache(storage, memory, clock),
+            config.catalogLease(),
+            clock);
     // Maintenance uses transactions and jobs, and is triggered by both, so they look it up late.
     this.transactions =
         new TransactionFactory(

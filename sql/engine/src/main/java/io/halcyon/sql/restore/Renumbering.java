@@ -287,6 +287,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         old.nextIndex(),
         old.comment(),
         materialized(old.materialized()),
+        old.cached(),
         old.triggers().stream().map(trigger -> trigger.renumbered(this::id)).toList(),
         old.security().changing(policy -> policy.renumbered(this::id)),
         old.constraintComments().entrySet().stream()

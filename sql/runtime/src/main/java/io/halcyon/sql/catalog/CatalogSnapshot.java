@@ -501,6 +501,16 @@ public final class CatalogSnapshot {
     throw new IllegalArgumentException("no table " + id);
   }
 
+  /// Returns whether any database has a cached table.
+  public boolean hasCachedTables() {
+    return objects.hasAny(Lookup.CACHED, 0);
+  }
+
+  /// Returns the visible tables whose rows routers cache.
+  public List<TableDescriptor> cachedTables() {
+    return only(TableDescriptor.class, lookUp(Lookup.CACHED, 0));
+  }
+
   /// Returns the tables that have policies, or have row-level security without any.
   public List<TableDescriptor> secured() {
     List<TableDescriptor> secured = new ArrayList<>();

@@ -23,6 +23,9 @@ public final class CatalogVersionGate {
   /// The first cluster version with colocated tables and key blocks.
   public static final int COLOCATION = 20;
 
+  /// The first cluster version whose routers raise the version of a cached table that they write.
+  private static final int CACHED_TABLES = 20;
+
   /// The first cluster version whose transactions record their changes of published tables.
   public static final int CHANGE_RECORDS = 19;
 
@@ -198,6 +201,7 @@ public final class CatalogVersionGate {
       case SequenceDescriptor sequence when StorageLocation.of(sequence.position()).colocated() ->
           COLOCATION;
       case DatabaseDescriptor database when database.chosenGroup() != null -> COLOCATION;
+      case TableDescriptor table when table.cached() -> CACHED_TABLES;
       case Descriptor _ when PrivilegeUse.in(object) -> PREDEFINED_ROLES;
       case Relation relation when suppressesUpdates(relation) -> ROW_IDENTIFIERS;
       case TableDescriptor table when table.replication().unlogged() -> UNLOGGED_TABLES;

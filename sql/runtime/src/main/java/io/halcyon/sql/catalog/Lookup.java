@@ -23,7 +23,9 @@ enum Lookup {
   /// Tables, by the tables that their foreign keys refer to.
   FOREIGN_KEY,
   /// By the ids of indexes and constraints, and by storage numbers.
-  PART;
+  PART,
+  /// Cached tables, all under 0.
+  CACHED;
 
   /// Stands for the words of an object that has too many, which bounds the index's memory.
   static final String MANY_WORDS = "*";
@@ -61,6 +63,8 @@ enum Lookup {
               ? Lists.map(table.foreignKeys(), ForeignKeyDescriptor::table)
               : List.of();
       case PART -> parts(object);
+      case CACHED ->
+          object instanceof TableDescriptor table && table.cached() ? List.of(0) : List.of();
     };
   }
 

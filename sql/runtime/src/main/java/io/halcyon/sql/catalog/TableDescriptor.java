@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// @param nextColumn the id of the next column
 /// @param nextIndex the number of the next index
 /// @param materialized null unless it is a materialized view, which is stored like a table
+/// @param cached whether routers keep its rows in memory; every write then raises `version`
 /// @param triggers sorted by name, which is their firing order
 /// @param partitionKey null unless it is partitioned; its own storage then stays empty
 /// @param partition null unless it is a partition
@@ -52,6 +53,7 @@ public record TableDescriptor(
     int nextIndex,
     @Nullable String comment,
     @Nullable Materialized materialized,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean cached,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers,
     @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = RowSecurity.OmitNone.class)
         RowSecurity security,
@@ -69,6 +71,9 @@ public record TableDescriptor(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TableMove lastMove,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) int copiedFrom)
     implements Descriptor, Relation {
+  /// The name of the table parameter that sets {@link #cached}.
+  public static final String CACHED_PARAMETER = "cached";
+
   public TableDescriptor {
     // System columns stay last, so that the others usually have the same ordinals in partitions.
     columns =
@@ -117,6 +122,7 @@ public record TableDescriptor(
         IndexDescriptor.PRIMARY + 1,
         null,
         null,
+        false,
         List.of(),
         RowSecurity.NONE,
         Map.of(),
@@ -427,6 +433,9 @@ public record TableDescriptor(
     if (keyBlocks.declared()) {
       declared.put(KeyBlocks.PARAMETER, keyBlocks.enabled() ? "on" : "off");
     }
+    if (cached) {
+      declared.put(CACHED_PARAMETER, "on");
+    }
     return declared;
   }
 
@@ -538,6 +547,12 @@ public record TableDescriptor(
     return builder.build();
   }
 
+  public TableDescriptor withCached(boolean isCached) {
+    Builder builder = new Builder(this);
+    builder.cached = isCached;
+    return builder.build();
+  }
+
   /// Returns a copy with a new storage id, and therefore without rows.
   public TableDescriptor stored(int newStorage) {
     Builder builder = new Builder(this);
@@ -600,6 +615,7 @@ public record TableDescriptor(
     private int nextIndex;
     private @Nullable String comment;
     private @Nullable Materialized materialized;
+    private boolean cached;
     private List<TriggerDescriptor> triggers;
     private RowSecurity security;
     private Map<Integer, String> constraintComments;
@@ -625,6 +641,7 @@ public record TableDescriptor(
       nextIndex = from.nextIndex;
       comment = from.comment;
       materialized = from.materialized;
+      cached = from.cached;
       triggers = from.triggers;
       security = from.security;
       constraintComments = from.constraintComments;
@@ -652,6 +669,7 @@ public record TableDescriptor(
           nextIndex,
           comment,
           materialized,
+          cached,
           triggers,
           security,
           constraintComments,

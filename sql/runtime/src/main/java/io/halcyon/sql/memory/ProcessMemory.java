@@ -24,6 +24,7 @@ public final class ProcessMemory {
 
   private final MemoryPool rows;
   private final MemoryPool temporaryTables;
+  private final MemoryPool cachedTables;
   private final MemoryPool computedValues = new MemoryPool(2 * ValueLimit.BYTES_MAX);
   private final MemoryPool overdrafts = new MemoryPool(ValueLimit.BYTES_MAX);
   private final long statementBytesMax;
@@ -36,6 +37,7 @@ public final class ProcessMemory {
   public ProcessMemory(long bytesMax, long statementBytesMax, SpillSpace space) {
     this.rows = new MemoryPool(bytesMax);
     this.temporaryTables = rows.newSubpool(bytesMax / 2);
+    this.cachedTables = rows.newSubpool(bytesMax / 4);
     this.statementBytesMax = statementBytesMax;
     this.space = space;
   }
@@ -120,6 +122,12 @@ public final class ProcessMemory {
   /// so they may use only half of the pool for rows.
   public MemoryReservation newTemporaryReservation() {
     return temporaryTables.newReservation();
+  }
+
+  /// Returns an empty reservation for a cached table. Together they may use a quarter of the pool
+  /// for rows.
+  public MemoryReservation newTableCacheReservation() {
+    return cachedTables.newReservation();
   }
 
   /// Grows or shrinks a reservation for temporary tables to `size` bytes.

@@ -11,6 +11,7 @@ public enum InjectedDefect {
   FSYNC("fsync", "logs are not forced to disk before they are acknowledged"),
   TERM("term", "entries of an earlier term are appended and applied"),
   INVALIDATION("invalidation", "the scan cache keeps rows that have changed"),
+  LEASES("leases", "DDL and writes of cached tables do not wait for catalog leases"),
   PACE("pace", "nodes that have become slow go on leading shards");
 
   private final String title;

@@ -103,6 +103,11 @@ final class Patches implements ClassFileTransformer {
               "io/halcyon/raftstorage/engine/cache/CachedRuns",
               new Replacement(CodeBuilder::return_),
               "changing");
+      case LEASES ->
+          add(
+              "io/halcyon/sql/catalog/store/LeaseStore",
+              new Replacement(Patches::returnEmptyList),
+              "leases");
       case PACE ->
           add(
               "io/halcyon/node/system/SlowNodes",
@@ -163,6 +168,11 @@ final class Patches implements ClassFileTransformer {
 
   private static void returnEmptyMap(CodeBuilder code) {
     code.invokestatic(ConstantDescs.CD_Map, "of", MethodTypeDesc.of(ConstantDescs.CD_Map), true)
+        .areturn();
+  }
+
+  private static void returnEmptyList(CodeBuilder code) {
+    code.invokestatic(ConstantDescs.CD_List, "of", MethodTypeDesc.of(ConstantDescs.CD_List), true)
         .areturn();
   }
 

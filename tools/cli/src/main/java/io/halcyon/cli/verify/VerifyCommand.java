@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
       "Workloads: bank, list-append, register, long-fork, write-skew, monotonic, sets,"
           + " causal-reverse (or: comments), feed; each of them over SQL, as sql-bank; queue,"
           + " sequence, constraints, jobs, scans, pinned, triggers, bookings, bulk, ledger,"
-          + " stale-reads, subscription; fencing, streams.",
+          + " stale-reads, cached, subscription; fencing, streams.",
       "Faults: kill-node, pause-node, restart-node, kill-router, pause-router, restart-router.",
       "",
       "Exit codes: 0 valid; 1 a guarantee was violated or the run failed; 3 no "

@@ -127,6 +127,11 @@ final class SqlTables implements Tables {
   }
 
   @Override
+  public BulkCounter cachedCounter() {
+    return new SqlCachedCounter(sql, schema);
+  }
+
+  @Override
   public boolean addTeam(long team) {
     return update("INSERT INTO @team VALUES ($1) ON CONFLICT DO NOTHING", team) > 0;
   }

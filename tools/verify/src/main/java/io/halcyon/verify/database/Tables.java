@@ -54,6 +54,9 @@ public interface Tables {
   /// Returns a counter of a few rows whose reads may be stale up to a bound.
   BulkCounter staleCounter(Duration bound);
 
+  /// Returns a counter of a few rows in a cached table.
+  BulkCounter cachedCounter();
+
   /// @return whether the team was added, rather than rejected
   boolean addTeam(long team);
 

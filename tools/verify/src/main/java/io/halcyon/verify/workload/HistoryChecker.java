@@ -66,7 +66,7 @@ public final class HistoryChecker {
       case WRITE_SKEW, SQL_WRITE_SKEW ->
           List.of(
               promise(history, new WriteSkewCheck(WriteSkewWorkload::pairOf)), isolation(history));
-      case MONOTONIC, SQL_MONOTONIC, BULK, STALE_READS -> List.of(monotonic(history));
+      case MONOTONIC, SQL_MONOTONIC, BULK, STALE_READS, CACHED -> List.of(monotonic(history));
       case SETS, SQL_SETS -> List.of(sets(history));
       case CAUSAL_REVERSE, SQL_CAUSAL_REVERSE ->
           List.of(promise(history, new CausalReverseCheck()), isolation(history));

@@ -42,6 +42,7 @@ public enum WorkloadKind {
   FENCING(
       "fencing", "the write of a paused lock holder is refused once it has lost the lock", true),
   STALE_READS("stale-reads", "a stale read sees one snapshot, no older than its bound", true),
+  CACHED("cached", "a read of a cached table sees one snapshot, with every earlier write", true),
   SUBSCRIPTION(
       "subscription",
       "a subscriber shows only states that its publisher had, and catches up",
@@ -108,6 +109,7 @@ public enum WorkloadKind {
           case BULK -> new BulkWorkload(context);
           case LEDGER -> new LedgerWorkload(context);
           case STALE_READS -> new StaleReadsWorkload(context);
+          case CACHED -> new CachedWorkload(context);
           case SUBSCRIPTION -> new SubscriptionWorkload(context);
           case JOBS, PINNED -> new JobsWorkload(new ListAppendWorkload(context));
           case SCANS -> new ScansWorkload(new ListAppendWorkload(context));
@@ -155,6 +157,7 @@ public enum WorkloadKind {
           BULK,
           LEDGER,
           STALE_READS,
+          CACHED,
           SUBSCRIPTION ->
           true;
     };

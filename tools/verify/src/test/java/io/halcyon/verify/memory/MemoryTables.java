@@ -85,6 +85,11 @@ final class MemoryTables implements Tables {
   }
 
   @Override
+  public BulkCounter cachedCounter() {
+    return bulkCounter();
+  }
+
+  @Override
   public boolean addTeam(long team) {
     session.put("team/" + team, "1");
     return true;

@@ -208,6 +208,15 @@ class WorkloadsTest {
   }
 
   @Test
+  void anyStaleReadOfACachedTableIsWrong() {
+    WorkloadKind kind = WorkloadKind.CACHED;
+    long step = 100_000_000;
+    assertThat(run(kind, Defect.NONE, 1, true, new TickingClock(step)).damaged()).isZero();
+    assertThat(run(kind, Defect.STALE_READ, 1, true, new TickingClock(step)).damaged())
+        .isPositive();
+  }
+
+  @Test
   void aStalledStreamIsWrongOnlyBeyondItsBound() {
     WorkloadKind kind = WorkloadKind.STREAMS;
     long step = 100_000_000;

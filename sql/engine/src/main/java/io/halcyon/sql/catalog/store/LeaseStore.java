@@ -15,10 +15,11 @@ import java.util.Objects;
 /// catalog, on its shard.
 ///
 /// Keys: `table 1 | index 4 | holder (8)` holds the timestamp until which the holder may use the
-/// catalog version that it read when it wrote the lease. `table 1 | index 5 | change (8)` holds the
-/// timestamp until which no lease may be taken. Expired entries have no effect. `table 1 | index 6
-/// | table (4)` is the metadata lock, which DDL on the table and the table's users lock but never
-/// write. The negated table id is the writers' lock. Stateless.
+/// catalog version that it read when it wrote the lease, and then its length in milliseconds if
+/// that catalog has cached tables. `table 1 | index 5 | change (8)` holds the timestamp until which
+/// no lease may be taken. Expired entries have no effect. `table 1 | index 6 | table (4)` is the
+/// metadata lock, which DDL on the table and the table's users lock but never write. The negated
+/// table id is the writers' lock. Stateless.
 public final class LeaseStore {
 
   private LeaseStore() {}
@@ -26,7 +27,9 @@ public final class LeaseStore {
   /// A lease or a fence.
   ///
   /// @param until the last timestamp at which it is valid
-  public record ExpiringEntry(byte[] key, long until) {}
+  /// @param timedMillis for how long after its request the holder of a lease reads cached tables
+  ///   without a timestamp; 0 if it reads none
+  public record ExpiringEntry(byte[] key, long until, long timedMillis) {}
 
   /// Returns all leases, including expired ones.
   public static List<ExpiringEntry> leases(StorageTransaction transaction) {
@@ -38,8 +41,14 @@ public final class LeaseStore {
     return all(transaction, CatalogIndex.FENCES);
   }
 
-  public static void putLease(StorageTransaction transaction, long holder, long until) {
-    transaction.put(key(CatalogIndex.LEASES, holder), value(until));
+  /// @param timedMillis see {@link ExpiringEntry}
+  public static void putLease(
+      StorageTransaction transaction, long holder, long until, long timedMillis) {
+    transaction.put(
+        key(CatalogIndex.LEASES, holder),
+        timedMillis == 0
+            ? value(until)
+            : ByteBuffer.allocate(2 * Long.BYTES).putLong(until).putLong(timedMillis).array());
   }
 
   public static void removeLease(StorageTransaction transaction, long holder) {
@@ -85,7 +94,12 @@ public final class LeaseStore {
     PrefixScan.forEach(
         transaction,
         index.key().toBytes(),
-        (key, value) -> all.add(new ExpiringEntry(key, ByteBuffer.wrap(value).getLong())));
+        (key, value) -> {
+          ByteBuffer fields = ByteBuffer.wrap(value);
+          all.add(
+              new ExpiringEntry(
+                  key, fields.getLong(), fields.hasRemaining() ? fields.getLong() : 0));
+        });
     return all;
   }
 

@@ -36,6 +36,7 @@ import io.halcyon.sql.ddl.relation.PartitionRecursion;
 import io.halcyon.sql.ddl.routine.EnableTriggerExecutor;
 import io.halcyon.sql.ddl.routine.PolicyDdlExecutor;
 import io.halcyon.sql.ddl.storage.StorageHints;
+import io.halcyon.sql.ddl.storage.TableCaching;
 import io.halcyon.sql.ddl.storage.TableColocation;
 import io.halcyon.sql.ddl.storage.TableKeyBlocks;
 import io.halcyon.sql.ddl.storage.TablePlacement;
@@ -149,6 +150,7 @@ public final class AlterTableExecutor {
         if (hint instanceof AlterAction.Options options) {
           new TableColocation(editor).alter(table, options, alter.only());
           new TableKeyBlocks(editor).alter(table, options, alter.only());
+          new TableCaching(editor).alter(table.id(), options);
         }
       }
       case AlterAction.ColumnChange change -> change(table, change);

@@ -31,6 +31,7 @@ import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.publication.UnloggedTables;
 import io.halcyon.sql.ddl.storage.StorageHints;
+import io.halcyon.sql.ddl.storage.TableCaching;
 import io.halcyon.sql.ddl.storage.TableColocation;
 import io.halcyon.sql.ddl.storage.TableKeyBlocks;
 import io.halcyon.sql.ddl.storage.TablePlacement;
@@ -120,6 +121,7 @@ public final class CreateTableExecutor {
             distributed,
             partition == null ? null : partition.parent());
     table = new UnloggedTables(editor).declared(table, create.persistence());
+    table = TableCaching.declared(table, create.parameters().options());
 
     List<String> distribution = likeClauses.distribution(create.parameters().distributeBy());
     if (partition != null && partition.parent().hasPrimaryKey()) {
@@ -404,7 +406,8 @@ public final class CreateTableExecutor {
                 : parameters.tablespace(),
             !parameters.distributeBy().isEmpty(),
             null);
-    ConstraintBuilder builder = new ConstraintBuilder(editor, table);
+    ConstraintBuilder builder =
+        new ConstraintBuilder(editor, TableCaching.declared(table, parameters.options()));
     builder.addPrimaryKey(List.of(), List.of());
     return new TableKeyBlocks(editor).ofNew(builder.table(), parameters.options(), false, null);
   }

@@ -31,6 +31,9 @@ public final class PartitionRules {
         throw SqlError.unsupported(
             "a row trigger with transition tables on a partitioned table or a partition");
       }
+      if (table.cached()) {
+        throw SqlError.unsupported("a cached table that is partitioned or a partition");
+      }
       if (table.partitionKey() != null) {
         requireEnforceable(table, table.partitionKey());
       }

@@ -33,7 +33,7 @@ public record StorageHints(CatalogEditor editor) {
     switch (action) {
       case AlterAction.Options given when given.reset() -> {
         StorageParameter.requireNoValues(given.options());
-        noticeNoEffect(withoutPlacement(given.options()));
+        noticeNoEffect(withoutPlacement(withoutCaching(given.options())));
       }
       case AlterAction.Options given -> validateTableOptions(given.options(), table.partitioned());
       case AlterAction.ColumnChange change ->
@@ -51,7 +51,10 @@ public record StorageHints(CatalogEditor editor) {
             SqlState.FEATURE_NOT_SUPPORTED, "tables declared WITH OIDS are not supported");
       }
     }
-    List<Option> given = Lists.filter(options, option -> !option.name().equals("oids"));
+    StorageParameter.require(
+        Lists.filter(options, TableCaching::isParameter), List.of(TableCaching.PARAMETER));
+    List<Option> given =
+        Lists.filter(withoutCaching(options), option -> !option.name().equals("oids"));
     StorageParameter.require(
         Lists.filter(given, StorageHints::isOfPlacement),
         List.of(TableColocation.PARAMETER, TableKeyBlocks.PARAMETER));
@@ -70,6 +73,10 @@ public record StorageHints(CatalogEditor editor) {
   public void set(List<Option> options, List<StorageParameter> known) {
     StorageParameter.require(options, known);
     noticeNoEffect(options);
+  }
+
+  private static List<Option> withoutCaching(List<Option> options) {
+    return Lists.filter(options, option -> !TableCaching.isParameter(option));
   }
 
   /// As in PostgreSQL, any name may be reset.

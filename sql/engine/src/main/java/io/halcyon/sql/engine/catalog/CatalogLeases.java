@@ -52,6 +52,7 @@ public final class CatalogLeases {
 
   private final Storage storage;
   private final Function<StorageTransaction, LayoutCache> layouts;
+  private final TableCache tables;
   private final Duration duration;
   private final LongSupplier nanoTime;
   private final PhysicalClock clock;
@@ -71,14 +72,19 @@ public final class CatalogLeases {
   private volatile boolean closed;
   // Written under `storedLeaseLock`.
   private long latestExpiry;
+  // The longest term since the lease was last removed. An earlier term stays in use if the outcome
+  // of its renewal is unknown.
+  private long longestMillis;
 
   /// @param layouts returns the layouts of the catalog version that a transaction reads
   /// @param duration the lease duration; zero disables leases
   public CatalogLeases(
       Storage storage,
       Function<StorageTransaction, LayoutCache> layouts,
+      TableCache tables,
       Duration duration,
       PhysicalClock clock) {
+    this.tables = tables;
     this.storage = storage;
     this.layouts = layouts;
     this.duration = duration;
@@ -86,6 +92,11 @@ public final class CatalogLeases {
     this.clock = clock;
     this.notBeforeNanos = nanoTime.getAsLong();
     this.usedNanos = notBeforeNanos;
+  }
+
+  /// Returns the rows of the cached tables, which are loaded when a lease is granted.
+  public TableCache tables() {
+    return tables;
   }
 
   /// Registers a user of the lease and returns the lease; null if none is valid now. Never blocks.
@@ -102,8 +113,9 @@ public final class CatalogLeases {
     if (lease == null || now - lease.term().takenNanos() > renewalNanos(lease.term())) {
       acquireInBackground(now);
     }
-    // The local clock only decides whether the lease is worth trying; correctness does not depend
-    // on it.
+    // The local clock only decides whether the lease is worth trying. Correctness depends on it
+    // only
+    // for reads of cached tables; see `TimedLeases`.
     return lease != null && isValid(lease, now) && lease.enter() ? lease : null;
   }
 
@@ -218,7 +230,9 @@ public final class CatalogLeases {
           return false;
         }
         long until = nextExpiry(readAt);
-        LeaseStore.putLease(transaction, holder, until);
+        longestMillis = Math.max(longestMillis, HlcTimestamp.millisOf(until - readAt));
+        LeaseStore.putLease(
+            transaction, holder, until, read.snapshot().hasCachedTables() ? longestMillis : 0);
         transaction.commit();
         onGranted(read, new CatalogLease.Term(readAt, until, requestedNanos));
         return true;
@@ -242,6 +256,7 @@ public final class CatalogLeases {
       current = lease;
     }
     stored = true;
+    tables.refresh(read.snapshot().whole(), term.readAt());
     drained.forEach(each -> each.onReturned(term.readAt()));
     drained.clear();
     inBackground(() -> renewAfter(lease, term));
@@ -322,6 +337,7 @@ public final class CatalogLeases {
         return;
       }
       stored = false;
+      longestMillis = 0;
       try {
         storage.update(this::removeStoredLease);
       } catch (HalcyonException e) {
@@ -339,7 +355,7 @@ public final class CatalogLeases {
     drained.clear();
     long unsettled = ambiguousCommitUntil.get();
     if (unsettled >= transaction.readTimestamp()) {
-      LeaseStore.putLease(transaction, holder, unsettled);
+      LeaseStore.putLease(transaction, holder, unsettled, 0);
     } else {
       LeaseStore.removeLease(transaction, holder);
     }

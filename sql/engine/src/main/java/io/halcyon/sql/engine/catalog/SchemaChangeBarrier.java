@@ -73,6 +73,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Set<Integer> lockedIds = new HashSet<>();
   private final TableUses tableUses;
+  private final TimedLeases timedLeases;
   private boolean gaveUp;
   private boolean renewing;
   private long notAfter;
@@ -93,6 +94,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
       Storage storage, CatalogLeases leases, PhysicalClock clock, BooleanSupplier locking) {
     this.storage = storage;
     this.tableUses = storage.tableUses();
+    this.timedLeases = new TimedLeases(storage, clock);
     this.leases = leases;
     this.clock = clock;
     this.locking = locking;
@@ -130,6 +132,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     // Later renewals do not extend this bound, because nothing checks whether a lease was acquired
     // just before one.
     notAfter = raised;
+    timedLeases.removeEnded();
   }
 
   /// Returns whether exclusive locks were acquired or given up on. A table's lock also covers its
@@ -369,9 +372,10 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private long timestampWithoutLeases() {
     return storage.readSnapshot(transaction -> {
       var _ = CatalogStore.version(transaction);
+      List<LeaseStore.ExpiringEntry> stored = LeaseStore.leases(transaction);
       boolean held =
-          LeaseStore.leases(transaction).stream()
-              .anyMatch(lease -> lease.until() >= transaction.readTimestamp());
+          timedLeases.anyMayBeInUse(stored)
+              || Lists.any(stored, lease -> lease.until() >= transaction.readTimestamp());
       return held ? 0 : transaction.readTimestamp();
     });
   }

@@ -294,6 +294,24 @@ public record PreparedStatement(
     return has(LOCKS_ROWS, () -> scans(BoundQuery.Scan::locks));
   }
 
+  /// Returns the ids of the cached tables that the statement modifies directly.
+  public List<Integer> cachedTargets() {
+    return Lists.filter(
+        written,
+        id ->
+            isCached(id)
+                && modifiesRows()
+                && anyPart(_ -> false, dml -> dml.target().relation().id() == id));
+  }
+
+  public boolean usesCachedTables() {
+    return catalog.hasCachedTables() && Lists.any(tables, this::isCached);
+  }
+
+  private boolean isCached(int id) {
+    return catalog.find(id) instanceof TableDescriptor table && table.cached();
+  }
+
   /// Returns whether the statement has a matching scan, not counting scans inside functions.
   public boolean scans(Predicate<BoundQuery.Scan> wanted) {
     return anyPart(query -> ScanSearch.any(query, wanted), dml -> ScanSearch.any(dml, wanted));

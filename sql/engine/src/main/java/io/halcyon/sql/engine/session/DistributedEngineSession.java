@@ -273,7 +273,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
         retryEscalation.escalateIfDue(transaction, sessionContext);
       }
       PreparedStatement statement =
-          binding.bindAndLockTables(cached, transaction, sessionContext, state);
+          binding.bindToExecute(cached, transaction, sessionContext, state);
       SessionContext context = withServices(sessionContext, transaction);
       statement.requireParameters(parameters);
       WriteStrategy strategy =

@@ -4,6 +4,7 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.prepare.StatementPreparer;
+import io.halcyon.sql.engine.transaction.CachedTableWrites;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
@@ -63,6 +64,20 @@ final class StatementBinding {
         return statement;
       }
     }
+  }
+
+  /// Like {@link #bindAndLockTables}, and first locks the cached tables that the statement writes.
+  PreparedStatement bindToExecute(
+      CachedStatement cached,
+      EngineTransaction transaction,
+      SessionContext sessionContext,
+      TransactionState state) {
+    while (transaction.snapshot().hasCachedTables()
+        && CachedTableWrites.lockUpFront(
+            transaction, bind(cached, transaction, sessionContext).cachedTargets())) {
+      // The catalog changed, so a name may now resolve to another table.
+    }
+    return bindAndLockTables(cached, transaction, sessionContext, state);
   }
 
   /// Runs a catalog lookup. If it fails, retries with the newest catalog, because the cached one

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.session;
 
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
@@ -49,8 +50,8 @@ final class StatementRestarts {
     if (statement.modifiesRows()) {
       return new StatementRestarts(session, transaction, inputs, start).open();
     }
-    return statement.locksRows()
-        ? new StatementRestarts(session, transaction, inputs, start).new LockingQuery()
+    return statement.locksRows() || (statement.usesCachedTables() && statement.isQuery())
+        ? new StatementRestarts(session, transaction, inputs, start).new RestartableQuery()
         : start.get();
   }
 
@@ -65,7 +66,7 @@ final class StatementRestarts {
   }
 
   private void restartOrThrow(SqlError error) {
-    if (!MovedRows.isCauseOf(error)
+    if (!(MovedRows.isCauseOf(error) || SchemaConflicts.isCachedTableChange(error))
         || transaction.tableModifier().rowsWritten() != rowsWritten
         || inputs.unrepeatableEffects() != effects
         || ++restarts > RESTARTS_MAX) {
@@ -74,8 +75,8 @@ final class StatementRestarts {
     transaction.storage().newSnapshot();
   }
 
-  /// The rows of a query that locks them as they are fetched.
-  private final class LockingQuery implements Rows {
+  /// The rows of a query that can restart until it has returned one.
+  private final class RestartableQuery implements Rows {
     private Rows rows = open();
     private boolean mayRestart = true;
 

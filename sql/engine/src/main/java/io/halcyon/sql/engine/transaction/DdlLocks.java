@@ -51,6 +51,18 @@ public final class DdlLocks {
     }
   }
 
+  /// Blocks the writers of a table. The running statement keeps its snapshot and its catalog.
+  void lockWritersInStatement(int table, LockWaitTimeout timeout) {
+    List<Integer> wanted = MetadataLocks.writerLocks(List.of(table));
+    if (!locks.holds(wanted)) {
+      storage.rereadCatalogVersion();
+      storage.releaseSharedLocks(wanted);
+      locks
+          .barrier()
+          .lockExclusive(wanted, waitPolicy(WaitLimit.DEADLOCK, timeout, () -> {}), timeout);
+    }
+  }
+
   /// Blocks `nextval` and `setval`, and waits for the transactions that have called them. No commit
   /// validates a sequence's values, so the wait is strict.
   void lockSequence(int id) {

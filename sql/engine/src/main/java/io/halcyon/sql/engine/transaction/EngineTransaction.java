@@ -218,6 +218,10 @@ public final class EngineTransaction implements DdlTransaction {
     return storage;
   }
 
+  CachedTableTransaction cachedTables() {
+    return storage.cachedTables();
+  }
+
   /// Returns the storage, for work outside this transaction.
   public Storage engineStorage() {
     return cluster;
@@ -372,6 +376,9 @@ public final class EngineTransaction implements DdlTransaction {
 
   /// Like {@link #lockTablesShared}, for a table and all tables that its foreign keys reach.
   public boolean lockSharedForWrite(TableDescriptor table) {
+    if (table.cached() && CachedTableWrites.lockUpFront(this, List.of(table.id()))) {
+      return false;
+    }
     Set<Integer> reached = snapshot().reachedFrom(table.id());
     return lockTablesShared(reached, reached, false);
   }
@@ -464,6 +471,7 @@ public final class EngineTransaction implements DdlTransaction {
   ///
   /// @param notAfter the highest allowed commit timestamp
   public long commit(long notAfter) {
+    CachedTableWrites.raiseVersions(this);
     if (!edit.hasChanges()) {
       if (tableModifier != null) {
         tableModifier.changes().finish();
@@ -585,6 +593,7 @@ public final class EngineTransaction implements DdlTransaction {
     // The session retries an autocommit statement after a serialization failure. The retry locks
     // its rows; otherwise it could fail for as long as other transactions contend for them.
     tableModifier().setMultiStatement(!implicit);
+    cachedTables().setImplicit(implicit);
     tables.locks().setTransactionKind(!implicit, hasSnapshotPerStatement());
     tables.locks().setLockPointLookups(!implicit || retry);
     tables.locks().setLockScannedRows(retry || (!implicit && hasSnapshotPerStatement()));

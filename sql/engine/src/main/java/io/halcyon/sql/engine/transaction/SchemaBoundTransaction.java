@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owned by one thread at a time, except {@link #cancel}.
 final class SchemaBoundTransaction extends ForwardingTransaction {
+  private final CachedTableTransaction cachedTables;
   private final int database;
   private final CatalogLeases leases;
   private final Function<StorageTransaction, LayoutCache> catalogs;
@@ -79,7 +80,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   ///   null to read the version now
   /// @throws io.halcyon.sql.error.SqlError 3D000 if there is no such database
   SchemaBoundTransaction(
-      StorageTransaction inner,
+      CachedTableTransaction inner,
       int database,
       CatalogLeases leases,
       Function<StorageTransaction, LayoutCache> catalogs,
@@ -87,6 +88,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
       ReadVersions readVersions,
       @Nullable CatalogLease lease) {
     super(inner);
+    this.cachedTables = inner;
     this.readVersions = readVersions;
     this.statementStack = new StatementStack(inner::swapSnapshot);
     this.database = database;
@@ -97,6 +99,15 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     this.lease = lease;
     this.latest = (lease == null ? catalogs.apply(inner) : lease.layouts()).inDatabase(database);
     this.readUntil = inner.readTimestamp();
+    inner.setLease(this::leasedSince);
+  }
+
+  CachedTableTransaction cachedTables() {
+    return cachedTables;
+  }
+
+  private long leasedSince() {
+    return lease != null && leases.isValid(lease) ? lease.since() : 0;
   }
 
   StatementStack statementStack() {
@@ -157,6 +168,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   void rereadCatalogVersion() {
     readCatalogVersion();
     replaceLeaseByLocks();
+    cachedTables.afterRead(latest.snapshot());
   }
 
   /// Like {@link #rereadCatalogVersion}, but keeps a lease that covers the snapshot.
@@ -165,6 +177,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     if (readUntil > catalogValidUntil()) {
       replaceLeaseByLocks();
     }
+    cachedTables.afterRead(latest.snapshot());
   }
 
   private void readCatalogVersion() {
@@ -197,6 +210,10 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
       used.add(table);
       if (writes) {
         written.add(table);
+      }
+      TableDescriptor descriptor = seen.table(table);
+      if (descriptor.cached()) {
+        cachedTables.registerUse(descriptor, writes);
       }
     }
   }
@@ -360,6 +377,8 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     onSnapshot();
     if (inner.readTimestamp() > catalogValidUntil()) {
       rereadCatalogVersion();
+    } else {
+      cachedTables.afterRead(latest.snapshot());
     }
   }
 
@@ -479,6 +498,9 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
                 ? CatalogStore.objectKey(table)
                 : readVersions.keyToValidate(table);
         inner.assumeUnchanged(new KeyRange(key, null, null), until);
+      }
+      for (int table : cachedTables.validatedTables()) {
+        inner.assumeUnchanged(new KeyRange(CatalogStore.objectKey(table), null, null), until);
       }
       for (int access : roles.accessIds(used, database)) {
         inner.assumeUnchanged(new KeyRange(ReadVersions.accessKey(access), null, null), until);

@@ -2,10 +2,10 @@ package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
-import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.storage.LocalScans;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.StorageTransaction.RangePart;
 import io.halcyon.sql.storage.StorageTransaction.RangesRequest;
@@ -71,26 +71,7 @@ final class TemporaryRows {
 
   /// Returns the rows of ranges, up to the request's limit.
   List<RangePart> scanAll(RangesRequest request) {
-    List<RangePart> parts = new ArrayList<>();
-    int left = request.limit();
-    for (KeyRange range : request.ranges()) {
-      if (left <= 0) {
-        parts.add(new RangePart(List.of(), List.of(), range));
-        continue;
-      }
-      int most = Math.min(left, request.limitEach());
-      ScanPage page =
-          scan(
-              new ScanRequest(
-                  range.start(), range.toBefore(), range.part(), most, request.reverse()));
-      left -= page.keys().size();
-      KeyRange rest =
-          page.more() && page.keys().size() < request.limitEach()
-              ? range.behind(page.keys().getLast(), request.reverse())
-              : null;
-      parts.add(new RangePart(page.keys(), page.values(), rest));
-    }
-    return parts;
+    return LocalScans.scanAll(request, this::scan);
   }
 
   /// @param value null to remove the key

@@ -109,7 +109,9 @@ public final class TransactionFactory {
       TemporaryTables temporary,
       Supplier<LockWaitTimeout> timeout) {
     onUse.run();
-    return begin(storage.beginQuery(), database, mode, temporary, timeout, true);
+    EngineTransaction query = begin(storage.beginQuery(), database, mode, temporary, timeout, true);
+    query.cachedTables().setImplicit(true);
+    return query;
   }
 
   /// Begins a session's read-only transaction at a recent snapshot. Returns null if the catalog has
@@ -167,7 +169,9 @@ public final class TransactionFactory {
       TemporaryTables temporary,
       Supplier<LockWaitTimeout> timeout,
       boolean leased) {
-    StorageTransaction transaction = temporary.wrap(stored);
+    var cached =
+        new CachedTableTransaction(temporary.wrap(stored), leases.tables(), mode.isolation());
+    StorageTransaction transaction = cached;
     boolean begun = false;
     try {
       CatalogLease lease = leased ? leases.enter() : null;
@@ -178,7 +182,7 @@ public final class TransactionFactory {
       }
       SchemaBoundTransaction bound =
           new SchemaBoundTransaction(
-              transaction,
+              cached,
               database,
               leases,
               catalogs::layoutsUnvalidated,
@@ -201,6 +205,7 @@ public final class TransactionFactory {
               statementBytesMax,
               colocatedLoadBytesMax,
               clock);
+      cached.setBeforeWrite((table, policy) -> CachedTableWrites.lock(made, table, policy));
       begun = true;
       return made;
     } finally {

@@ -18,8 +18,11 @@ import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.catalog.CatalogLease;
 import io.halcyon.sql.engine.catalog.CatalogLeases;
 import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.engine.catalog.TableCache;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.SharedMetadataLocks;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import java.time.Duration;
@@ -40,8 +43,13 @@ class CatalogLeasesTest {
   private final InMemoryStorage storage = new InMemoryStorage();
   private final AtomicLong nanos = new AtomicLong();
   private final AtomicInteger acquisitions = new AtomicInteger();
+  private final TableCache tables =
+      new TableCache(
+          storage,
+          new ProcessMemory(1 << 20, 1 << 20, new SpillSpace(SpillSpace.systemDirectory(), 0)),
+          new Clock());
   private final CatalogLeases leases =
-      new CatalogLeases(storage, this::countedLayouts, LENGTH, new Clock());
+      new CatalogLeases(storage, this::countedLayouts, tables, LENGTH, new Clock());
   private final SharedMetadataLocks sharedLocks = new SharedMetadataLocks(storage);
   private final Semaphore asked = new Semaphore(0);
   private final Semaphore answered = new Semaphore(0);
@@ -117,7 +125,8 @@ class CatalogLeasesTest {
 
   private SchemaBoundTransaction begin() {
     return new SchemaBoundTransaction(
-        storage.begin(TransactionMode.DEFAULT),
+        new CachedTableTransaction(
+            storage.begin(TransactionMode.DEFAULT), tables, TransactionMode.DEFAULT.isolation()),
         DatabaseDescriptor.FIRST_ID,
         leases,
         CatalogLeasesTest::layouts,

@@ -1,0 +1,48 @@
+package io.halcyon.sql.engine.transaction;
+
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import java.util.List;
+
+/// Makes a write of a cached table a change of its version, like `LOCK TABLE … IN EXCLUSIVE MODE`
+/// (docs/internals/cached-tables.md#writes). Stateless.
+public final class CachedTableWrites {
+  private CachedTableWrites() {}
+
+  /// Takes the writers' lock of the tables that a statement is about to write, and switches to the
+  /// catalog that their previous writer has left. Otherwise that writer's commit would fail this
+  /// transaction.
+  ///
+  /// @param tables the ids of cached tables
+  /// @return whether the catalog has changed
+  public static boolean lockUpFront(EngineTransaction transaction, List<Integer> tables) {
+    if (tables.isEmpty()
+        || transaction.mode().readOnly()
+        || transaction.statementStack().isSnapshotPinned()) {
+      return false;
+    }
+    long version = transaction.snapshot().version();
+    transaction.ddlLocks().lockTables(tables, true, transaction.timeout(), () -> {});
+    var _ = transaction.switchToLatestCatalog();
+    return transaction.snapshot().version() != version;
+  }
+
+  /// Takes the writers' lock of a table in the middle of a statement, unless it is held.
+  static void lock(EngineTransaction transaction, TableDescriptor table, LockWait policy) {
+    LockWaitTimeout timeout = transaction.timeout();
+    transaction
+        .ddlLocks()
+        .lockWritersInStatement(table.id(), policy == LockWait.NOWAIT ? timeout.noWait() : timeout);
+  }
+
+  /// Before the commit, gives each cached table that the transaction has written a new version.
+  static void raiseVersions(EngineTransaction transaction) {
+    for (int id : transaction.cachedTables().writtenTables()) {
+      if (transaction.snapshot().find(id) instanceof TableDescriptor table) {
+        transaction.edit().put(table.next());
+        transaction.catalogChanged();
+      }
+    }
+  }
+}

@@ -1,0 +1,373 @@
+package io.halcyon.integration.sql.costs;
+
+import static io.halcyon.testkit.Jdbc.failsWith;
+import static io.halcyon.testkit.Jdbc.rows;
+import static io.halcyon.testkit.Jdbc.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.testing.Eventually;
+import io.halcyon.integration.Erasures;
+import io.halcyon.router.ListenConfig;
+import io.halcyon.router.Router;
+import io.halcyon.router.RouterConfig;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
+import java.io.StringReader;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+
+/// Cached tables cost a reader no request, and show what plain tables would. The reader and the
+/// writer use different routers.
+@Timeout(600)
+class CachedTablesIT {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final String PRICE = "select price from item where id = 1";
+  private static final List<String> LEVELS =
+      List.of("read committed", "repeatable read", "serializable");
+
+  private static EmbeddedCluster cluster;
+  private static Router second;
+  private static Costs costs;
+  private static int schemas;
+
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private Connection reader;
+  private Connection writer;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = Halcyon.cluster(1).shards(2).readyWithin(Duration.ofMinutes(5)).start();
+    second =
+        Router.start(
+            RouterConfig.DEFAULT
+                .withContacts(
+                    cluster.ports().nodes().stream()
+                        .map(node -> "127.0.0.1:" + node.rpc())
+                        .toList())
+                .withListen(new ListenConfig("127.0.0.1", 0, 0, 0)));
+    costs = Costs.of(cluster);
+  }
+
+  @AfterAll
+  static void stop() {
+    costs.close();
+    second.close();
+    cluster.close();
+  }
+
+  @BeforeEach
+  void open() throws Exception {
+    reader = Jdbc.connect(cluster);
+    writer = Jdbc.connect(second.postgresAddress());
+    String schema = "s" + ++schemas;
+    run(reader, "set search_path = " + schema);
+    run(writer, "set search_path = " + schema);
+    run(
+        reader,
+        """
+        create schema %s;
+        create table item (id int primary key, code text unique, price int) with (cached = on);
+        create table line (id int primary key, item int references item,
+          code text references item (code));
+        create table plain (id int primary key, price int);
+        insert into item select g, 'c' || g, 10 from generate_series(1, 3) g;
+        insert into plain values (1, 10)
+        """
+            .formatted(schema));
+    isCached(PRICE, "10");
+  }
+
+  @AfterEach
+  void close() throws SQLException {
+    reader.close();
+    writer.close();
+    threads.close();
+  }
+
+  /// Every attempt must have the right rows, whether or not they come from the cache.
+  private void isCached(String query, String... expected) throws Exception {
+    takes(0, () -> assertThat(rows(reader, query)).as(query).containsExactly(expected));
+  }
+
+  /// The router has no catalog lease for a while after DDL, a write of a cached table, or a stall.
+  private void takes(int requests, Costs.Work work) throws Exception {
+    Eventually.matches(
+        requests + " requests",
+        PATIENCE,
+        () -> costs.measure(work),
+        cost -> cost.requests() == requests);
+  }
+
+  private void takes(int requests, String level, String... statements) throws Exception {
+    takes(
+        requests,
+        () -> {
+          run(reader, "begin isolation level " + level);
+          run(reader, statements);
+          run(reader, "rollback");
+        });
+  }
+
+  private Future<?> inBackground(Connection connection, String statement) {
+    return threads.submit(() -> {
+      run(connection, statement);
+      return true;
+    });
+  }
+
+  /// The reader's router has lost its lease to the writer, so the writer is about to wait.
+  private void awaitFence() throws Exception {
+    try (Connection probe = Jdbc.connect(cluster)) {
+      String query = "select * from s%d.item".formatted(schemas);
+      Eventually.holds(
+          "a fence", PATIENCE, () -> costs.measure(() -> run(probe, query)).requests() > 0);
+    }
+  }
+
+  @Test
+  void readsTakeNoRequest() throws Exception {
+    run(
+        reader,
+        """
+        alter table item add note text;
+        insert into item select g, 'c' || g, g from generate_series(4, 5000) g;
+        update item set note = (select string_agg(md5(g::text), '') from generate_series(1, 40000) g)
+          where id = 2
+        """);
+
+    isCached("select count(*), sum(price) from item", "5000|12502524");
+    isCached("select id from item where code in ('c7', 'c9', 'none') order by id", "7", "9");
+    isCached("select id from item where id < 4000 order by id desc limit 2", "3999", "3998");
+    isCached("select price from item where id = 0");
+    isCached("select length(note) from item where id = 2", "1280000");
+    isCached("select count(*) from item a join item b on a.id = b.price", "5000");
+    takes(0, "read committed", PRICE, "select count(*) from item");
+    // The first read of such a transaction takes its snapshot.
+    takes(1, "repeatable read", PRICE, PRICE, "select * from item where code = 'c9'");
+    takes(1, "serializable", PRICE, PRICE, "select * from item where code = 'c9'");
+    takes(1, () -> run(reader, "select * from item join plain using (id) where id = 1"));
+  }
+
+  @Test
+  void aForeignKeyCheckTakesNoRequest() throws Exception {
+    for (String level : LEVELS) {
+      // The request locks the new key.
+      takes(1, level, "insert into line values (1, null, null)");
+      takes(1, level, "insert into line values (1, 2, 'c3')");
+    }
+    failsWith("23503", () -> run(reader, "insert into line values (1, 4, null)"));
+    failsWith("23503", () -> run(reader, "insert into line values (1, null, 'c4')"));
+  }
+
+  @Test
+  void everyKindOfWriteIsSeenAtOnce() throws Exception {
+    run(
+        writer,
+        """
+        alter table item add maker int references plain on delete cascade;
+        create function reprice() returns trigger language plpgsql as
+          $$ begin update item set price = new.price where id = 1; return new; end $$;
+        create trigger reprice before update on plain for each row execute function reprice()
+        """);
+    String all = "select string_agg(id || ':' || price, ' ' order by id) from item";
+    isCached(all, "1:10 2:10 3:10");
+
+    run(writer, "update item set price = 11, maker = 1 where id = 2");
+    isCached(all, "1:10 2:11 3:10");
+    run(writer, "update plain set price = 12");
+    isCached(all, "1:12 2:11 3:10");
+    run(writer, "delete from plain");
+    isCached(all, "1:12 3:10");
+    var _ =
+        writer
+            .unwrap(PGConnection.class)
+            .getCopyAPI()
+            .copyIn("copy item (id, price) from stdin", new StringReader("4\t13\n"));
+    isCached(all, "1:12 3:10 4:13");
+    run(writer, "alter table item alter price type bigint using price + 1, drop maker");
+    isCached(all, "1:13 3:11 4:14");
+    run(writer, "truncate item cascade; insert into item values (5, 'c5', 15)");
+    isCached(all, "5:15");
+    run(reader, "insert into item values (6, 'c6', 16)");
+    isCached(all, "5:15 6:16");
+    run(writer, "alter table item reset (cached)", "delete from item where id = 5");
+    assertThat(rows(reader, all)).containsExactly("6:16");
+  }
+
+  @Test
+  void theWritesOfASubscriptionAreSeen() throws Exception {
+    String address = cluster.routerPostgresAddress();
+    String table = "s%d.item".formatted(schemas);
+    run(writer, "create database source");
+    try (Connection source = Jdbc.connectToDatabase(address, "source")) {
+      run(
+          source,
+          "create schema s" + schemas,
+          "create table " + table + " (id int primary key, code text, price int)",
+          "insert into " + table + " values (4, 'c4', 14)",
+          "create publication prices for all tables");
+      run(
+          writer,
+          "create subscription prices connection 'host=%s user=halcyon dbname=source' publication prices"
+              .formatted(address.replace(":", " port=")));
+      awaitCachedPrice("14");
+
+      run(source, "update " + table + " set price = 15");
+
+      awaitCachedPrice("15");
+    } finally {
+      run(writer, "drop subscription if exists prices");
+    }
+  }
+
+  /// Once the shards have a price, which they return to a locking read, no read may miss it.
+  private void awaitCachedPrice(String price) throws Exception {
+    String query = "select price from item where id = 4";
+    Eventually.holds(
+        "the applied change",
+        PATIENCE,
+        () -> rows(reader, query + " for key share").contains(price));
+    isCached(query, price);
+  }
+
+  @Test
+  void aTransactionSeesItsOwnWritesAndOthersDoNot() throws Exception {
+    run(reader, "begin", PRICE, "savepoint s", "update item set price = 11");
+    assertThat(rows(reader, PRICE)).containsExactly("11");
+    assertThat(rows(writer, PRICE)).containsExactly("10");
+    run(reader, "rollback to s");
+    assertThat(rows(reader, PRICE)).containsExactly("10");
+    run(reader, "update item set price = 12", "rollback");
+
+    isCached(PRICE, "10");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"read committed", "repeatable read", "serializable"})
+  void anOpenReaderDoesNotBlockTheWriterAndKeepsItsIsolation(String level) throws Exception {
+    run(reader, "begin isolation level " + level, PRICE, PRICE);
+
+    run(writer, "update item set price = 11; update plain set price = 11");
+
+    String seen = level.equals("read committed") ? "11" : "10";
+    assertThat(rows(reader, PRICE)).containsExactly(seen);
+    assertThat(rows(reader, "select price from plain")).containsExactly(seen);
+    run(reader, "commit");
+    isCached(PRICE, "11");
+  }
+
+  @Test
+  void aStatementThatReadsTheCacheFirstSeesOneSnapshot() throws Exception {
+    String prices =
+        """
+        select count(distinct price) from (select price from item
+          union all select length(pg_sleep(4)::text) + null union all select price from plain) p
+        """;
+    run(reader, "begin isolation level read committed");
+    Future<List<String>> seen = threads.submit(() -> rows(reader, prices));
+
+    run(writer, "update item set price = 11; update plain set price = 11");
+
+    assertThat(seen.get()).containsExactly("1");
+  }
+
+  @Test
+  void aSerializableReadFromTheCacheIsValidated() throws Exception {
+    run(reader, "begin isolation level serializable", "select from line", PRICE);
+    run(
+        writer,
+        "begin isolation level serializable",
+        "select from plain",
+        "update item set price = 11",
+        "commit");
+
+    failsWith("40001", () -> run(reader, "update plain set price = 0", "commit"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"read committed", "repeatable read", "serializable"})
+  void aDeleteWaitsForTheChildThatWasCheckedInTheCache(String level) throws Exception {
+    run(reader, "begin isolation level " + level, "insert into line values (1, 2, null)");
+    run(writer, "set default_transaction_isolation = 'read committed'");
+    Future<?> delete =
+        threads.submit(
+            () -> failsWith("23503", () -> run(writer, "delete from item where id = 2")));
+    awaitFence();
+
+    run(reader, "commit");
+
+    delete.get();
+    isCached("select count(*) from item", "3");
+  }
+
+  @Test
+  void aParentThatIsLockedForUpdateGetsNoChild() throws Exception {
+    run(writer, "begin", "select from item where id = 2 for update");
+
+    run(reader, "set lock_timeout = '500ms'");
+    failsWith("55P03", () -> run(reader, "insert into line values (1, 2, null)"));
+    assertThat(rows(reader, PRICE)).containsExactly("10");
+  }
+
+  @Test
+  void writersAtReadCommittedWaitForEachOther() throws Exception {
+    String raise = "update item set price = price + 1 where id = 1";
+    run(writer, "begin isolation level read committed", raise);
+    run(reader, "begin isolation level read committed");
+    Future<?> later = inBackground(reader, raise);
+
+    run(writer, "commit");
+    later.get();
+    run(reader, "commit");
+
+    isCached(PRICE, "12");
+  }
+
+  @Test
+  void policiesAndPrivilegesApplyToCachedRows() throws Exception {
+    run(
+        writer,
+        """
+        create role clerk;
+        grant usage on schema s%d to clerk;
+        grant select on item to clerk;
+        alter table item enable row level security;
+        create policy odd on item using (id %% 2 = 1)
+        """
+            .formatted(schemas));
+    run(reader, "set role clerk");
+    isCached("select id from item order by id", "1", "3");
+    failsWith("42501", () -> run(reader, "alter table item reset (cached)"));
+    failsWith("42501", () -> run(reader, "update item set price = 0"));
+
+    run(writer, "revoke select on item from clerk");
+
+    failsWith("42501", () -> run(reader, PRICE));
+  }
+
+  @Test
+  void anErasureOfDroppedValuesChangesNoResult() throws Exception {
+    run(writer, "alter table item add secret text", "update item set secret = 'x'");
+    run(writer, "alter table item drop secret");
+    isCached("select * from item where id = 1", "1|c1|10");
+
+    var _ = Erasures.erase(cluster);
+
+    isCached("select * from item where id = 1", "1|c1|10");
+  }
+}
