@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.schemachange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.InMemoryStorage;
@@ -69,12 +70,14 @@ class DdlCostTest {
     long visited = catalog.objectsVisited();
     InMemoryStorage.Counts counts = storage.count();
     work.run();
-    var _ = router.engine.catalog();
+    // A new database stores the number of its colocation group in one to three digits.
+    DatabaseDescriptor extra = router.engine.catalog().whole().database("extra");
+    int digits = extra == null ? 0 : Integer.toString(extra.colocationGroup()).length();
     return new Cost(
         catalog.objectsVisited() - visited,
         counts.rowsRead,
         counts.rowsWritten,
-        counts.bytesWritten);
+        counts.bytesWritten - digits);
   }
 
   private static List<String> migration(int from, int to) {
