@@ -12,19 +12,20 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /// What format level 20 adds to the archives of {@link RecordedFormatIT}: colocated tables and
-/// sequences, key blocks, and tables that have moved.
+/// sequences, key blocks, tables that have moved, and cached tables.
 final class LevelTwenty {
   /// Each is refused below the level.
   static final List<String> DEFINITIONS =
       List.of(
           "CREATE TABLE together (id int PRIMARY KEY) WITH (placement = colocated)",
           "CREATE TABLE in_blocks (id int PRIMARY KEY) WITH (key_blocks = on)",
+          "CREATE TABLE in_memory (id int PRIMARY KEY) WITH (cached = on)",
           "ALTER TABLE kinds SET (placement = colocated)");
 
   private static final SqlOptions DATABASE = SqlOptions.DEFAULT.in("twenty");
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final List<String> TABLES =
-      List.of("small", "blocks", "single", "preset", "moved", "returned");
+      List.of("small", "blocks", "single", "preset", "moved", "returned", "lookup");
 
   /// The keys are in 24 blocks.
   private static final int ROWS = 60;
@@ -43,6 +44,7 @@ final class LevelTwenty {
         CREATE INDEX ON blocks (v) WITH (local);
         CREATE TABLE single (id int PRIMARY KEY, v int UNIQUE) WITH (placement = spread, key_blocks = off);
         CREATE TABLE moved (id int PRIMARY KEY, v int UNIQUE);
+        CREATE TABLE lookup (id int PRIMARY KEY, v int UNIQUE) WITH (cached = on);
         SET LOCAL default_table_placement = spread;
         CREATE TABLE returned (id int PRIMARY KEY, v int UNIQUE);
         SET LOCAL default_key_blocks = off;
@@ -69,6 +71,7 @@ final class LevelTwenty {
                 """))
         .containsExactly(
             "blocks spread spread {key_blocks=on,placement=spread}",
+            "lookup colocated auto {cached=on}",
             "moved spread spread statement {placement=spread}",
             "preset spread spread",
             "returned colocated colocated statement {placement=colocated}",
