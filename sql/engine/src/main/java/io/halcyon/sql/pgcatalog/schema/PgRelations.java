@@ -140,7 +140,7 @@ final class PgRelations {
             .set("reltablespace", PgTablespaces.oid(table, catalog))
             .set("reltuples", known == null ? -1.0 : (double) (float) known.rows())
             // As in PostgreSQL, a rewrite or a truncation changes it.
-            .set("relfilenode", table.partitioned() ? 0 : Math.abs(table.storage()))
+            .set("relfilenode", table.partitioned() ? 0 : Math.abs(table.origin()))
             .set("reloptions", DatabaseRows.config(table.declaredParameters()))
             .set("relispopulated", view == null || view.populated())
             .set("relreplident", String.valueOf(table.replication().identity().code()))
