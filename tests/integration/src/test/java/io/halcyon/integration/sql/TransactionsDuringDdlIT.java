@@ -4,6 +4,7 @@ import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
@@ -120,6 +121,20 @@ class TransactionsDuringDdlIT {
     run(block, "insert into a values (3, 30)");
     run(block, "commit");
     assertThat(ask(third, "select * from a order by id")).isEqualTo("1 10, 2 2, 3 30");
+  }
+
+  @Test
+  void aWaitingWriterDoesNotKeepDdlFromLockingOutReadersToo() throws Exception {
+    run(changer, "begin; create index on a (v)");
+    Future<?> write = later(block, "update a set v = 0");
+    Eventually.holds(
+        "the writer waits",
+        () ->
+            !ask(third, "select 1 from pg_locks where not granted and relation = 'a'::regclass")
+                .isEmpty());
+    run(changer, "set local lock_timeout = '1min'", "alter table a add extra int", "commit");
+    write.get();
+    assertThat(ask(third, "select sum(v) from a")).isEqualTo("0");
   }
 
   @Test

@@ -97,7 +97,7 @@ public final class MetadataLocks implements AutoCloseable {
   /// Acquires all locks, waiting for as long as `keepWaiting` returns true. Returns whether all are
   /// held. The wait for a database's lock is short and no user's doing, so nothing ends it.
   public boolean acquire(Collection<Integer> tables, BooleanSupplier keepWaiting) {
-    for (int table : acquireAvailable(tables)) {
+    for (int table : toAwait(tables)) {
       // Each wait uses a new transaction that holds no lock, so it is never a deadlock victim.
       StorageTransaction lockHolder = newLockHolder(List.of(table));
       try (WaitTimer timer = storage.waitTimer()) {
@@ -112,6 +112,20 @@ public final class MetadataLocks implements AutoCloseable {
       held.add(table);
     }
     return true;
+  }
+
+  /// Acquires what is free, and returns the other locks in the order in which to wait for them. A
+  /// writer takes no table's lock before that table's writers' lock: the DDL that holds the latter
+  /// may go on to need the former.
+  private List<Integer> toAwait(Collection<Integer> tables) {
+    List<Integer> wanted = Lists.filter(tables, table -> !held.contains(table));
+    List<Integer> blocked = acquireAvailable(wanted);
+    if (strength != LockStrength.SHARE
+        || !Lists.any(blocked, id -> isWriterLock(id) && wanted.contains(table(id)))) {
+      return blocked;
+    }
+    release(wanted::contains);
+    return wanted.stream().sorted().toList();
   }
 
   /// Waits for a lock until the holder's timeout, and returns whether it was acquired.
