@@ -29,9 +29,10 @@ public final class PendingMoves {
       return problem == null ? null : problem.message();
     }
 
+    /// A paused job does not count, or one table's owner could stop all moves of the cluster.
     public boolean isRunning(StorageTransaction transaction) {
       Job started = jobIn(transaction);
-      return started != null && started.end() == null;
+      return started != null && started.end() == null && started.state() != Job.State.PAUSED;
     }
   }
 

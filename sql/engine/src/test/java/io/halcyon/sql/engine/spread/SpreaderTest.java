@@ -104,6 +104,20 @@ class SpreaderTest {
   }
 
   @Test
+  void aPausedMoveHoldsNoOtherTableBack() {
+    create("a", 70);
+    create("b", 80);
+    Semaphore copying = new Semaphore(0);
+    storage.loading = _ -> copying.acquireUninterruptibly();
+    check();
+    sql.run("do $$ begin execute 'pause job ' || (select max(job_id) from halcyon_jobs); end $$");
+    copying.release(1_000);
+    check();
+    assertThat(engine.moves()).extracting(MoveReport::table).anyMatch(name -> name.endsWith(".a"));
+    engine.jobs().close();
+  }
+
+  @Test
   void aLastingLoadSpreadsTheTableThatIsReadByKey() {
     create("scanned", 20);
     create("fetched", 10);
