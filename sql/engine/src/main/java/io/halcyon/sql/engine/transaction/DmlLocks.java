@@ -33,7 +33,7 @@ record DmlLocks(
       return true;
     }
     boolean readOnly = transaction.mode().readOnly();
-    if (readOnly && !transaction.hasSnapshotPerStatement()) {
+    if (transaction.staysReadOnly() && !transaction.hasSnapshotPerStatement()) {
       return takeSnapshotBeforeMoves();
     }
     List<Integer> shared = readOnly ? List.of() : Lists.filter(ids, id -> isShared(seen, id));

@@ -96,6 +96,7 @@ public final class EngineTransaction implements DdlTransaction {
   /// Whether the transaction has started DDL.
   private boolean ddlStarted;
 
+  private boolean hasWritableSavepoint;
   private boolean restartable = true;
   private boolean explicitLocks;
   private @Nullable TableLockMode strongestTableLock;
@@ -256,7 +257,13 @@ public final class EngineTransaction implements DdlTransaction {
     mode = mode.withReadOnly(readOnly);
   }
 
+  /// Returns whether it is read-only, and has no savepoint at which it was not.
+  boolean staysReadOnly() {
+    return mode.readOnly() && !hasWritableSavepoint;
+  }
+
   public void savepoint(String name) {
+    hasWritableSavepoint |= !mode.readOnly();
     tableModifier().changes().savepoint(name);
     storage.savepoint(name);
     edit.savepoint(name);

@@ -336,6 +336,23 @@ class SpreadingIT {
   }
 
   @Test
+  void aTransactionThatIsReadOnlyInASavepointHoldsTheMoveBack() throws Exception {
+    shrinkAndRelease();
+    run(
+        other,
+        "begin isolation level repeatable read",
+        "savepoint s",
+        "set transaction read only",
+        "select count(*) from small");
+    fill(5, 1_000);
+    Eventually.holds(
+        "the move has given up",
+        PATIENCE,
+        () -> move("t").filter(move -> move.getHeldBack().contains("stay open")).isPresent());
+    run(other, "rollback to s", "update t set v = 5 where id = 1", "commit");
+  }
+
+  @Test
   void theUsersDdlGoesFirstAndAnotherRouterFinishes() throws Exception {
     run(other, "begin isolation level read committed", "select count(*) from small");
     release();
