@@ -121,12 +121,14 @@ class MigrateIT {
     succeed("verify");
 
     execute(Side.SOURCE, "begin; " + ORDER + "; prepare transaction 'undecided'");
-    assertThat(migrate("cutover").err()).contains("'undecided'", "still takes the writes");
+    // A comparison of the rows would wait for the open transactions.
+    assertThat(migrate("cutover", "--skip-verify").err())
+        .contains("'undecided'", "still takes the writes");
     execute(Side.SOURCE, "commit prepared 'undecided'");
     try (Database idle = open(Side.SOURCE);
         Database writing = open(Side.SOURCE)) {
       writing.execute("begin; " + ORDER);
-      succeed("cutover");
+      succeed("cutover", "--skip-verify");
       assertThatThrownBy(() -> writing.execute("commit")).isInstanceOf(MigrationException.class);
       assertThatThrownBy(() -> idle.execute("set session_replication_role = replica; " + ORDER))
           .hasMessageContaining("moved to Halcyon");
