@@ -419,6 +419,7 @@ class EverythingIT {
 
   @Test
   @Order(Integer.MAX_VALUE)
+  @Tag("release")
   void tablesSpreadAndReturnBesideFeedsAndASubscription() throws SQLException {
     assertThat(placements()).containsExactly("colocated", "spread");
 
