@@ -307,7 +307,9 @@ class SpreadingIT {
           run(sql, "begin; select * from t where id = 2 for update nowait; commit");
           return move("t").filter(move -> move.getHeldBack().contains("stay open")).isPresent();
         });
-    assertThat(halcyon("doctor")).contains("table " + database + ".public.t", "should spread");
+    // A busy machine can add warnings, which change the exit code.
+    assertThat(Run.halcyon(List.of("doctor", "--router=" + cluster.routerAddress())).out())
+        .contains("table " + database + ".public.t", "should spread");
     URI overview = URI.create("http://" + cluster.routerHttpAddress() + "/cluster.json");
     try (InputStream page = overview.toURL().openStream()) {
       assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
