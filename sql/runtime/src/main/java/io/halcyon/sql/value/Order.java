@@ -58,8 +58,7 @@ public final class Order {
     return switch (type.isComposite() ? "record" : type.name()) {
       case "text", "varchar", "name", "char", "ltree" ->
           (left, right) -> strings((String) left, (String) right);
-      case "bpchar" ->
-          (left, right) -> strings(withoutPadding((String) left), withoutPadding((String) right));
+      case "bpchar" -> (left, right) -> paddedStrings((String) left, (String) right);
       case "citext" ->
           (left, right) ->
               strings(LetterCase.lower((String) left), LetterCase.lower((String) right));
@@ -84,7 +83,15 @@ public final class Order {
 
   /// Compares by code points, which is the order of UTF-8's bytes.
   public static int strings(String left, String right) {
-    int common = Math.min(left.length(), right.length());
+    return prefixes(left, left.length(), right, right.length());
+  }
+
+  private static int paddedStrings(String left, String right) {
+    return prefixes(left, unpaddedLength(left), right, unpaddedLength(right));
+  }
+
+  private static int prefixes(String left, int leftLength, String right, int rightLength) {
+    int common = Math.min(leftLength, rightLength);
     for (int i = 0; i < common; i++) {
       char a = left.charAt(i);
       char b = right.charAt(i);
@@ -93,16 +100,20 @@ public final class Order {
         return surrogates ? (Character.isSurrogate(a) ? 1 : -1) : a - b;
       }
     }
-    return left.length() - right.length();
+    return leftLength - rightLength;
   }
 
   /// Returns a `character` value without its trailing spaces, which are insignificant.
   public static String withoutPadding(String text) {
+    return text.substring(0, unpaddedLength(text));
+  }
+
+  private static int unpaddedLength(String text) {
     int end = text.length();
     while (end > 0 && text.charAt(end - 1) == ' ') {
       end--;
     }
-    return text.substring(0, end);
+    return end;
   }
 
   /// Compares so that `NaN` is equal to itself and above all, and both zeros are equal.
