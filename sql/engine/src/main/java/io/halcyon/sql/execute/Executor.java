@@ -3,7 +3,6 @@ package io.halcyon.sql.execute;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
-import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -36,6 +35,7 @@ public final class Executor implements EvaluationContext.Subqueries {
   private final LockRows locks = new LockRows(this);
   private final OperatorFactory operators = new OperatorFactory(this);
   private final Optimizer optimizer;
+  private final PlanCache plans;
   private final ExecutorState state;
   private final @Nullable ExecutionProfile profile;
   private @Nullable BoundQuery statement;
@@ -63,6 +63,7 @@ public final class Executor implements EvaluationContext.Subqueries {
     this.tables = tables;
     this.budget = budget;
     this.optimizer = new Optimizer(tables, budget.bytesMax(), plans);
+    this.plans = plans;
     this.state = plans.executorState();
     this.profile = profile;
   }
@@ -102,7 +103,7 @@ public final class Executor implements EvaluationContext.Subqueries {
     // The first query is the statement's own, and contains the later ones.
     if (statement == null) {
       statement = query;
-      rowByRow |= VolatileCalls.in(query).shareState(_ -> false);
+      rowByRow |= plans.volatileCalls(query).shareState(_ -> false);
     }
     PhysicalPlan plan = optimizer.statement(query, context);
     locks.onPlanned(query, plan);
@@ -123,7 +124,7 @@ public final class Executor implements EvaluationContext.Subqueries {
 
   /// Returns whether the statement's query calls a user-defined function that may modify tables.
   boolean callsVolatileFunctions() {
-    return statement != null && VolatileCalls.in(statement).hasUserCalls();
+    return statement != null && plans.volatileCalls(statement).hasUserCalls();
   }
 
   /// Returns whether each operator with volatile calls emits a row before it reads the next.

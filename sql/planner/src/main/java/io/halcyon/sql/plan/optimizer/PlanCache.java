@@ -1,6 +1,7 @@
 package io.halcyon.sql.plan.optimizer;
 
 import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.evaluate.ExecutorState;
 import io.halcyon.sql.plan.logical.Environment;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public final class PlanCache {
   private final Map<Key, List<Entry>> entries = new HashMap<>(2);
   private final ExecutorState executorState = new ExecutorState(this::fits);
   private @Nullable LongPredicate memory;
+  private @Nullable VolatileCalls statementCalls;
   private long planBytes;
   private int credit = CREDIT_MAX;
   private long genericExecutions;
@@ -73,6 +75,18 @@ public final class PlanCache {
       "ReferenceEquality") // queries built for a single execution may be structurally equal
   boolean isFor(BoundQuery query) {
     return query == statement;
+  }
+
+  /// Returns the volatile calls of a query. The statement's own query is searched only once, so
+  /// callers must not add to the result.
+  public VolatileCalls volatileCalls(BoundQuery query) {
+    if (!isFor(query)) {
+      return VolatileCalls.in(query);
+    }
+    if (statementCalls == null) {
+      statementCalls = VolatileCalls.in(query);
+    }
+    return statementCalls;
   }
 
   public ExecutorState executorState() {
