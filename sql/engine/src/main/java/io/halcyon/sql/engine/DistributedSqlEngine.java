@@ -156,6 +156,7 @@ public final class DistributedSqlEngine implements SqlEngine {
             transactions,
             statistics,
             counters,
+            modifications,
             new VectorRetraining(storage, catalogs, transactions, jobs, clock),
             clock);
     this.maintenance =

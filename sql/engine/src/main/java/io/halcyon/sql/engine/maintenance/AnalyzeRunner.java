@@ -20,6 +20,7 @@ import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.ddl.edit.OptionText;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.engine.transaction.ModificationCounts;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -50,6 +51,7 @@ public final class AnalyzeRunner {
   private final TransactionFactory transactions;
   private final StatisticsCache statistics;
   private final LocalStatistics localStatistics;
+  private final ModificationCounts modifications;
   private final VectorRetraining retraining;
   private final PhysicalClock clock;
 
@@ -59,6 +61,7 @@ public final class AnalyzeRunner {
       TransactionFactory transactions,
       StatisticsCache statistics,
       LocalStatistics localStatistics,
+      ModificationCounts modifications,
       VectorRetraining retraining,
       PhysicalClock clock) {
     this.storage = storage;
@@ -66,6 +69,7 @@ public final class AnalyzeRunner {
     this.transactions = transactions;
     this.statistics = statistics;
     this.localStatistics = localStatistics;
+    this.modifications = modifications;
     this.retraining = retraining;
     this.clock = clock;
   }
@@ -117,6 +121,8 @@ public final class AnalyzeRunner {
     boolean all = statement.relations().isEmpty();
     Samples samples = new Samples(context, cancelled, isVerbose(statement.options()));
     List<TableDescriptor> later = new ArrayList<>();
+    Map<Integer, Long> modifiedBefore = modifications.snapshot();
+    List<Integer> whole = new ArrayList<>();
     boolean ownSchema = transaction.edit().hasChanges();
     EngineTransaction reader = transactions.beginReadOnly(transaction.snapshot().database().id());
     try {
@@ -126,6 +132,9 @@ public final class AnalyzeRunner {
               later.add(table);
             } else {
               samples.add(table, columns, reader);
+              if (columns.size() == visible(table).size()) {
+                whole.add(table.id());
+              }
             }
           });
       reader.catalogCheck().verifyIfUnconfirmed();
@@ -140,6 +149,7 @@ public final class AnalyzeRunner {
           "\"%s\" will be analyzed in the background after the commit".formatted(table.name()));
     }
     write(samples, reader.snapshot(), all && later.isEmpty());
+    whole.forEach(table -> modifications.subtract(table, modifiedBefore.getOrDefault(table, 0L)));
     count(
         transaction.snapshot().database().id(),
         samples.found.keySet(),

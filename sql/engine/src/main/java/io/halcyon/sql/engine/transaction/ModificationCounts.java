@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The number of rows of each table that were modified through this process since the table's last
-/// automatic `ANALYZE`. Thread-safe.
+/// The number of rows of each table that were modified through this process since it last analyzed
+/// all of the table's columns. Thread-safe.
 public final class ModificationCounts {
   private final Map<Integer, Long> counts = new ConcurrentHashMap<>();
   private final Set<Integer> written = ConcurrentHashMap.newKeySet();
@@ -32,6 +32,11 @@ public final class ModificationCounts {
   /// Returns a copy of the counts, by table id.
   public Map<Integer, Long> snapshot() {
     return Map.copyOf(counts);
+  }
+
+  /// Subtracts the modifications that new statistics cover.
+  public void subtract(int table, long rows) {
+    counts.computeIfPresent(table, (_, count) -> count > rows ? count - rows : null);
   }
 
   public void reset(int table) {

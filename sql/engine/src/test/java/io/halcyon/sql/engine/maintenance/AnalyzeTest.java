@@ -53,6 +53,15 @@ class AnalyzeTest {
   }
 
   @Test
+  void analyzeOfAllColumnsIsNotRepeatedInTheBackground() {
+    sql.run("analyze events");
+    assertThat(sql.maintenance().analyzeChanged()).isZero();
+    sql.run("delete from events where id > 1000");
+    sql.run("analyze events (id)");
+    assertThat(sql.maintenance().analyzeChanged()).isOne();
+  }
+
+  @Test
   void anIndexIsUsedForWhatIsRareOnly() {
     String rare = "select * from events where kind = 'rare'";
     String usual = "select * from events where kind = 'usual'";
