@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.apply;
 
+import io.halcyon.sql.storage.TransactionOptions.Scope;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
@@ -107,21 +108,21 @@ final class ApplySession implements AutoCloseable {
   }
 
   void begin(Isolation isolation) {
-    EngineTransaction begun = open(isolation);
-    begun.tableModifier().markSubscribed();
     // The policy of an implicit transaction takes no locks.
-    begun.chooseLockingPolicy(isolation != Isolation.LOCKING, false);
+    EngineTransaction begun =
+        open(isolation, isolation == Isolation.LOCKING ? Scope.EXPLICIT : Scope.IMPLICIT);
+    begun.tableModifier().markSubscribed();
     if (!begun.snapshot().owner(subscription.id()).name().equals(owner)) {
       throw new CommitFence.Outdated();
     }
     requireSuperuser(begun.snapshot(), subscription);
   }
 
-  private EngineTransaction open(Isolation isolation) {
+  private EngineTransaction open(Isolation isolation, Scope scope) {
     usesPinnedTable = false;
     run("BEGIN ISOLATION LEVEL " + isolation.level);
     session.context().services().inputs().preventReplay("it belongs to a subscription");
-    transaction = engine.transactionForJob(session.context());
+    transaction = engine.transactionForJob(session.context(), scope);
     return transaction;
   }
 
@@ -129,7 +130,7 @@ final class ApplySession implements AutoCloseable {
   ///
   /// @param fence as for {@link #commit}
   void disable(Consumer<StorageTransaction> fence) {
-    var _ = open(Isolation.SERIALIZABLE);
+    var _ = open(Isolation.SERIALIZABLE, Scope.EXPLICIT);
     run("ALTER SUBSCRIPTION " + QuotedName.of(subscription.name()) + " DISABLE");
     commit(fence);
   }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.dml;
 
+import io.halcyon.sql.statement.StatementOptions;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundDml;
@@ -40,10 +41,12 @@ public final class BlindWritePolicy {
     this.storage = storage;
   }
 
-  /// Chooses how the first attempt of an autocommit statement writes. An eligible statement counts
-  /// towards the end of a backoff.
-  public WriteStrategy choose(PreparedStatement statement) {
-    if (!(statement.bound() instanceof OfDml(BoundDml dml, var modifyingCtes))
+  /// Chooses how a statement writes. Only the first attempt of an autocommit statement may write
+  /// blindly. An eligible statement counts towards the end of a backoff.
+  public WriteStrategy choose(PreparedStatement statement, StatementOptions options) {
+    if (!options.isAutocommit()
+        || options.isRetry()
+        || !(statement.bound() instanceof OfDml(BoundDml dml, var modifyingCtes))
         || !modifyingCtes.isEmpty()
         || dml instanceof BoundDml.Merge
         || dml.target().isView()

@@ -1,5 +1,8 @@
 package io.halcyon.sql.engine.session;
 
+import io.halcyon.sql.statement.StatementOptions;
+import io.halcyon.sql.storage.TransactionOptions.Scope;
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
@@ -254,7 +257,8 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       // DDL validates its reads at any isolation level, and only a serializable transaction can
       // bulk-load rows.
       EngineTransaction transaction =
-          currentTransaction(state.isImplicit() && given.isDdl() ? mode.serializable() : mode);
+          currentTransaction(
+              options().withMode(state.isImplicit() && given.isDdl() ? mode.serializable() : mode));
       given.requireAllowedIn(transaction.statementStack());
       if (!given.onlyReads()) {
         sessionContext.services().inputs().onWrite();
@@ -277,9 +281,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       SessionContext context = withServices(sessionContext, transaction);
       statement.requireParameters(parameters);
       WriteStrategy strategy =
-          state.isAutocommit() && !retryEscalation.isRetry()
-              ? blindWritePolicy.choose(statement)
-              : WriteStrategy.READ_FIRST;
+          blindWritePolicy.choose(statement, new StatementOptions(options(), nested));
       if (state.isAutocommit() && !nested) {
         inputOrder.setMayReadRows(
             () -> statement.mayWriteWhatItReads(strategy != WriteStrategy.READ_FIRST));
@@ -381,9 +383,11 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   }
 
   /// Returns the current transaction to a job that reads and writes rows without statements.
-  public EngineTransaction transactionForJob(SessionContext sessionContext) {
+  ///
+  /// @param scope decides which rows the transaction locks
+  public EngineTransaction transactionForJob(SessionContext sessionContext, Scope scope) {
     return translatingErrors(() -> {
-      EngineTransaction transaction = currentTransaction();
+      EngineTransaction transaction = currentTransaction(options().withScope(scope));
       transaction.markUsed();
       transaction.actAs(sessionContext);
       return transaction;
@@ -497,16 +501,23 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   }
 
   private EngineTransaction currentTransaction() {
-    return currentTransaction(mode);
+    return currentTransaction(options());
   }
 
-  private EngineTransaction currentTransaction(TransactionMode ifNew) {
+  private TransactionOptions options() {
+    Scope scope =
+        state.isAutocommit()
+            ? Scope.AUTOCOMMIT
+            : state.isImplicit() ? Scope.IMPLICIT : Scope.EXPLICIT;
+    return new TransactionOptions(mode, scope, retryEscalation.isRetry());
+  }
+
+  private EngineTransaction currentTransaction(TransactionOptions ifNew) {
     EngineTransaction transaction = currentTransaction;
     if (transaction == null) {
       transaction =
           install(attempts.begin(transactions, database, ifNew, temporary, services::timeout));
       transaction.storage().lockTimeout(() -> services.timeout().lockTimeoutMillis());
-      transaction.chooseLockingPolicy(state.isImplicit(), retryEscalation.isRetry());
     }
     return transaction;
   }

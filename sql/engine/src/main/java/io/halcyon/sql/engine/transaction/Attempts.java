@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.transaction;
 
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.SharedMetadataLocks;
@@ -32,23 +33,25 @@ public final class Attempts {
   public EngineTransaction begin(
       TransactionFactory transactions,
       int database,
-      TransactionMode mode,
+      TransactionOptions options,
       TemporaryTables temporary,
       Supplier<LockWaitTimeout> timeout) {
     Restarted previous = restarted;
-    inherited = previous != null && previous.mode().hasSameSnapshotRules(mode);
+    inherited = previous != null && previous.mode().hasSameSnapshotRules(options.mode());
     EngineTransaction transaction;
     if (previous != null && inherited) {
       restarted = null;
       transaction =
           transactions.beginAgain(
-              previous.storage(), previous.tableLocks(), database, mode, temporary, timeout);
+              previous.storage(), previous.tableLocks(), database, options, temporary, timeout);
     } else {
       // The new transaction would wait for these locks.
       releaseLocks();
-      transaction = transactions.begin(database, mode, temporary, timeout);
+      transaction = transactions.begin(database, options, temporary, timeout);
     }
     transaction.reuseRowVersion(rowVersion);
+    // Its change recorder must start from the catalog and the cluster version as they are now.
+    var _ = transaction.tableModifier();
     return transaction;
   }
 

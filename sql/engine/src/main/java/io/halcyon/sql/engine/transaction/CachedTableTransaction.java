@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.transaction;
 
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
@@ -45,7 +46,7 @@ final class CachedTableTransaction extends ForwardingTransaction {
   private LongSupplier leasedSince = () -> 0;
   private BiConsumer<TableDescriptor, LockWait> beforeWrite = (_, _) -> {};
   private @Nullable ReadObserver observer;
-  private boolean allowsPendingSnapshot;
+  private final boolean allowsPendingSnapshot;
   private boolean validating;
   private boolean snapshotEnded;
   private boolean pending;
@@ -91,11 +92,13 @@ final class CachedTableTransaction extends ForwardingTransaction {
     }
   }
 
-  CachedTableTransaction(StorageTransaction inner, TableCache cache, Isolation isolation) {
+  CachedTableTransaction(StorageTransaction inner, TableCache cache, TransactionOptions options) {
     super(inner);
     this.cache = cache;
-    this.isolation = isolation;
-    this.allowsPendingSnapshot = isolation == Isolation.READ_COMMITTED;
+    this.isolation = options.mode().isolation();
+    // An implicit transaction may take its fixed snapshot after its first read. The client of an
+    // explicit one would notice that.
+    this.allowsPendingSnapshot = options.isImplicit() || isolation == Isolation.READ_COMMITTED;
   }
 
   /// @param since returns the start of the transaction's catalog lease; 0 unless that is valid now
@@ -106,12 +109,6 @@ final class CachedTableTransaction extends ForwardingTransaction {
   /// @param action runs before the first write or exclusive row lock in a cached table
   void setBeforeWrite(BiConsumer<TableDescriptor, LockWait> action) {
     beforeWrite = action;
-  }
-
-  /// An implicit transaction may take its fixed snapshot after its first read. The client of an
-  /// explicit one would notice that.
-  void setImplicit(boolean implicit) {
-    allowsPendingSnapshot = implicit || isolation == Isolation.READ_COMMITTED;
   }
 
   /// Records that a cached table is about to be read or written.

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.transaction;
 
 import static io.halcyon.sql.engine.transaction.SchemaBoundTransaction.isShared;
 
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.Tables;
@@ -86,6 +87,7 @@ public final class EngineTransaction implements DdlTransaction {
   private @Nullable TableModifier tableModifier;
   private @Nullable ShadowStorageLeases shadowStorage;
   private final List<Runnable> endActions = new ArrayList<>();
+  private final TransactionOptions options;
   private TransactionMode mode;
   // The committed catalog; the next field adds the temporary objects.
   private CatalogSnapshot stored;
@@ -106,7 +108,7 @@ public final class EngineTransaction implements DdlTransaction {
   /// @param cluster the storage, for work outside this transaction
   EngineTransaction(
       SchemaBoundTransaction storage,
-      TransactionMode mode,
+      TransactionOptions options,
       TemporaryTables temporary,
       Supplier<LockWaitTimeout> timeout,
       ExclusiveMetadataLocks exclusiveLocks,
@@ -128,7 +130,8 @@ public final class EngineTransaction implements DdlTransaction {
     this.storage = storage;
     this.timeout = timeout;
     this.begunNanos = clock.monotonicNanos();
-    this.mode = mode;
+    this.options = options;
+    this.mode = options.mode();
     this.past = mode.readAt() == null ? null : new PastCatalog(catalogs);
     this.temporary = temporary;
     this.stored = storage.latest().snapshot();
@@ -148,6 +151,7 @@ public final class EngineTransaction implements DdlTransaction {
             this::requireLockingAllowed);
     this.tables.setSideSnapshots(
         this::allowsSideSnapshot, () -> cluster.beginForClient(TransactionMode.READ_ONLY_SNAPSHOT));
+    this.tables.locks().follow(options);
     this.tables.locks().setSharedTables(table -> !table.temporary() && hasCommittedStorage(table));
     this.tables.setSupportsShardJoins(() -> cluster.clusterVersion() >= Fragment.JOINS_LEVEL);
   }
@@ -574,7 +578,7 @@ public final class EngineTransaction implements DdlTransaction {
 
   /// Returns whether each statement takes a new snapshot (READ COMMITTED).
   public boolean hasSnapshotPerStatement() {
-    return mode.isolation() == TransactionMode.Isolation.READ_COMMITTED && mode.readAt() == null;
+    return options.hasSnapshotPerStatement();
   }
 
   /// Returns what the transaction has observed of other transactions; null if any read may reveal
@@ -594,26 +598,11 @@ public final class EngineTransaction implements DdlTransaction {
     return colocatedLoadBytesMax;
   }
 
-  /// Chooses the locking policy, given whether the transaction is implicit and whether it is a
-  /// retry.
-  public void chooseLockingPolicy(boolean implicit, boolean retry) {
-    // The session retries an autocommit statement after a serialization failure. The retry locks
-    // its rows; otherwise it could fail for as long as other transactions contend for them.
-    tableModifier().setMultiStatement(!implicit);
-    cachedTables().setImplicit(implicit);
-    tables.locks().setTransactionKind(!implicit, hasSnapshotPerStatement());
-    tables.locks().setLockPointLookups(!implicit || retry);
-    tables.locks().setLockScannedRows(retry || (!implicit && hasSnapshotPerStatement()));
-  }
-
   /// Declares that the transaction writes in several steps, as functions do. It then locks rows as
   /// it reaches them, like an explicit transaction. Locking all rows in parallel at commit could
   /// deadlock with retries, which lock them one after another.
   public void lockRowsEagerly() {
-    tables.locks().setLockPointLookups(true);
-    if (hasSnapshotPerStatement()) {
-      tables.locks().setLockScannedRows(true);
-    }
+    tables.locks().lockEagerly();
   }
 
   /// Returns the shadow storage ids allocated for this transaction.
@@ -734,7 +723,7 @@ public final class EngineTransaction implements DdlTransaction {
               this::snapshot,
               this::layoutForWrite,
               tables,
-              mode.isolation(),
+              options,
               new DeferredConstraints(() -> memory.statement(() -> false)),
               this::rowVersion,
               new ChangeRecorder(storage, edit, cluster.clusterVersion()));

@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine.transaction;
 
+import io.halcyon.sql.storage.TransactionOptions.Scope;
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.ReadVersions;
@@ -61,26 +63,31 @@ public final class TransactionFactory {
   /// be cancelled.
   public EngineTransaction beginReadOnly(int database) {
     return begin(
-        database, TransactionMode.READ_ONLY_SNAPSHOT, new TemporaryTables(memory), this::noTimeout);
+        database,
+        TransactionOptions.of(TransactionMode.READ_ONLY_SNAPSHOT, Scope.INTERNAL),
+        new TemporaryTables(memory),
+        this::noTimeout);
   }
 
   /// Like {@link #beginReadOnly}, but reads the catalog version instead of using the lease.
   public EngineTransaction beginReadOnlyWithoutLease(int database) {
     TransactionMode mode = TransactionMode.READ_ONLY_SNAPSHOT;
+    var options = TransactionOptions.of(mode, Scope.INTERNAL);
     return begin(
-        storage.begin(mode), database, mode, new TemporaryTables(memory), this::noTimeout, false);
+        storage.begin(mode), database, options, new TemporaryTables(memory), this::noTimeout, false);
   }
 
   /// Begins a transaction of a session.
   public EngineTransaction begin(
       int database,
-      TransactionMode mode,
+      TransactionOptions options,
       TemporaryTables temporary,
       Supplier<LockWaitTimeout> timeout) {
     onUse.run();
+    TransactionMode mode = options.mode();
     // A lease covers only the current catalog, not reads of the past.
     return begin(
-        storage.beginForClient(mode), database, mode, temporary, timeout, mode.readAt() == null);
+        storage.beginForClient(mode), database, options, temporary, timeout, mode.readAt() == null);
   }
 
   /// Begins the next attempt of a session's transaction.
@@ -91,13 +98,13 @@ public final class TransactionFactory {
       StorageTransaction restarted,
       @Nullable SharedMetadataLocks tableLocks,
       int database,
-      TransactionMode mode,
+      TransactionOptions options,
       TemporaryTables temporary,
       Supplier<LockWaitTimeout> timeout) {
     SharedMetadataLocks sharedLocks =
         tableLocks == null ? new SharedMetadataLocks(storage) : tableLocks;
     EngineTransaction transaction =
-        begin(restarted, sharedLocks, database, mode, temporary, timeout, true);
+        begin(restarted, sharedLocks, database, options, temporary, timeout, true);
     transaction.markLocksInherited();
     return transaction;
   }
@@ -109,9 +116,8 @@ public final class TransactionFactory {
       TemporaryTables temporary,
       Supplier<LockWaitTimeout> timeout) {
     onUse.run();
-    EngineTransaction query = begin(storage.beginQuery(), database, mode, temporary, timeout, true);
-    query.cachedTables().setImplicit(true);
-    return query;
+    var options = TransactionOptions.of(mode, Scope.IMPLICIT);
+    return begin(storage.beginQuery(), database, options, temporary, timeout, true);
   }
 
   /// Begins a session's read-only transaction at a recent snapshot. Returns null if the catalog has
@@ -136,7 +142,8 @@ public final class TransactionFactory {
               ? lease.version()
               : CatalogStore.peekVersion(stored);
       if (version == (lease == null ? catalogs.current().version() : lease.version())) {
-        begun = begin(stored, database, mode, temporary, timeout, true);
+        var options = TransactionOptions.of(mode, Scope.INTERNAL);
+        begun = begin(stored, database, options, temporary, timeout, true);
         // The transaction may have entered a newer lease.
         current = begun.snapshot().version() == version;
       }
@@ -153,24 +160,23 @@ public final class TransactionFactory {
   private EngineTransaction begin(
       StorageTransaction stored,
       int database,
-      TransactionMode mode,
+      TransactionOptions options,
       TemporaryTables temporary,
       Supplier<LockWaitTimeout> timeout,
       boolean leased) {
     return begin(
-        stored, new SharedMetadataLocks(storage), database, mode, temporary, timeout, leased);
+        stored, new SharedMetadataLocks(storage), database, options, temporary, timeout, leased);
   }
 
   private EngineTransaction begin(
       StorageTransaction stored,
       SharedMetadataLocks sharedLocks,
       int database,
-      TransactionMode mode,
+      TransactionOptions options,
       TemporaryTables temporary,
       Supplier<LockWaitTimeout> timeout,
       boolean leased) {
-    var cached =
-        new CachedTableTransaction(temporary.wrap(stored), leases.tables(), mode.isolation());
+    var cached = new CachedTableTransaction(temporary.wrap(stored), leases.tables(), options);
     StorageTransaction transaction = cached;
     boolean begun = false;
     try {
@@ -193,7 +199,7 @@ public final class TransactionFactory {
       EngineTransaction made =
           new EngineTransaction(
               bound,
-              mode,
+              options,
               temporary,
               timeout,
               new ExclusiveMetadataLocks(storage, leases, clock, bound::mayBeWaitingForLock),
@@ -222,6 +228,7 @@ public final class TransactionFactory {
 
   /// Begins a read-write transaction outside any session. It has no temporary tables.
   public EngineTransaction beginInternal(int database, LockWaitTimeout timeout) {
-    return begin(database, TransactionMode.DEFAULT, new TemporaryTables(memory), () -> timeout);
+    var options = TransactionOptions.of(TransactionMode.DEFAULT, Scope.INTERNAL);
+    return begin(database, options, new TemporaryTables(memory), () -> timeout);
   }
 }

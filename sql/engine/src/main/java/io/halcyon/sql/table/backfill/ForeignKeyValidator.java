@@ -1,5 +1,7 @@
 package io.halcyon.sql.table.backfill;
 
+import io.halcyon.sql.storage.TransactionOptions.Scope;
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -55,7 +57,7 @@ record ForeignKeyValidator(
             () -> catalog,
             layouts,
             tables,
-            TransactionMode.Isolation.SERIALIZABLE,
+            TransactionOptions.of(TransactionMode.DEFAULT, Scope.INTERNAL),
             new DeferredConstraints(() -> MemoryBudget.alone(0)),
             () -> RowVersions.NONE,
             new ChangeRecorder(snapshot, new CatalogEdit(catalog), 0));

@@ -1,5 +1,6 @@
 package io.halcyon.sql.table.dml;
 
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.bound.BoundDml;
@@ -81,7 +82,7 @@ public final class TableModifier {
   private final Map<Integer, TableWriter> writers = new HashMap<>();
   private final ModifiedRows modified = new ModifiedRows();
   private DmlStatementState currentStatement = new DmlStatementState();
-  private boolean multiStatement;
+  private final boolean multiStatement;
   private boolean subscribed;
   private boolean committing;
   private long rowsWritten;
@@ -95,12 +96,14 @@ public final class TableModifier {
       Supplier<CatalogSnapshot> catalog,
       LongFunction<TableLayout> layouts,
       TableReader tables,
-      Isolation isolation,
+      TransactionOptions options,
       DeferredConstraints deferredConstraints,
       IntSupplier rowVersion,
       ChangeRecorder changes) {
     this.changes = changes;
     this.transaction = transaction;
+    this.isolation = options.mode().isolation();
+    this.multiStatement = options.isExplicit();
     this.prefetches = new Prefetches(transaction, tables.locks(), isolation);
     this.writes = new StatementWriteBuffer(transaction, tables, prefetches, rowVersion);
     this.exclusions = new ExclusionConstraints(this, writes);
@@ -109,7 +112,6 @@ public final class TableModifier {
     this.catalog = catalog;
     this.layouts = layouts;
     this.tables = tables;
-    this.isolation = isolation;
     this.deferredConstraints = deferredConstraints;
     this.deferredUnique =
         new DeferredUniqueEntries(writes, this::addUniqueCheck, this::beforeEntriesMove);
@@ -150,11 +152,6 @@ public final class TableModifier {
   /// Fails if `keys` exceeds the number of keys that a transaction may write.
   public void requireWritable(long keys) {
     transaction.requireWritable(keys);
-  }
-
-  /// Sets whether the transaction may have more than one statement.
-  public void setMultiStatement(boolean isMultiStatement) {
-    multiStatement = isMultiStatement;
   }
 
   /// Returns whether parent rows are locked only at commit, because the cluster version lacks `KEY

@@ -1,5 +1,6 @@
 package io.halcyon.sql.table.scan;
 
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -37,7 +38,10 @@ public final class DmlLockPolicy {
   private LongSupplier changedRows = () -> 0;
   private Predicate<TableDescriptor> isShared = _ -> false;
   private BooleanSupplier isMultiPart = () -> false;
+  // Whether point lookups by primary key lock their rows, and inserts their unique keys.
   private boolean locksPointLookups;
+  // Whether rows that a scan finds are locked, and all lookups of unique keys. Under READ COMMITTED
+  // these locks let a statement continue from versions that were committed after its snapshot.
   private boolean locksScannedRows;
   private boolean locksAllRows;
   private boolean explicit;
@@ -56,10 +60,14 @@ public final class DmlLockPolicy {
     isShared = test;
   }
 
-  /// Sets the kind of transaction. An explicit transaction locks all rows that it modifies.
-  public void setTransactionKind(boolean isExplicit, boolean isReadCommitted) {
-    explicit = isExplicit;
-    readCommitted = isReadCommitted;
+  /// Derives the policy from a transaction's options. An explicit transaction locks all rows that
+  /// it modifies. So does a retry, which could otherwise fail for as long as other transactions
+  /// contend for them.
+  public void follow(TransactionOptions options) {
+    explicit = options.isExplicit();
+    readCommitted = options.hasSnapshotPerStatement();
+    locksPointLookups = explicit || options.retry();
+    locksScannedRows = options.retry() || (explicit && readCommitted);
   }
 
   /// Sets the supplier of the number of rows that the current statement has modified.
@@ -103,16 +111,10 @@ public final class DmlLockPolicy {
     return readCommitted;
   }
 
-  /// Sets whether point lookups by primary key lock their rows, and inserts their unique keys.
-  public void setLockPointLookups(boolean locks) {
-    locksPointLookups = locks;
-  }
-
-  /// Sets whether rows that a scan finds are locked, and whether all lookups of unique keys lock
-  /// them. Under `READ COMMITTED`, these locks let a statement continue from versions that were
-  /// committed after its snapshot.
-  public void setLockScannedRows(boolean locks) {
-    locksScannedRows = locks;
+  /// Locks rows from now on as they are reached, like an explicit transaction.
+  public void lockEagerly() {
+    locksPointLookups = true;
+    locksScannedRows |= readCommitted;
   }
 
   /// Runs work that locks its rows regardless of their number. Under `READ COMMITTED`, a write to a

@@ -3,6 +3,8 @@ package io.halcyon.sql.engine.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.sql.storage.TransactionOptions.Scope;
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
@@ -139,8 +141,10 @@ class CachedTablesTest {
   }
 
   private SchemaBoundTransaction beginReading(TableDescriptor table) {
+    var mode = new TransactionMode(Isolation.READ_COMMITTED, false, false, null);
     var cached =
-        new CachedTableTransaction(beginWithLateSnapshot(), cache, Isolation.READ_COMMITTED);
+        new CachedTableTransaction(
+            beginWithLateSnapshot(), cache, TransactionOptions.of(mode, Scope.EXPLICIT));
     var open =
         new SchemaBoundTransaction(
             cached,

@@ -2,6 +2,8 @@ package io.halcyon.sql.engine.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.sql.storage.TransactionOptions.Scope;
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
@@ -126,7 +128,7 @@ class CatalogLeasesTest {
   private SchemaBoundTransaction begin() {
     return new SchemaBoundTransaction(
         new CachedTableTransaction(
-            storage.begin(TransactionMode.DEFAULT), tables, TransactionMode.DEFAULT.isolation()),
+            storage.begin(TransactionMode.DEFAULT), tables, TransactionOptions.of(TransactionMode.DEFAULT, Scope.EXPLICIT)),
         DatabaseDescriptor.FIRST_ID,
         leases,
         CatalogLeasesTest::layouts,
