@@ -11,8 +11,8 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupKey;
 import io.halcyon.sql.subscription.StreamMessage;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.dml.RowWriter;
 import io.halcyon.sql.table.dml.TableModifier;
-import io.halcyon.sql.table.dml.Triggers;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayDeque;
@@ -103,7 +103,7 @@ final class NetChanges {
         makeLive(row);
       }
     }
-    write(modifier.triggers());
+    write(modifier.rows());
     modifier.endStatement(transaction.statementStack()::markRowsDone);
     return missingRows;
   }
@@ -221,7 +221,7 @@ final class NetChanges {
   }
 
   /// Deletes come first and inserts last, so that each frees its unique keys for the next.
-  private void write(Triggers writer) {
+  private void write(RowWriter writer) {
     List<@Nullable Object[]> deleted = new ArrayList<>();
     List<@Nullable Object[]> updatedFrom = new ArrayList<>();
     List<@Nullable Object[]> updatedTo = new ArrayList<>();

@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine.dml;
 
+import io.halcyon.sql.table.dml.WrittenRows;
+import io.halcyon.sql.table.dml.RowWriter;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.TargetTableScans;
 import io.halcyon.sql.bound.BoundDml;
@@ -148,7 +150,7 @@ final class DmlRunner {
         rows -> {
           if (upsert == null) {
             PolicyChecks policyChecks = new PolicyChecks(checks.inserted(), context);
-            onRowsModified(insert, withVersions(triggers().insert(table, rows, policyChecks)));
+            onRowsModified(insert, withVersions(writer().insert(table, rows, policyChecks)));
           } else if (routed != null) {
             routed.insert(rows, changed -> onRowsModified(insert, changed));
           } else {
@@ -232,6 +234,10 @@ final class DmlRunner {
 
   private Triggers triggers() {
     return transaction.tableModifier().triggers();
+  }
+
+  private RowWriter writer() {
+    return transaction.tableModifier().rows();
   }
 
   /// Returns the table's new rows, without their generated columns.
@@ -346,8 +352,8 @@ final class DmlRunner {
                 entry.getKey(), compiled(entry.getValue(), sourceWidth).evaluate(source, context));
           }
           Batch before = new Batch(source.size(), source.columns().subList(0, width + 1));
-          Triggers.ModifiedRows changed =
-              triggers()
+          WrittenRows changed =
+              writer()
                   .update(table, before, new Batch(source.size(), columns), assigned, policyChecks);
           Batch joinedColumns =
               new Batch(source.size(), source.columns().subList(width + 1, sourceWidth));
@@ -367,7 +373,7 @@ final class DmlRunner {
         all -> {
           Batch source = firstMatchPerTargetRow(table, all, joined, seen);
           Batch targetRows = new Batch(source.size(), source.columns().subList(0, width + 1));
-          onRowsModified(delete, triggers().delete(table, targetRows).of(source));
+          onRowsModified(delete, writer().delete(table, targetRows).of(source));
         });
   }
 

@@ -14,6 +14,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.dml.RowWriter;
 import io.halcyon.sql.table.dml.TableModifier;
 import io.halcyon.sql.table.dml.Triggers;
 import io.halcyon.sql.value.Batch;
@@ -101,6 +102,10 @@ final class MergeRunner {
 
   private Triggers triggers() {
     return transaction.tableModifier().triggers();
+  }
+
+  private RowWriter writer() {
+    return transaction.tableModifier().rows();
   }
 
   /// Fires the statement-level triggers, in PostgreSQL's order.
@@ -196,11 +201,11 @@ final class MergeRunner {
                   : value.evaluate(rows, context));
         }
         PolicyChecks admission = new PolicyChecks(checks.inserted(), context);
-        count += triggers().insert(table(), new Batch(rows.size(), columns), admission).size();
+        count += writer().insert(table(), new Batch(rows.size(), columns), admission).size();
       }
       case BoundDml.Merge.Remove _ -> {
         new PolicyChecks(checks.deleting(), context).accept(targetColumns(rows));
-        count += triggers().delete(table(), requireFirst(targetColumns(rows))).rows().size();
+        count += writer().delete(table(), requireFirst(targetColumns(rows))).rows().size();
       }
       case BoundDml.Merge.Replace(var set) -> {
         Batch before = requireFirst(targetColumns(rows));
@@ -214,7 +219,7 @@ final class MergeRunner {
           }
         }
         count +=
-            triggers()
+            writer()
                 .update(
                     table(),
                     before,

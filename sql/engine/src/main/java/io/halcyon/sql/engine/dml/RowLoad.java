@@ -249,10 +249,10 @@ public final class RowLoad implements AutoCloseable {
   private void write(Batch rows) {
     TableDescriptor current = transaction.snapshot().table(table);
     switch (purpose) {
-      case INSERT, REPLACE -> transaction.tableModifier().insert(current, rows);
-      case REWRITE -> transaction.tableModifier().rewrite(current, rows);
+      case INSERT, REPLACE -> transaction.tableModifier().rows().insertWithoutTriggers(current, rows);
+      case REWRITE -> transaction.tableModifier().rows().rewrite(current, rows);
       case MATERIALIZE -> {
-        transaction.tableModifier().rewrite(current, rows);
+        transaction.tableModifier().rows().rewrite(current, rows);
         transaction.tableModifier().changes().onRows(transaction.layout(table), null, rows);
       }
       case FILL_INDEX -> transaction.tableModifier().fillIndex(current, index, rows, context);

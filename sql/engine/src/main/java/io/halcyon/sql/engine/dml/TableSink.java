@@ -29,7 +29,7 @@ import io.halcyon.sql.table.GeneratedColumns;
 import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.RowConstraints;
 import io.halcyon.sql.table.TableLayout;
-import io.halcyon.sql.table.dml.Triggers;
+import io.halcyon.sql.table.dml.RowWriter;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
@@ -212,14 +212,14 @@ public final class TableSink implements RowSink {
 
   private void write(TableDescriptor table, Batch rows, IntFunction<String> places) {
     int first = 0;
-    for (Batch portion : transaction.tableModifier().triggers().writeBatches(table, rows)) {
+    for (Batch portion : transaction.tableModifier().rows().writeBatches(table, rows)) {
       writePortion(table, portion, from(first, places));
       first += portion.size();
     }
   }
 
   private void writePortion(TableDescriptor table, Batch rows, IntFunction<String> places) {
-    Triggers triggers = transaction.tableModifier().triggers();
+    RowWriter writer = transaction.tableModifier().rows();
     // A trigger may reject or drop a row, so go row by row to keep each row's input location.
     int step =
         Lists.any(table.triggers(), each -> each.before() && each.eachRow()) ? 1 : rows.size();
@@ -228,7 +228,7 @@ public final class TableSink implements RowSink {
     for (int first = 0; first < rows.size(); first += step) {
       Batch part = step == rows.size() ? rows : rows.between(first, first + step);
       Batch proposed =
-          locating(table, part, from(first, places), () -> triggers.fireBeforeInsert(table, part));
+          locating(table, part, from(first, places), () -> writer.propose(table, part));
       kept.add(proposed);
       IntStream.range(first, first + proposed.size()).forEach(origins);
     }
@@ -240,13 +240,16 @@ public final class TableSink implements RowSink {
             all,
             row -> places.apply(origin[row]),
             () -> {
-              triggers.insertProposed(table, all);
+              writer.insertProposed(table, all);
               if (layout.table().partitioned()) {
-                triggers.capture(
-                    layout.table(),
-                    Event.INSERT,
-                    null,
-                    new ColumnMapping(layout.table(), table).toTable(all));
+                transaction
+                    .tableModifier()
+                    .triggers()
+                    .capture(
+                        layout.table(),
+                        Event.INSERT,
+                        null,
+                        new ColumnMapping(layout.table(), table).toTable(all));
               }
               return all.size();
             });

@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine.dml;
 
+import io.halcyon.sql.table.dml.WrittenRows;
+import io.halcyon.sql.table.dml.RowWriter;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundExpression;
@@ -128,16 +130,20 @@ final class Upsert {
     return transaction.tableModifier().triggers();
   }
 
+  private RowWriter writer() {
+    return transaction.tableModifier().rows();
+  }
+
   /// Inserts rows, which lack their generated columns.
   ///
   /// @param changed receives the new values of the inserted and updated rows, with their row
   ///   versions
   void insert(Batch rows, Consumer<Batch> changed) {
-    for (Batch portion : triggers().writeBatches(table, rows)) {
-      Batch proposed = triggers().fireBeforeInsert(table, portion);
+    for (Batch portion : writer().writeBatches(table, rows)) {
+      Batch proposed = writer().propose(table, portion);
       // An invalid row is an error even if it conflicts and is not inserted.
       new PolicyChecks(checks.inserted(), context).accept(proposed);
-      transaction.tableModifier().requireValid(table, proposed);
+      transaction.tableModifier().rows().requireValid(table, proposed);
       if (exclusions.isEmpty()) {
         waitForDeletesIfFew(proposed);
         transaction
@@ -205,7 +211,7 @@ final class Upsert {
       Consumer<Batch> changed) {
     Batch fresh = rows.select(inserted, inserted.length);
     if (fresh.size() > 0) {
-      triggers().insertProposed(table, fresh);
+      writer().insertProposed(table, fresh);
       listener.accept(null, fresh);
     }
     Batch all = transaction.tableModifier().withVersions(fresh, false);
@@ -355,8 +361,8 @@ final class Upsert {
       columns.set(entry.getKey(), compiled(entry.getValue(), width).evaluate(both, context));
     }
     Batch before = new Batch(both.size(), both.columns().subList(0, own + 1));
-    Triggers.ModifiedRows modified =
-        triggers()
+    WrittenRows modified =
+        writer()
             .update(
                 table,
                 before,

@@ -1,21 +1,11 @@
 package io.halcyon.sql.table.dml;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.ast.Constraint.ActionKind;
-import io.halcyon.sql.auth.privilege.PrivilegeChecker;
-import io.halcyon.sql.bound.LockStrength;
-import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.TriggerDescriptor.Event;
-import io.halcyon.sql.encoding.EntryLayout;
-import io.halcyon.sql.encoding.LossyKeys;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.memory.SizeEstimator;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.write.Prefetches;
@@ -23,22 +13,16 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Enforces foreign keys in one transaction. It checks that parents exist and that deleted parents
-/// are no longer referenced, and it runs referential actions.
+/// are no longer referenced. {@link ReferentialActions} runs the actions.
 ///
 /// Checks are collected while a statement runs. They run when the statement ends, or at commit if
 /// the constraint is deferred. `RESTRICT` and the actions run after the statement's own writes and
@@ -49,21 +33,13 @@ import org.jspecify.annotations.Nullable;
 /// lock during the statement, two transactions that each insert a child and then update the parent
 /// would deadlock. Owned by the session's thread.
 public final class ForeignKeys {
-  /// Beyond this many parents, a serializable statement reads them without locks and the commit
-  /// validates them. Locks use the leader's memory.
-  private static final int LOCKED_MAX = 10_000;
-
-  /// The same limit at other isolation levels, where applications are less prepared for a failed
-  /// validation.
-  private static final int LOCKED_MAX_NON_SERIALIZABLE = 250_000;
 
   private final TableModifier tableModifier;
   private final ReferencingRowFinder childFinder;
+  private final ParentLookup parents;
   private final ForeignKeyErrors errors;
   private PendingChecks statementChecks;
   private final PendingChecks transactionChecks;
-  // The parent keys that the current statement has locked.
-  private final Set<Bytes> locked = new HashSet<>();
   // The pairs of constraint id and parent key that were read but are not locked yet.
   private final Set<List<Object>> notYetLocked = new HashSet<>();
   // Whether the current statement validates existing rows against a new constraint.
@@ -82,11 +58,12 @@ public final class ForeignKeys {
       List<SqlType> types,
       boolean parentSide) {}
 
-  ForeignKeys(TableModifier tableModifier) {
+  ForeignKeys(TableModifier tableModifier, ReferencingRowFinder childFinder) {
     this.tableModifier = tableModifier;
     this.statementChecks = new PendingChecks(tableModifier);
     this.transactionChecks = new PendingChecks(tableModifier);
-    this.childFinder = new ReferencingRowFinder(tableModifier);
+    this.childFinder = childFinder;
+    this.parents = new ParentLookup(tableModifier);
     this.errors = new ForeignKeyErrors(tableModifier);
   }
 
@@ -108,7 +85,7 @@ public final class ForeignKeys {
         if (key.index() == IndexDescriptor.PRIMARY
             && !tableModifier.deferredConstraints().isDeferred(key)) {
           checks(child, key, null, rows).stream()
-              .map(this::parentKey)
+              .map(parents::parentKey)
               .filter(Objects::nonNull)
               .forEach(keys::add);
         }
@@ -139,7 +116,7 @@ public final class ForeignKeys {
     for (ForeignKeyDescriptor key : enforced(child)) {
       List<Check> open = checks(child, key, null, rows);
       if (!tableModifier.catalog().partitions().isWithin(child, key.table())) {
-        open = withoutParent(open, true);
+        open = parents.withoutParent(open, true);
         if (!open.isEmpty() && !tableModifier.deferredConstraints().isDeferred(key)) {
           throw errors.missingParent(open.getFirst());
         }
@@ -175,7 +152,7 @@ public final class ForeignKeys {
     return columns.stream().map(table::ordinal).toList();
   }
 
-  private static List<SqlType> types(TableDescriptor table, List<Integer> ordinals) {
+  static List<SqlType> types(TableDescriptor table, List<Integer> ordinals) {
     return Lists.map(ordinals, ordinal -> table.columns().get(ordinal).sqlType());
   }
 
@@ -206,188 +183,22 @@ public final class ForeignKeys {
     return nulls > 0 ? null : values;
   }
 
-  private void schedule(Check check) {
+  /// Schedules a check for the time at which its constraint is due.
+  void schedule(Check check) {
     (tableModifier.deferredConstraints().isDeferred(check.key())
             ? transactionChecks
             : statementChecks)
         .add(check);
   }
 
-  /// Runs the referential actions for deleted or updated parent rows.
-  ///
-  /// @param after the new rows; null for a delete
-  void onParentsChanged(TableDescriptor parent, Batch before, @Nullable Batch after) {
-    for (TableDescriptor child : tableModifier.catalog().referring(parent.id())) {
-      for (ForeignKeyDescriptor key : child.foreignKeys()) {
-        // The key of a partitioned table covers the rows of its partitions.
-        if (key.table() == parent.id()
-            && !key.parentDisabled()
-            && child.inheritedFrom(key.id()) == 0) {
-          onParentsChanged(parent, child, key, before, after);
-        }
-      }
-    }
+  /// Schedules a check for the end of the statement, even if its constraint is deferred.
+  void checkAtStatementEnd(Check check) {
+    statementChecks.add(check);
   }
 
-  private void onParentsChanged(
-      TableDescriptor parent,
-      TableDescriptor child,
-      ForeignKeyDescriptor key,
-      Batch before,
-      @Nullable Batch after) {
-    List<Integer> ordinals = ordinals(parent, key.referenced());
-    ActionKind action = after == null ? key.onDelete() : key.onUpdate();
-    List<SqlType> types = types(parent, ordinals);
-    Map<Integer, Check> byRow = new LinkedHashMap<>();
-    for (int row = 0; row < before.size(); row++) {
-      if (after != null && !TableLayout.hasChanged(parent, before, after, row, ordinals)) {
-        continue;
-      }
-      Object[] values = new Object[ordinals.size()];
-      boolean complete = true;
-      for (int i = 0; i < values.length; i++) {
-        Object value = before.columns().get(ordinals.get(i)).get(row);
-        complete &= value != null;
-        values[i] = value == null ? "" : value;
-      }
-      if (!complete) {
-        continue;
-      }
-      byRow.put(row, new Check(child, key, values, types, true));
-    }
-    if (after != null && action == ActionKind.CASCADE) {
-      cascadeUpdate(parent, key, before, after, byRow);
-      return;
-    }
-    List<Check> removed = List.copyOf(byRow.values());
-    // Only ON DELETE names columns.
-    List<Integer> set =
-        after == null && !key.setColumns().isEmpty() ? key.setColumns() : key.columns();
-    switch (action) {
-      case NO_ACTION -> removed.forEach(this::schedule);
-      case RESTRICT -> requireNoChildren(removed, false);
-      case CASCADE, SET_NULL, SET_DEFAULT ->
-          ReferencingRowFinder.groupByScan(removed)
-              .forEach(checks -> applyAction(checks, findChildren(checks), action, set, null));
-    }
-    if (action == ActionKind.SET_DEFAULT) {
-      // The default may equal the parent key that was just removed.
-      removed.forEach(statementChecks::add);
-    }
-  }
-
-  /// Runs `ON UPDATE CASCADE`. Keys may shift or swap within one batch. If another parent has taken
-  /// an old key, that key's children are found first, before the other parent's children are
-  /// updated to it.
-  ///
-  /// @param byRow the old keys that have changed, by row
-  private void cascadeUpdate(
-      TableDescriptor parent,
-      ForeignKeyDescriptor key,
-      Batch before,
-      Batch after,
-      Map<Integer, Check> byRow) {
-    Map<Integer, List<Supplier<Batch>>> early = new HashMap<>();
-    if (byRow.size() > 1) {
-      Set<Bytes> taken = new HashSet<>();
-      tableModifier
-          .keys(parent, key.index(), after)
-          .forEach(newKey -> taken.add(new Bytes(Objects.requireNonNull(newKey))));
-      List<byte @Nullable []> old = tableModifier.keys(parent, key.index(), before);
-
-      long bytes = 0;
-      for (Map.Entry<Integer, Check> each : byRow.entrySet()) {
-        if (taken.contains(new Bytes(Objects.requireNonNull(old.get(each.getKey()))))) {
-          List<Supplier<Batch>> found = findChildren(List.of(each.getValue()));
-          long size = found.stream().mapToLong(rows -> SizeEstimator.of(rows.get())).sum();
-          bytes += Math.min(size, tableModifier.transaction().spillBytes());
-          tableModifier.context().expressionMemory().onRowsHeld(bytes);
-          early.put(each.getKey(), found);
-        }
-      }
-    }
-    List<Integer> ordinals = ordinals(parent, key.referenced());
-    byRow.forEach((row, check) ->
-        applyAction(
-            List.of(check),
-            Objects.requireNonNullElseGet(early.remove(row), () -> findChildren(List.of(check))),
-            ActionKind.CASCADE,
-            key.columns(),
-            ordinals.stream().map(o -> after.columns().get(o).get(row)).toArray()));
-  }
-
-  private List<Supplier<Batch>> findChildren(List<Check> checks) {
-    boolean repeats = tableModifier.repeatsChecksAtCommit();
-    if (repeats) {
-      checks.forEach(transactionChecks::add);
-    }
-    return childFinder.find(checks, !repeats);
-  }
-
-  /// Applies a referential action to the children of removed parent keys.
-  ///
-  /// @param checks one group from {@link ReferencingRowFinder#groupByScan}
-  /// @param chosen the ids of the columns to set
-  /// @param replacement the parent's new values for `ON UPDATE CASCADE`; null otherwise
-  private void applyAction(
-      List<Check> checks,
-      List<Supplier<Batch>> found,
-      ActionKind action,
-      List<Integer> chosen,
-      @Nullable Object @Nullable [] replacement) {
-    Check check = checks.getFirst();
-    TableDescriptor child = check.child();
-    boolean deletes = action == ActionKind.CASCADE && replacement == null;
-    // The action needs the privileges of the child table's owner, who may have made the table
-    // append-only.
-    PrivilegeChecker.ofOwner(tableModifier.catalog(), child.id())
-        .require(deletes ? Privilege.DELETE : Privilege.UPDATE, child.id());
-    boolean triggered = !tableModifier.catalog().partitions().withTriggers(child).isEmpty();
-    if (triggered) {
-      // A trigger may skip the change of a row.
-      checks.forEach(statementChecks::add);
-    }
-    Runnable change = () -> change(check, found, action, chosen, replacement);
-    if (found.isEmpty() || (deletes && !triggered)) {
-      // No expression is evaluated.
-      change.run();
-    } else {
-      tableModifier.runAsOwnerOf(child, change);
-    }
-  }
-
-  private void change(
-      Check check,
-      List<Supplier<Batch>> found,
-      ActionKind action,
-      List<Integer> chosen,
-      @Nullable Object @Nullable [] replacement) {
-    TableDescriptor child = check.child();
-    boolean deletes = action == ActionKind.CASCADE && replacement == null;
-    for (Supplier<Batch> retained : found) {
-      Batch rows = retained.get();
-      if (deletes) {
-        tableModifier.triggers().fireBeforeStatement(child, Event.DELETE, Set.of());
-        var _ = tableModifier.triggers().delete(child, rows);
-        continue;
-      }
-      Map<Integer, @Nullable Object> set = new LinkedHashMap<>();
-      List<Integer> columns = check.key().columns();
-      for (int i = 0; i < columns.size(); i++) {
-        int ordinal = child.ordinal(columns.get(i));
-        if (action == ActionKind.CASCADE && replacement != null) {
-          set.put(
-              ordinal,
-              ForeignKeyTypes.convertForAssignment(
-                  child.columns().get(ordinal), replacement[i], tableModifier.context()));
-        } else if (chosen.contains(columns.get(i))) {
-          set.put(
-              ordinal,
-              action == ActionKind.SET_NULL ? null : tableModifier.defaultOf(child, ordinal));
-        }
-      }
-      tableModifier.update(child, rows, set);
-    }
+  /// Schedules a check for the commit, even if its constraint is immediate.
+  void checkAtCommit(Check check) {
+    transactionChecks.add(check);
   }
 
   /// Runs the checks of the statement that has ended.
@@ -403,7 +214,7 @@ public final class ForeignKeys {
     List<Check> lookedUp = new ArrayList<>();
     List<byte[]> keys = new ArrayList<>();
     for (Check check : checks) {
-      byte[] key = check.parentSide() || current(check) == null ? null : parentKey(check);
+      byte[] key = check.parentSide() || current(check) == null ? null : parents.parentKey(check);
       (key == null ? others : lookedUp).add(check);
       if (key != null) {
         keys.add(key);
@@ -479,7 +290,7 @@ public final class ForeignKeys {
 
   /// Discards the pending checks of a failed statement.
   void discardStatement() {
-    locked.clear();
+    parents.beginStatement();
     validating = false;
     statementChecks.clear();
   }
@@ -497,35 +308,10 @@ public final class ForeignKeys {
     }
     List<Check> due = scheduled.stream().map(this::current).filter(Objects::nonNull).toList();
     requireNoChildren(
-        withoutParent(due.stream().filter(each -> !each.parentSide()).toList(), validating),
+        parents.withoutParent(due.stream().filter(each -> !each.parentSide()).toList(), validating),
         deferred);
     requireNoChildren(
-        withoutParent(due.stream().filter(Check::parentSide).toList(), false), deferred);
-  }
-
-  /// Returns the checks whose parent does not exist.
-  ///
-  /// @param bulk whether the checks are for a bulk load or for all rows of a table
-  private List<Check> withoutParent(List<Check> checks, boolean bulk) {
-    List<Check> without = new ArrayList<>();
-    List<Check> lookedUp = new ArrayList<>();
-    List<ReferencedEntry> entries = new ArrayList<>();
-    for (Check check : checks) {
-      ReferencedEntry entry = parentEntry(check);
-      if (entry == null) {
-        without.add(check);
-      } else {
-        lookedUp.add(check);
-        entries.add(entry);
-      }
-    }
-    Map<Bytes, @Nullable Object[]> found = lockExistingParents(lookedUp, entries, bulk);
-    for (int i = 0; i < lookedUp.size(); i++) {
-      if (!entries.get(i).isAmong(found)) {
-        without.add(lookedUp.get(i));
-      }
-    }
-    return without;
+        parents.withoutParent(due.stream().filter(Check::parentSide).toList(), false), deferred);
   }
 
   /// Returns a check with the current descriptors of its table and constraint; null if either was
@@ -542,92 +328,8 @@ public final class ForeignKeys {
     return null;
   }
 
-  /// Returns the entries that exist, as {@link ParentLocks#lock} does, and protects them by a lock
-  /// or a validated read.
-  ///
-  /// @param checks either all parent-side or all child-side
-  /// @param entries the index entry of each check's parent
-  private Map<Bytes, @Nullable Object[]> lockExistingParents(
-      List<Check> checks, List<ReferencedEntry> entries, boolean bulk) {
-    List<byte[]> keys = Lists.map(entries, ReferencedEntry::key);
-    Map<List<Integer>, Set<Bytes>> byIndex = new LinkedHashMap<>();
-    for (int i = 0; i < checks.size(); i++) {
-      ReferencedEntry entry = entries.get(i);
-      byIndex
-          .computeIfAbsent(List.of(entry.table(), entry.index()), _ -> new LinkedHashSet<>())
-          .add(new Bytes(keys.get(i)));
-    }
-    StorageTransaction transaction = tableModifier.transaction();
-    boolean serializable = tableModifier.isolation() == Isolation.SERIALIZABLE;
-    if (byIndex.size() > 1
-        && !bulk
-        && keys.size() <= Prefetches.ROWS_MAX
-        && !checks.getFirst().parentSide()) {
-      tableModifier
-          .prefetches()
-          .prefetchParents(
-              IntStream.range(0, keys.size())
-                  .filter(i -> checks.get(i).key().index() == IndexDescriptor.PRIMARY)
-                  .mapToObj(keys::get)
-                  .toList());
-    }
-    Map<Bytes, @Nullable Object[]> present = new HashMap<>();
-    byIndex.forEach((index, distinct) -> {
-      List<byte[]> wanted = distinct.stream().map(Bytes::array).toList();
-      long lockedThen =
-          locked.size() + distinct.stream().filter(key -> !locked.contains(key)).count();
-      // A removed parent key needs no lock, because it is among the transaction's own writes.
-      boolean reads =
-          checks.getFirst().parentSide()
-              || (serializable && (bulk || lockedThen > LOCKED_MAX || !transaction.hasLockModes()));
-      if (!reads && transaction.hasLockModes()) {
-        ParentLocks parents = new ParentLocks(tableModifier, index.getFirst(), index.getLast());
-        if (lockedThen > LOCKED_MAX_NON_SERIALIZABLE) {
-          present.putAll(parents.validate(wanted));
-        } else {
-          locked.addAll(distinct);
-          present.putAll(parents.lock(wanted));
-        }
-        return;
-      }
-      List<byte @Nullable []> values =
-          reads
-              ? transaction.get(wanted)
-              : transaction.lock(wanted, LockStrength.SHARE, LockWait.WAIT).values();
-      EntryLayout layout =
-          tableModifier.layout(index.getFirst()).indexNumbered(index.getLast()).entries();
-      for (int i = 0; i < wanted.size(); i++) {
-        byte[] value = values.get(i);
-        if (value != null) {
-          present.put(
-              new Bytes(wanted.get(i)), LossyKeys.stored(layout, layout, wanted.get(i), value));
-        }
-      }
-    });
-    byIndex.forEach((index, distinct) ->
-        tableModifier
-            .tables()
-            .counts()
-            .lookedUp(
-                tableModifier.catalog().table(index.getFirst()),
-                index.getLast(),
-                distinct.size(),
-                distinct.stream().filter(present::containsKey).count()));
-    return present;
-  }
-
-  /// Returns the index key of a check's parent; null if no parent can have the values.
-  private byte @Nullable [] parentKey(Check check) {
-    ReferencedEntry entry = parentEntry(check);
-    return entry == null ? null : entry.key();
-  }
-
-  private @Nullable ReferencedEntry parentEntry(Check check) {
-    return ReferencedEntry.of(tableModifier, check.key(), check.values(), tableModifier.context());
-  }
-
   /// @param deferred whether the checks are among those of the commit
-  private void requireNoChildren(List<Check> absent, boolean deferred) {
+  void requireNoChildren(List<Check> absent, boolean deferred) {
     for (List<Check> checks : ReferencingRowFinder.groupByScan(absent)) {
       boolean parentSide = checks.getFirst().parentSide();
       // A child without a parent is the transaction's own row, which no other can change.

@@ -8,7 +8,6 @@ import io.halcyon.sql.table.GeneratedColumns;
 import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.PartitionRouter.Slice;
 import io.halcyon.sql.table.RowOrderRestorer;
-import io.halcyon.sql.table.dml.Triggers.ModifiedRows;
 import io.halcyon.sql.table.write.TableWriter;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -23,7 +22,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Applies DML on a partitioned table to its leaf partitions, with the contracts of {@link
-/// Triggers}. Input and output rows use the partitioned table's column layout. Owned by the
+/// RowWriter}. Input and output rows use the partitioned table's column layout. Owned by the
 /// session's thread.
 record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
   private PartitionRouter router() {
@@ -32,6 +31,10 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
 
   private Triggers triggers() {
     return tableModifier.triggers();
+  }
+
+  private RowWriter writer() {
+    return tableModifier.rows();
   }
 
   /// Returns the stored keys of rows that were read from the table.
@@ -52,7 +55,7 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
     boolean inOrder = tableModifier.changes().records(table);
     for (Slice slice : router().route(table, rows, inOrder, tableModifier.context())) {
       Batch inserted =
-          triggers()
+          writer()
               .insert(
                   slice.leaf(),
                   router().newRows(slice, rows, tableModifier.context()),
@@ -63,10 +66,10 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
     return result(all).rows();
   }
 
-  ModifiedRows delete(Batch rows) {
+  WrittenRows delete(Batch rows) {
     RowOrderRestorer all = new RowOrderRestorer();
     for (Slice slice : router().origins(table, rows)) {
-      ModifiedRows deleted = triggers().delete(slice.leaf(), slice.of(rows));
+      WrittenRows deleted = writer().delete(slice.leaf(), slice.of(rows));
       all.add(
           captured(Event.DELETE, slice, deleted.rows()), row -> slice.places()[deleted.place(row)]);
     }
@@ -81,7 +84,7 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
     return rows;
   }
 
-  ModifiedRows update(Batch before, Batch after, Set<Integer> assigned, Consumer<Batch> rowCheck) {
+  WrittenRows update(Batch before, Batch after, Set<Integer> assigned, Consumer<Batch> rowCheck) {
     RowOrderRestorer all = new RowOrderRestorer();
     for (Slice slice : router().origins(table, before)) {
       Set<Integer> own =
@@ -90,7 +93,7 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
         update(portion, portion.of(before), portion.of(after), own, rowCheck, all);
       }
     }
-    ModifiedRows modified = result(all);
+    WrittenRows modified = result(all);
     triggers().capture(table, Event.UPDATE, modified.of(before), modified.rows());
     return modified;
   }
@@ -103,7 +106,7 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
       Consumer<Batch> rowCheck,
       RowOrderRestorer all) {
     TableDescriptor leaf = slice.leaf();
-    ModifiedRows wanted = triggers().fireBeforeRows(leaf, Event.UPDATE, assigned, before, after);
+    WrittenRows wanted = triggers().fireBeforeRows(leaf, Event.UPDATE, assigned, before, after);
     Batch old = wanted.of(before);
     Batch newRows =
         GeneratedColumns.fill(
@@ -114,7 +117,7 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
       Batch was = select(old, staying);
       Batch is = select(newRows, staying);
       rowCheck.accept(slice.mapping().toTable(is));
-      tableModifier.update(leaf, was, is);
+      writer().updateWithoutTriggers(leaf, was, is);
       triggers().scheduleAfterRows(leaf, Event.UPDATE, assigned, was, is);
       all.add(slice.mapping().toTable(is), row -> slice.places()[wanted.place(staying[row])]);
     }
@@ -158,23 +161,25 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
         == 0) {
       return target.mapping().toTable(rows.between(0, 0));
     }
-    tableModifier.moveOut(source, old);
+    writer().moveOut(source, old);
     triggers().scheduleAfterRows(source, Event.DELETE, Set.of(), old, null);
     Batch inserted =
-        triggers()
+        writer()
             .insert(
                 target.leaf(),
                 rows,
                 proposed -> rowCheck.accept(target.mapping().toTable(proposed)));
-    tableModifier.scheduleReferentialActions(source, old, null);
+    tableModifier.referentialActions().schedule(source, old, null);
     for (TableDescriptor ancestor : router().trees().ancestors(source)) {
       if (router().trees().isWithin(target.leaf(), ancestor.id())) {
-        tableModifier.scheduleReferentialActions(
-            ancestor,
-            new ColumnMapping(ancestor, source).toTable(old),
-            inserted.size() == 0
-                ? null
-                : new ColumnMapping(ancestor, target.leaf()).toTable(inserted));
+        tableModifier
+            .referentialActions()
+            .schedule(
+                ancestor,
+                new ColumnMapping(ancestor, source).toTable(old),
+                inserted.size() == 0
+                    ? null
+                    : new ColumnMapping(ancestor, target.leaf()).toTable(inserted));
       } else if (!tableModifier.catalog().referring(ancestor.id()).isEmpty()) {
         throw SqlError.unsupported(
                 "moving a row out of partition \"%s\", which a foreign key references,"
@@ -189,8 +194,8 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
     return places.length == rows.size() ? rows : rows.select(places, places.length);
   }
 
-  private ModifiedRows result(RowOrderRestorer all) {
-    return new ModifiedRows(
+  private WrittenRows result(RowOrderRestorer all) {
+    return new WrittenRows(
         all.positions(), all.rows(tableModifier.catalog().described(table).outputs()));
   }
 }

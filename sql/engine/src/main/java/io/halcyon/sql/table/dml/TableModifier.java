@@ -59,9 +59,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the row modifications of one transaction. Every insert, update and delete goes through
-/// this class, whether a statement or a foreign key action causes it. Owned by the session's
-/// thread.
+/// The DML of one transaction. It begins and ends the statements, runs their checks and triggers
+/// when they are due, and holds what they share. Its {@link RowWriter} writes the rows. Owned by
+/// the session's thread.
 public final class TableModifier {
   private final StorageTransaction transaction;
   private final Supplier<CatalogSnapshot> catalog;
@@ -72,13 +72,14 @@ public final class TableModifier {
   private final Prefetches prefetches;
   private final DeferredConstraints deferredConstraints;
   private final DeferredUniqueEntries deferredUnique;
-  private final ForeignKeys foreignKeys = new ForeignKeys(this);
+  private final ForeignKeys foreignKeys;
+  private final ReferentialActions referentialActions;
   private final ExclusionConstraints exclusions;
-  private final MovedRows moved;
+  
   private final ChangeRecorder changes;
   private final Triggers triggers;
-  // The statements that are suspended until a function returns, the innermost first.
-  private final Deque<DmlStatementState> suspended = new ArrayDeque<>();
+  private final RowWriter rowWriter;
+  private final SuspendedStatements suspended;
   private final Map<Integer, TableWriter> writers = new HashMap<>();
   private final ModifiedRows modified = new ModifiedRows();
   private DmlStatementState currentStatement = new DmlStatementState();
@@ -107,8 +108,14 @@ public final class TableModifier {
     this.prefetches = new Prefetches(transaction, tables.locks(), isolation);
     this.writes = new StatementWriteBuffer(transaction, tables, prefetches, rowVersion);
     this.exclusions = new ExclusionConstraints(this, writes);
-    this.triggers = new Triggers(this, new HiddenKeys(transaction, layouts));
-    this.moved = new MovedRows(transaction);
+    this.suspended = new SuspendedStatements(this, writes);
+    this.triggers = new Triggers(this);
+    var childFinder = new ReferencingRowFinder(this);
+    this.foreignKeys = new ForeignKeys(this, childFinder);
+    this.referentialActions = new ReferentialActions(this, foreignKeys, childFinder);
+    this.rowWriter =
+        new RowWriter(
+            this, triggers, foreignKeys, referentialActions, new HiddenKeys(transaction, layouts));
     this.catalog = catalog;
     this.layouts = layouts;
     this.tables = tables;
@@ -264,59 +271,14 @@ public final class TableModifier {
   /// Checks and records rows that are about to be written.
   ///
   /// @param before the rows as the statement read them, with their stored values; null for new rows
-  /// @throws SqlError 27000 if a function has modified the rows since, because its change would be
-  ///   lost
-  private void beforeWrite(TableDescriptor table, @Nullable Batch before) {
+  void beforeWrite(TableDescriptor table, @Nullable Batch before) {
     if (writes.isBuffering()) {
-      catalog
-          .get()
+      catalog()
           .partitions()
           .withAncestors(table)
           .forEach(each -> currentStatement.bufferedTables.add(each.id()));
     }
-    if (suspended.isEmpty() && currentStatement.modifiedByNested == null) {
-      return;
-    }
-    List<Bytes> keys = new ArrayList<>();
-    if (before != null) {
-      for (byte[] key : keys(table, IndexDescriptor.PRIMARY, before)) {
-        keys.add(new Bytes(Objects.requireNonNull(key)));
-      }
-    }
-    for (int row = 0; before != null && row < keys.size(); row++) {
-      if (currentStatement.modifiedByNested != null
-          && currentStatement.modifiedByNested.contains(keys.get(row).array())) {
-        byte[] stored = writes.get(List.of(keys.get(row).array())).getFirst();
-        if (stored == null || !RowVersions.sameColumns(stored, TableWriter.stored(before, row))) {
-          throw new SqlError(
-                  SqlState.TRIGGERED_DATA_CHANGE_VIOLATION,
-                  "tuple to be changed was already modified by an operation triggered by the current command")
-              .withHint(
-                  "Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.");
-        }
-      }
-    }
-    for (DmlStatementState outer : List.copyOf(suspended)) {
-      if (outer.bufferedTables.contains(table.id())) {
-        throw SqlError.unsupported(
-                ("a function that modifies \"%s\" while a MERGE or multi-part statement modifies "
-                        + "it")
-                    .formatted(table.name()))
-            .withHint("Use an AFTER trigger instead.");
-      }
-      catalog
-          .get()
-          .partitions()
-          .withAncestors(table)
-          .forEach(each -> outer.beforeWrite.accept(each.id()));
-      for (Bytes key : keys) {
-        if (outer.modifiedByNested == null) {
-          outer.modifiedByNested = new SpillingMap(transaction);
-          outer.keySets.add(outer.modifiedByNested);
-        }
-        var _ = outer.modifiedByNested.add(key.array());
-      }
-    }
+    suspended.beforeWrite(table, before);
   }
 
   private void beforeEntriesMove(int table) {
@@ -358,9 +320,16 @@ public final class TableModifier {
     return new Batch(rows.size(), columns);
   }
 
-  /// Returns the entry point for DML statements, which fires triggers around each modification.
+  public RowWriter rows() {
+    return rowWriter;
+  }
+
   public Triggers triggers() {
     return triggers;
+  }
+
+  ReferentialActions referentialActions() {
+    return referentialActions;
   }
 
   public ExclusionConstraints exclusions() {
@@ -409,11 +378,11 @@ public final class TableModifier {
     return modified;
   }
 
-  private void count(TableDescriptor table, Counter kind, Batch rows) {
-    tables.counts().wrote(table, kind, rows.size());
-    currentStatement.modifiedRows += rows.size();
-    rowsWritten += rows.size();
-    recordBulkLoad(table, rows.size());
+  /// Counts rows that the current statement has inserted, updated or deleted.
+  void onRowsWritten(TableDescriptor table, int rows) {
+    currentStatement.modifiedRows += rows;
+    rowsWritten += rows;
+    recordBulkLoad(table, rows);
   }
 
   /// Records that rows were bulk-loaded into a table, outside the transaction.
@@ -448,20 +417,6 @@ public final class TableModifier {
     committing = true;
     foreignKeys.beforeCommit();
     exclusions.repeatChecks();
-  }
-
-  /// Inserts rows that have all columns of the table. No trigger fires.
-  public void insert(TableDescriptor table, Batch rows) {
-    if (rows.size() > 0) {
-      tables.router().requireAccepted(table, rows, context());
-      beforeWrite(table, null);
-      prefetches.withParents(
-          () -> foreignKeys.parentRows(table, rows), () -> writer(table).insert(rows));
-      changes.onRows(layout(table.id()), null, rows);
-      count(table, Counter.INSERTED, rows);
-      exclusions.onRowsWritten(table, null, rows);
-      foreignKeys.onChildrenWritten(table, null, rows);
-    }
   }
 
   /// Updates or deletes one row without reading it, as a {@linkplain BlindWrites blind write}, if a
@@ -508,110 +463,9 @@ public final class TableModifier {
         .fill(index, rows);
   }
 
-  /// Checks rows against the table's domain, `NOT NULL`, `CHECK` and partition constraints.
-  public void requireValid(TableDescriptor table, Batch rows) {
-    if (rows.size() > 0) {
-      writer(table).check(rows);
-      tables.router().requireAccepted(table, rows, context());
-    }
-  }
-
-  /// Writes the rows of a rewritten table into its new, empty storage. Row constraints and foreign
-  /// keys are not checked.
-  public void rewrite(TableDescriptor table, Batch rows) {
-    if (rows.size() > 0) {
-      writer(table).rewrite(rows);
-    }
-  }
-
   /// Schedules a foreign key check of rows for the end of the statement.
   public void scheduleForeignKeyCheck(TableDescriptor table, ForeignKeyDescriptor key, Batch rows) {
     foreignKeys.validate(table, key, rows);
-  }
-
-  /// Updates rows.
-  ///
-  /// @param before the old rows, with their stored values
-  void update(TableDescriptor table, Batch before, Batch after) {
-    if (before.size() > 0) {
-      requireReplicaIdentity(table, false);
-      tables.router().requireAccepted(table, after, context());
-      beforeWrite(table, before);
-      writer(table).update(before, after, () -> onKeysChanging(table, before, after));
-      changes.onRows(layout(table.id()), before, after);
-      count(table, Counter.UPDATED, before);
-      exclusions.onRowsWritten(table, before, after);
-      foreignKeys.onChildrenWritten(table, before, after);
-      onParentsChanged(table, before, after);
-    }
-  }
-
-  /// Rows whose key columns change need the strongest lock, and may move to another primary key.
-  private void onKeysChanging(TableDescriptor table, Batch before, Batch after) {
-    TableLayout layout = layout(table.id());
-    int[] rows =
-        IntStream.range(0, before.size())
-            .filter(row -> layout.changesKey(before, after, row))
-            .toArray();
-    if (rows.length > 0) {
-
-      List<byte[]> keys = layout.primaryKeys(before.select(rows, rows.length));
-      transaction.upgradeLocks(keys);
-      moved.record(table, keys, layout.primaryKeys(after.select(rows, rows.length)));
-    }
-  }
-
-  private void onParentsChanged(TableDescriptor table, Batch before, @Nullable Batch after) {
-    scheduleReferentialActions(table, before, after);
-    for (TableDescriptor ancestor : catalog.get().partitions().ancestors(table)) {
-      ColumnMapping mapping = new ColumnMapping(ancestor, table);
-      scheduleReferentialActions(
-          ancestor, mapping.toTable(before), after == null ? null : mapping.toTable(after));
-    }
-  }
-
-  /// Schedules the checks and actions of the foreign keys that reference a table.
-  ///
-  /// @param after null if the rows were deleted
-  void scheduleReferentialActions(TableDescriptor table, Batch before, @Nullable Batch after) {
-    if (catalog.get().referring(table.id()).isEmpty() || isReplicaRole()) {
-      return;
-    }
-    // The actions must wait: they may modify rows that the statement has read but not yet written.
-    Supplier<Batch> old = retain(table, before);
-    Supplier<Batch> changed = after == null ? null : retain(table, after);
-    currentStatement.referentialActions.add(() ->
-        currentStatement.cascade(() ->
-            foreignKeys.onParentsChanged(
-                table, old.get(), changed == null ? null : changed.get())));
-  }
-
-  /// Deletes rows.
-  ///
-  /// @param rows the rows with their stored values
-  void delete(TableDescriptor table, Batch rows) {
-    if (rows.size() > 0) {
-      requireReplicaIdentity(table, true);
-      remove(table, rows);
-      onParentsChanged(table, rows, null);
-    }
-  }
-
-  /// Deletes rows that move to another partition. The caller handles foreign keys that reference
-  /// them.
-  void moveOut(TableDescriptor table, Batch rows) {
-    requireReplicaIdentity(table, false);
-    remove(table, rows);
-    moved.record(
-        table, layout(table.id()).primaryKeys(rows), Collections.nCopies(rows.size(), new byte[0]));
-  }
-
-  private void remove(TableDescriptor table, Batch rows) {
-    beforeWrite(table, rows);
-    transaction.upgradeLocks(layout(table.id()).primaryKeys(rows));
-    writer(table).delete(rows);
-    changes.onRows(layout(table.id()), rows, null);
-    count(table, Counter.DELETED, rows);
   }
 
   /// Runs a foreign key action as the table's owner, because the table's defaults, checks and
@@ -645,27 +499,6 @@ public final class TableModifier {
     }
   }
 
-  /// Sets columns of rows to constants.
-  void update(TableDescriptor table, Batch before, Map<Integer, @Nullable Object> set) {
-    List<Vector> columns = new ArrayList<>(before.columns().subList(0, table.columns().size()));
-    set.forEach((ordinal, value) ->
-        columns.set(
-            ordinal,
-            Vector.repeat(
-                table.columns().get(ordinal).sqlType().physicalType(), value, before.size())));
-    triggers.fireBeforeStatement(table, Event.UPDATE, set.keySet());
-    var _ =
-        triggers.update(table, before, new Batch(before.size(), columns), set.keySet(), _ -> {});
-  }
-
-  @Nullable Object defaultOf(TableDescriptor table, int ordinal) {
-    BoundExpression value = layouts.apply(table.id()).defaults().get(ordinal);
-    if (value == null) {
-      return null;
-    }
-    return CompiledExpression.value(value, context());
-  }
-
   /// Returns each row's key in an index; null for a row that has no entry.
   public List<byte @Nullable []> keys(TableDescriptor table, int index, Batch rows) {
     return table.partitioned() && index == IndexDescriptor.PRIMARY
@@ -691,7 +524,7 @@ public final class TableModifier {
 
   /// Returns the statement's writer for a table. A new writer is created if the table's layout has
   /// changed.
-  private TableWriter writer(TableDescriptor table) {
+  TableWriter writer(TableDescriptor table) {
     TableLayout layout = layouts.apply(table.id());
     modified.add(table.id(), 0);
     return Objects.requireNonNull(

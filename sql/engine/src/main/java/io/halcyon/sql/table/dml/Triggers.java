@@ -6,8 +6,6 @@ import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.catalog.BuiltInTriggers;
 import io.halcyon.sql.catalog.ColumnDescriptor;
-import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
-import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
@@ -18,10 +16,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.memory.SizeEstimator;
-import io.halcyon.sql.table.GeneratedColumns;
-import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.write.DeferredConstraints;
-import io.halcyon.sql.table.write.TableWriter;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,37 +25,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Applies a statement's row modifications and fires the table's triggers around them
-/// (docs/adr/0072). The generated columns of input rows have not been computed yet. Owned by the
-/// session's thread.
+/// Fires a table's triggers and fills their transition tables (docs/adr/0072). {@link RowWriter}
+/// calls the row triggers. Owned by the session's thread.
 public final class Triggers {
   private final TableModifier tableModifier;
-  private final HiddenKeys hiddenKeys;
 
-  Triggers(TableModifier tableModifier, HiddenKeys hiddenKeys) {
-    this.hiddenKeys = hiddenKeys;
+  Triggers(TableModifier tableModifier) {
     this.tableModifier = tableModifier;
-  }
-
-  /// The rows that were modified.
-  ///
-  /// @param places their positions among the input rows; null if all input rows were modified
-  /// @param rows the new rows, or the old rows for a delete
-  public record ModifiedRows(int @Nullable [] places, Batch rows) {
-    /// Selects the modified rows from a batch that has one row for each input row.
-    public Batch of(Batch all) {
-      return places == null ? all : all.select(places, places.length);
-    }
-
-    /// Returns a modified row's position among the input rows.
-    int place(int row) {
-      return places == null ? row : places[row];
-    }
   }
 
   /// Fires the `BEFORE` statement triggers and schedules the `AFTER` statement triggers. This
@@ -113,127 +88,6 @@ public final class Triggers {
     return later;
   }
 
-  /// Inserts rows, and returns the rows that were actually inserted.
-  ///
-  /// @param rowCheck receives the rows after the `BEFORE` triggers; may throw
-  public Batch insert(TableDescriptor table, Batch rows, Consumer<Batch> rowCheck) {
-    if (table.partitioned()) {
-      return new PartitionedWrites(tableModifier, table).insert(rows, rowCheck);
-    }
-    List<Batch> done = new ArrayList<>();
-    for (Batch batch : writeBatches(table, rows)) {
-      Batch proposed = fireBeforeInsert(table, batch);
-      rowCheck.accept(proposed);
-      insertProposed(table, proposed);
-      done.add(proposed);
-    }
-    return concat(table, done);
-  }
-
-  /// Splits rows into the batches in which they have to be written. A trigger that reads tables
-  /// must see the earlier rows, so each row is then written before the trigger fires for the next.
-  public List<Batch> writeBatches(TableDescriptor table, Batch rows) {
-    Routines routines = tableModifier.catalog().routines();
-    boolean readsTables =
-        rows.size() > 1
-            && Lists.any(routines.betweenRows(table), id -> routines.of(id).reach() != Reach.NONE);
-    return readsTables
-        ? IntStream.range(0, rows.size()).mapToObj(row -> rows.select(new int[] {row}, 1)).toList()
-        : List.of(rows);
-  }
-
-  /// Fires the `BEFORE INSERT` row triggers for one batch, and returns the resulting rows with
-  /// their generated columns and final hidden keys.
-  public Batch fireBeforeInsert(TableDescriptor table, Batch rows) {
-    Batch proposed =
-        withGeneratedColumns(
-            table, fireBeforeRows(table, Event.INSERT, Set.of(), null, rows).rows());
-    if (table.partition() != null
-        && Lists.any(
-            of(table, Event.INSERT, Set.of(), true),
-            each -> each.before() && table.inheritedFrom(each.id()) != 0)) {
-      PartitionRouter router = tableModifier.tables().router();
-      if (!router.rejected(table, proposed, tableModifier.context()).isEmpty()
-          && router.rejected(table, rows, tableModifier.context()).isEmpty()) {
-        throw SqlError.unsupported(
-            "moving row to another partition during a BEFORE FOR EACH ROW trigger");
-      }
-    }
-    return hiddenKeys.place(table, proposed);
-  }
-
-  /// Inserts rows that {@link #fireBeforeInsert} returned.
-  public void insertProposed(TableDescriptor table, Batch rows) {
-    tableModifier.insert(table, rows);
-    scheduleAfterRows(table, Event.INSERT, Set.of(), null, rows);
-  }
-
-  /// Updates rows.
-  ///
-  /// @param before the old rows, with their stored values
-  /// @param assigned the ordinals of the columns that the statement assigns
-  /// @param rowCheck see {@link #insert}
-  public ModifiedRows update(
-      TableDescriptor table,
-      Batch before,
-      Batch after,
-      Set<Integer> assigned,
-      Consumer<Batch> rowCheck) {
-    if (table.partitioned()) {
-      return new PartitionedWrites(tableModifier, table).update(before, after, assigned, rowCheck);
-    }
-    List<Batch> olds = writeBatches(table, before);
-    List<Batch> news = writeBatches(table, after);
-    List<ModifiedRows> done = new ArrayList<>();
-    for (int i = 0; i < olds.size(); i++) {
-      ModifiedRows wanted = fireBeforeRows(table, Event.UPDATE, assigned, olds.get(i), news.get(i));
-      Batch old = wanted.of(olds.get(i));
-      Batch newValue = withGeneratedColumns(table, wanted.rows());
-      rowCheck.accept(newValue);
-      tableModifier.update(table, old, newValue);
-      scheduleAfterRows(table, Event.UPDATE, assigned, old, newValue);
-      done.add(new ModifiedRows(wanted.places(), newValue));
-    }
-    return joined(table, done);
-  }
-
-  /// Deletes rows.
-  ///
-  /// @param rows the rows with their stored values
-  public ModifiedRows delete(TableDescriptor table, Batch rows) {
-    if (table.partitioned()) {
-      return new PartitionedWrites(tableModifier, table).delete(rows);
-    }
-    List<ModifiedRows> done = new ArrayList<>();
-    for (Batch batch : writeBatches(table, rows)) {
-      ModifiedRows wanted =
-          fireBeforeRows(table, Event.DELETE, Set.of(), batch, TableWriter.narrowed(table, batch));
-      Batch old = wanted.of(batch);
-      tableModifier.delete(table, old);
-      scheduleAfterRows(table, Event.DELETE, Set.of(), old, null);
-      done.add(new ModifiedRows(wanted.places(), TableWriter.narrowed(table, old)));
-    }
-    return joined(table, done);
-  }
-
-  /// @param done the result of the only batch, or one result for each row
-  private ModifiedRows joined(TableDescriptor table, List<ModifiedRows> done) {
-    if (done.size() == 1) {
-      return done.getFirst();
-    }
-    int[] places =
-        IntStream.range(0, done.size()).filter(i -> done.get(i).rows().size() > 0).toArray();
-    return new ModifiedRows(places, concat(table, Lists.map(done, ModifiedRows::rows)));
-  }
-
-  private static Batch concat(TableDescriptor table, List<Batch> parts) {
-    return parts.size() == 1 ? parts.getFirst() : Batches.concat(parts, columns(table));
-  }
-
-  private Batch withGeneratedColumns(TableDescriptor table, Batch rows) {
-    return GeneratedColumns.fill(tableModifier.layout(table.id()), rows, tableModifier.context());
-  }
-
   private List<TriggerDescriptor> of(
       TableDescriptor table, Event event, Set<Integer> assigned, boolean eachRow) {
     if (table.triggers().isEmpty() || tableModifier.isReplicaRole()) {
@@ -252,11 +106,18 @@ public final class Triggers {
                         column -> updates(table, table.ordinal(column), assigned))));
   }
 
+  /// Returns whether a partition fires a `BEFORE INSERT` row trigger of its partitioned table.
+  boolean hasInheritedBeforeInsert(TableDescriptor partition) {
+    return Lists.any(
+        of(partition, Event.INSERT, Set.of(), true),
+        each -> each.before() && partition.inheritedFrom(each.id()) != 0);
+  }
+
   /// Fires the `BEFORE` row triggers, and returns the rows that they did not skip, with their
   /// modifications.
   ///
   /// @param rows the new rows, or the old rows for a delete
-  ModifiedRows fireBeforeRows(
+  WrittenRows fireBeforeRows(
       TableDescriptor table, Event event, Set<Integer> assigned, @Nullable Batch old, Batch rows) {
     List<TriggerDescriptor> triggers =
         Lists.filter(
@@ -267,7 +128,7 @@ public final class Triggers {
                         || !BuiltInTriggers.updatesTsVector(each.function())
                         || new TsVectorTrigger(table, each).readsAny(assigned)));
     if (triggers.isEmpty()) {
-      return new ModifiedRows(null, rows);
+      return new WrittenRows(null, rows);
     }
     List<@Nullable Object[]> left = new ArrayList<>();
     IntStream.Builder places = IntStream.builder();
@@ -285,7 +146,7 @@ public final class Triggers {
         places.add(row);
       }
     }
-    return new ModifiedRows(places.build().toArray(), Batches.of(left, columns(table)));
+    return new WrittenRows(places.build().toArray(), Batches.of(left, columns(table)));
   }
 
   /// Adds changed rows to the transition tables of a table's triggers.

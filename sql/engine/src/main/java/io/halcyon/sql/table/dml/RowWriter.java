@@ -1,0 +1,259 @@
+package io.halcyon.sql.table.dml;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.Routines;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.monitor.Counter;
+import io.halcyon.sql.table.GeneratedColumns;
+import io.halcyon.sql.table.PartitionRouter;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.scan.MovedRows;
+import io.halcyon.sql.table.write.TableWriter;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/// Inserts, updates and deletes rows, for statements and for foreign key actions. It fires the row
+/// triggers around each change, records the change, and schedules its constraint checks. The
+/// generated columns of input rows have not been computed yet, except in the methods that fire no
+/// triggers. Owned by the session's thread.
+public final class RowWriter {
+  private final TableModifier tableModifier;
+  private final Triggers triggers;
+  private final ForeignKeys foreignKeys;
+  private final ReferentialActions referentialActions;
+  private final HiddenKeys hiddenKeys;
+  private final MovedRows moved;
+
+  RowWriter(
+      TableModifier tableModifier,
+      Triggers triggers,
+      ForeignKeys foreignKeys,
+      ReferentialActions referentialActions,
+      HiddenKeys hiddenKeys) {
+    this.tableModifier = tableModifier;
+    this.triggers = triggers;
+    this.foreignKeys = foreignKeys;
+    this.referentialActions = referentialActions;
+    this.hiddenKeys = hiddenKeys;
+    this.moved = new MovedRows(tableModifier.transaction());
+  }
+
+  /// Inserts rows, and returns the rows that were actually inserted.
+  ///
+  /// @param rowCheck receives the rows after the `BEFORE` triggers; may throw
+  public Batch insert(TableDescriptor table, Batch rows, Consumer<Batch> rowCheck) {
+    if (table.partitioned()) {
+      return new PartitionedWrites(tableModifier, table).insert(rows, rowCheck);
+    }
+    List<Batch> done = new ArrayList<>();
+    for (Batch batch : writeBatches(table, rows)) {
+      Batch proposed = propose(table, batch);
+      rowCheck.accept(proposed);
+      insertProposed(table, proposed);
+      done.add(proposed);
+    }
+    return concat(table, done);
+  }
+
+  /// Splits rows into the batches in which they have to be written. A trigger that reads tables
+  /// must see the earlier rows, so each row is then written before the trigger fires for the next.
+  public List<Batch> writeBatches(TableDescriptor table, Batch rows) {
+    Routines routines = tableModifier.catalog().routines();
+    boolean readsTables =
+        rows.size() > 1
+            && Lists.any(routines.betweenRows(table), id -> routines.of(id).reach() != Reach.NONE);
+    return readsTables
+        ? IntStream.range(0, rows.size()).mapToObj(row -> rows.select(new int[] {row}, 1)).toList()
+        : List.of(rows);
+  }
+
+  /// Fires the `BEFORE INSERT` row triggers for one batch, and returns the resulting rows with
+  /// their generated columns and final hidden keys.
+  public Batch propose(TableDescriptor table, Batch rows) {
+    Batch proposed =
+        withGeneratedColumns(
+            table, triggers.fireBeforeRows(table, Event.INSERT, Set.of(), null, rows).rows());
+    if (table.partition() != null
+        && triggers.hasInheritedBeforeInsert(table)) {
+      PartitionRouter router = tableModifier.tables().router();
+      if (!router.rejected(table, proposed, tableModifier.context()).isEmpty()
+          && router.rejected(table, rows, tableModifier.context()).isEmpty()) {
+        throw SqlError.unsupported(
+            "moving row to another partition during a BEFORE FOR EACH ROW trigger");
+      }
+    }
+    return hiddenKeys.place(table, proposed);
+  }
+
+  /// Inserts rows that {@link #propose} returned.
+  public void insertProposed(TableDescriptor table, Batch rows) {
+    insertWithoutTriggers(table, rows);
+    triggers.scheduleAfterRows(table, Event.INSERT, Set.of(), null, rows);
+  }
+
+  /// Updates rows.
+  ///
+  /// @param before the old rows, with their stored values
+  /// @param assigned the ordinals of the columns that the statement assigns
+  /// @param rowCheck see {@link #insert}
+  public WrittenRows update(
+      TableDescriptor table,
+      Batch before,
+      Batch after,
+      Set<Integer> assigned,
+      Consumer<Batch> rowCheck) {
+    if (table.partitioned()) {
+      return new PartitionedWrites(tableModifier, table).update(before, after, assigned, rowCheck);
+    }
+    List<Batch> olds = writeBatches(table, before);
+    List<Batch> news = writeBatches(table, after);
+    List<WrittenRows> done = new ArrayList<>();
+    for (int i = 0; i < olds.size(); i++) {
+      WrittenRows wanted = triggers.fireBeforeRows(table, Event.UPDATE, assigned, olds.get(i), news.get(i));
+      Batch old = wanted.of(olds.get(i));
+      Batch newValue = withGeneratedColumns(table, wanted.rows());
+      rowCheck.accept(newValue);
+      updateWithoutTriggers(table, old, newValue);
+      triggers.scheduleAfterRows(table, Event.UPDATE, assigned, old, newValue);
+      done.add(new WrittenRows(wanted.places(), newValue));
+    }
+    return joined(table, done);
+  }
+
+  /// Deletes rows.
+  ///
+  /// @param rows the rows with their stored values
+  public WrittenRows delete(TableDescriptor table, Batch rows) {
+    if (table.partitioned()) {
+      return new PartitionedWrites(tableModifier, table).delete(rows);
+    }
+    List<WrittenRows> done = new ArrayList<>();
+    for (Batch batch : writeBatches(table, rows)) {
+      WrittenRows wanted =
+          triggers.fireBeforeRows(table, Event.DELETE, Set.of(), batch, TableWriter.narrowed(table, batch));
+      Batch old = wanted.of(batch);
+      deleteWithoutTriggers(table, old);
+      triggers.scheduleAfterRows(table, Event.DELETE, Set.of(), old, null);
+      done.add(new WrittenRows(wanted.places(), TableWriter.narrowed(table, old)));
+    }
+    return joined(table, done);
+  }
+
+  /// @param done the result of the only batch, or one result for each row
+  private WrittenRows joined(TableDescriptor table, List<WrittenRows> done) {
+    if (done.size() == 1) {
+      return done.getFirst();
+    }
+    int[] places =
+        IntStream.range(0, done.size()).filter(i -> done.get(i).rows().size() > 0).toArray();
+    return new WrittenRows(places, concat(table, Lists.map(done, WrittenRows::rows)));
+  }
+
+  private static Batch concat(TableDescriptor table, List<Batch> parts) {
+    return parts.size() == 1 ? parts.getFirst() : Batches.concat(parts, table.relation("").outputs());
+  }
+
+  private Batch withGeneratedColumns(TableDescriptor table, Batch rows) {
+    return GeneratedColumns.fill(tableModifier.layout(table.id()), rows, tableModifier.context());
+  }
+
+  /// Inserts rows that have all columns of the table.
+  public void insertWithoutTriggers(TableDescriptor table, Batch rows) {
+    if (rows.size() > 0) {
+      tableModifier.tables().router().requireAccepted(table, rows, tableModifier.context());
+      tableModifier.beforeWrite(table, null);
+      tableModifier.prefetches().withParents(
+          () -> foreignKeys.parentRows(table, rows), () -> tableModifier.writer(table).insert(rows));
+      tableModifier.changes().onRows(tableModifier.layout(table.id()), null, rows);
+      count(table, Counter.INSERTED, rows);
+      tableModifier.exclusions().onRowsWritten(table, null, rows);
+      foreignKeys.onChildrenWritten(table, null, rows);
+    }
+  }
+
+  /// @param before the old rows, with their stored values
+  void updateWithoutTriggers(TableDescriptor table, Batch before, Batch after) {
+    if (before.size() > 0) {
+      tableModifier.requireReplicaIdentity(table, false);
+      tableModifier.tables().router().requireAccepted(table, after, tableModifier.context());
+      tableModifier.beforeWrite(table, before);
+      tableModifier.writer(table).update(before, after, () -> onKeysChanging(table, before, after));
+      tableModifier.changes().onRows(tableModifier.layout(table.id()), before, after);
+      count(table, Counter.UPDATED, before);
+      tableModifier.exclusions().onRowsWritten(table, before, after);
+      foreignKeys.onChildrenWritten(table, before, after);
+      referentialActions.onParentsWritten(table, before, after);
+    }
+  }
+
+  /// Rows whose key columns change need the strongest lock, and may move to another primary key.
+  private void onKeysChanging(TableDescriptor table, Batch before, Batch after) {
+    TableLayout layout = tableModifier.layout(table.id());
+    int[] rows =
+        IntStream.range(0, before.size())
+            .filter(row -> layout.changesKey(before, after, row))
+            .toArray();
+    if (rows.length > 0) {
+
+      List<byte[]> keys = layout.primaryKeys(before.select(rows, rows.length));
+      tableModifier.transaction().upgradeLocks(keys);
+      moved.record(table, keys, layout.primaryKeys(after.select(rows, rows.length)));
+    }
+  }
+
+  /// @param rows the rows with their stored values
+  private void deleteWithoutTriggers(TableDescriptor table, Batch rows) {
+    if (rows.size() > 0) {
+      tableModifier.requireReplicaIdentity(table, true);
+      remove(table, rows);
+      referentialActions.onParentsWritten(table, rows, null);
+    }
+  }
+
+  /// Deletes rows that move to another partition. The caller handles foreign keys that reference
+  /// them.
+  void moveOut(TableDescriptor table, Batch rows) {
+    tableModifier.requireReplicaIdentity(table, false);
+    remove(table, rows);
+    moved.record(
+        table, tableModifier.layout(table.id()).primaryKeys(rows), Collections.nCopies(rows.size(), new byte[0]));
+  }
+
+  private void remove(TableDescriptor table, Batch rows) {
+    tableModifier.beforeWrite(table, rows);
+    tableModifier.transaction().upgradeLocks(tableModifier.layout(table.id()).primaryKeys(rows));
+    tableModifier.writer(table).delete(rows);
+    tableModifier.changes().onRows(tableModifier.layout(table.id()), rows, null);
+    count(table, Counter.DELETED, rows);
+  }
+
+  private void count(TableDescriptor table, Counter kind, Batch rows) {
+    tableModifier.tables().counts().wrote(table, kind, rows.size());
+    tableModifier.onRowsWritten(table, rows.size());
+  }
+
+  /// Writes the rows of a rewritten table into its new, empty storage. Row constraints and foreign
+  /// keys are not checked.
+  public void rewrite(TableDescriptor table, Batch rows) {
+    if (rows.size() > 0) {
+      tableModifier.writer(table).rewrite(rows);
+    }
+  }
+
+  /// Checks rows against the table's domain, `NOT NULL`, `CHECK` and partition constraints.
+  public void requireValid(TableDescriptor table, Batch rows) {
+    if (rows.size() > 0) {
+      tableModifier.writer(table).check(rows);
+      tableModifier.tables().router().requireAccepted(table, rows, tableModifier.context());
+    }
+  }
+}
