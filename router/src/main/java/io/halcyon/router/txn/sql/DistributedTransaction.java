@@ -554,16 +554,17 @@ final class DistributedTransaction implements StorageTransaction {
   }
 
   @Override
-  public boolean patch(byte[] key, byte @Nullable [] patch) {
+  public boolean supportsPatch(byte @Nullable [] patch) {
     boolean computed = patch != null && RowPatch.isComputed(patch);
-    if (bulk.clusterVersion()
-        < (computed ? ClusterVersions.SPLITS : ClusterVersions.BLIND_WRITES)) {
-      return false;
-    }
+    return bulk.clusterVersion()
+        >= (computed ? ClusterVersions.SPLITS : ClusterVersions.BLIND_WRITES);
+  }
+
+  @Override
+  public void patch(byte[] key, byte @Nullable [] patch) {
     Value value = patch == null ? null : new Value(patch, 0);
     Key row = new Key(key);
     write(row, value, new TxnCommand.Patch(row, value));
-    return true;
   }
 
   @Override

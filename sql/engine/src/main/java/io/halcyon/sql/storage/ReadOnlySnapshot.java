@@ -74,7 +74,12 @@ public interface ReadOnlySnapshot extends StorageTransaction {
   }
 
   @Override
-  default boolean patch(byte[] key, byte @Nullable [] patch) {
+  default boolean supportsPatch(byte @Nullable [] patch) {
+    return false;
+  }
+
+  @Override
+  default void patch(byte[] key, byte @Nullable [] patch) {
     throw readOnly();
   }
 

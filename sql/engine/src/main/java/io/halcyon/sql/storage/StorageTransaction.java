@@ -211,12 +211,17 @@ public interface StorageTransaction {
   /// @return false, without effect, if a blind write is not possible
   boolean assumeAbsent(List<byte[]> keys);
 
+  /// Returns whether the cluster version can apply a patch.
+  ///
+  /// @param patch as for {@link #patch}
+  boolean supportsPatch(byte @Nullable [] patch);
+
   /// Buffers a blind update of a row that the transaction has neither read nor written. The commit
   /// must come next, and fails if the row does not exist.
   ///
+  /// @param key of a table that is neither temporary nor cached
   /// @param patch an encoded {@link io.halcyon.sql.encoding.RowPatch}; null deletes the row
-  /// @return false, without effect, if a blind write is not possible
-  boolean patch(byte[] key, byte @Nullable [] patch);
+  void patch(byte[] key, byte @Nullable [] patch);
 
   /// Returns the result of the patch from the commit's response; empty if there is none.
   default byte[] patchResult() {

@@ -602,7 +602,12 @@ public final class InMemoryStorage implements Storage {
     }
 
     @Override
-    public boolean patch(byte[] key, byte @Nullable [] patch) {
+    public boolean supportsPatch(byte @Nullable [] patch) {
+      return true;
+    }
+
+    @Override
+    public void patch(byte[] key, byte @Nullable [] patch) {
       byte[] row = now.get(key);
       byte[] patched = row == null || patch == null ? row : RowPatch.apply(row, patch);
       if (patched == null || !RowPatch.isFullyInline(patched)) {
@@ -613,7 +618,6 @@ public final class InMemoryStorage implements Storage {
         put(key, patched);
         patchAnswer = RowPatch.returnedValues(patched, patch);
       }
-      return true;
     }
 
     @Override

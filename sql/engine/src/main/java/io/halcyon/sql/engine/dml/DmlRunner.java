@@ -22,7 +22,6 @@ import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.GeneratedColumns;
-import io.halcyon.sql.table.PatchResult;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.dml.TableModifier;
 import io.halcyon.sql.table.dml.Triggers;
@@ -61,34 +60,9 @@ final class DmlRunner {
     this.context = context;
   }
 
-  /// The result of an operation.
-  ///
-  /// @param tag the command tag
-  /// @param rowAfterCommit supplies the `RETURNING` row of a patch, which only the commit yields;
-  ///   null if there is none
-  record Result(String tag, Supplier<@Nullable Batch> rowAfterCommit) {}
-
-  /// Executes an operation of the statement that was last started in {@link TableModifier}.
-  Result run(BoundDml dml, WriteStrategy strategy) {
-    return switch (strategy) {
-      case READ_FIRST -> readAndWrite(dml);
-      case PATCH_ROW -> patchRow(dml);
-      case DEFER_UNIQUE_CHECK -> {
-        transaction.tableModifier().blindWrites().deferNextUniqueCheck();
-        yield readAndWrite(dml);
-      }
-    };
-  }
-
-  private Result patchRow(BoundDml dml) {
-    PatchResult result = transaction.tableModifier().patchRow(dml, layout(dml).table());
-    return switch (result) {
-      case PatchResult.Patched(var returningRow) -> new Result(tag(dml, 1), returningRow);
-      case PatchResult.NeedsRead _ -> readAndWrite(dml);
-    };
-  }
-
-  private Result readAndWrite(BoundDml dml) {
+  /// Executes an operation of the statement that was last begun in {@link TableModifier}, and
+  /// returns its command tag.
+  String run(BoundDml dml) {
     switch (dml) {
       case BoundDml _ when dml.target().isView() -> {
         InsteadOfTriggerRunner triggers = new InsteadOfTriggerRunner(dml, transaction, context);
@@ -101,10 +75,10 @@ final class DmlRunner {
       case BoundDml.Merge merge ->
           count = new MergeRunner(transaction, executor, context, merge).run();
     }
-    return new Result(tag(dml, count), () -> null);
+    return tag(dml, count);
   }
 
-  private static String tag(BoundDml dml, long rows) {
+  static String tag(BoundDml dml, long rows) {
     return switch (dml) {
       case BoundDml.Insert _ -> insertTag(rows);
       case BoundDml.Update _ -> "UPDATE " + rows;
@@ -321,11 +295,11 @@ final class DmlRunner {
   }
 
   /// Returns the table of an `UPDATE` or `DELETE`. A table that a patch could have written counts
-  /// as written here too, so that the strategy does not decide which DDL conflicts with the
+  /// as written here too, so that the plan does not decide which DDL conflicts with the
   /// statement.
   private TableDescriptor targetOf(BoundDml dml) {
     TableDescriptor table = layout(dml).table();
-    if (WriteStrategy.mayPatch(dml, table)) {
+    if (BlindWritePlanner.isPatchTarget(dml, table)) {
       transaction.tableModifier().registerWrite(table);
     }
     return table;

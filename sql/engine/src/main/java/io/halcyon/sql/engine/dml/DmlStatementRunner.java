@@ -14,6 +14,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.statement.Outcome;
 import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.table.write.UniqueCheck;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import java.util.IdentityHashMap;
@@ -59,18 +60,41 @@ public final class DmlStatementRunner implements Executor.CteDmlExecutor {
   }
 
   /// Runs a DML statement.
-  public Rows run(BoundDml dml, WriteStrategy strategy) {
+  ///
+  /// @param mayWriteBlindly whether {@link BlindWritePlanner#admits} has admitted it
+  public Rows run(BoundDml dml, boolean mayWriteBlindly) {
+    return transaction
+        .catalogCheck()
+        .runThenVerify(() -> {
+          WritePlan plan =
+              mayWriteBlindly
+                  ? BlindWritePlanner.plan(dml, transaction, context)
+                  : WritePlan.READ_FIRST;
+          return switch (plan) {
+            case WritePlan.Patch patch -> patch(dml, patch);
+            case WritePlan.ReadAndWrite(UniqueCheck check) -> readAndWrite(dml, check);
+          };
+        });
+  }
+
+  private Rows patch(BoundDml dml, WritePlan.Patch plan) {
+    begin(false, UniqueCheck.IMMEDIATE);
+    transaction.tableModifier().rows().patch(plan.table(), plan.key(), plan.patch());
+    end();
+    SpooledRows none = new SpooledRows(dml.returning().columns(), executor);
+    return new Outcome(
+        DmlRunner.tag(dml, 1), dml.returning().columns(), none.read(), plan.returningRow());
+  }
+
+  private Rows readAndWrite(BoundDml dml, UniqueCheck uniqueCheck) {
     begin(
         DEFERS_WRITES.holds(
-            dml, transaction.snapshot(), context.executorState(), () -> mustDeferWrites(dml)));
+            dml, transaction.snapshot(), context.executorState(), () -> mustDeferWrites(dml)),
+        uniqueCheck);
     SpooledRows returned = new SpooledRows(dml.returning().columns(), executor);
     DmlRunner runner = new DmlRunner(transaction, executor, context, returned::add);
-    DmlRunner.Result result =
-        transaction
-            .catalogCheck()
-            .runThenVerify(() -> runToCompletion(() -> runner.run(dml, strategy)));
-    return new Outcome(
-        result.tag(), dml.returning().columns(), returned.read(), result.rowAfterCommit());
+    String tag = runToCompletion(() -> runner.run(dml));
+    return new Outcome(tag, dml.returning().columns(), returned.read(), () -> null);
   }
 
   /// Runs a query with data-modifying CTEs.
@@ -80,7 +104,7 @@ public final class DmlStatementRunner implements Executor.CteDmlExecutor {
 
   /// Returns the rows of a query with data-modifying CTEs.
   List<Batch> rows(BoundQuery query) {
-    begin(!mayShowWrites(query));
+    begin(!mayShowWrites(query), UniqueCheck.IMMEDIATE);
     return runToCompletion(() -> executor.all(query, context));
   }
 
@@ -116,14 +140,14 @@ public final class DmlStatementRunner implements Executor.CteDmlExecutor {
         && !ScanSearch.any(query, TargetTableScans.ofTarget(dml));
   }
 
-  private void begin(boolean deferWrites) {
+  private void begin(boolean deferWrites, UniqueCheck uniqueCheck) {
     executor.setCteDmlExecutor(this);
     if (deferWrites) {
       transaction
           .statementStack()
-          .deferWritesTo(transaction.tableModifier().beginMultiPartStatement(context));
+          .deferWritesTo(transaction.tableModifier().beginMultiPartStatement(context, uniqueCheck));
     } else {
-      transaction.tableModifier().beginStatement(context);
+      transaction.tableModifier().beginStatement(context, uniqueCheck);
     }
   }
 
@@ -153,7 +177,7 @@ public final class DmlStatementRunner implements Executor.CteDmlExecutor {
     if (rows == null) {
       rows = new SpooledRows(cte.dml().returning().columns(), executor);
       DmlRunner runner = new DmlRunner(transaction, executor, context, rows::add);
-      cteWrapper.accept(cte, () -> runner.run(cte.dml(), WriteStrategy.READ_FIRST));
+      cteWrapper.accept(cte, () -> runner.run(cte.dml()));
       cteResults.put(cte, rows);
     }
     return rows.read();

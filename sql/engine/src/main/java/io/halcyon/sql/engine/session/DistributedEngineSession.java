@@ -15,10 +15,9 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.engine.dml.BatchedInserts;
 import io.halcyon.sql.engine.dml.BatchedUpdates;
-import io.halcyon.sql.engine.dml.BlindWritePolicy;
+import io.halcyon.sql.engine.dml.BlindWritePlanner;
 import io.halcyon.sql.engine.dml.ConstraintChecks;
 import io.halcyon.sql.engine.dml.TableSink;
-import io.halcyon.sql.engine.dml.WriteStrategy;
 import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.schemachange.Backfills;
@@ -70,7 +69,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   private final ModificationCounts modifications;
   private final @Nullable DatabaseCounters counters;
   private final RetryEscalation retryEscalation;
-  private final BlindWritePolicy blindWritePolicy;
+  private final BlindWritePlanner blindWrites;
   private final DistributedSessionServices services;
   private final InputOrder inputOrder;
   private final TemporaryTables temporary;
@@ -108,7 +107,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
     this.modifications = modifications;
     this.counters = statistics.database(database);
     this.retryEscalation = new RetryEscalation(clock);
-    this.blindWritePolicy = new BlindWritePolicy(storage);
+    this.blindWrites = new BlindWritePlanner(storage);
     this.temporary = new TemporaryTables(memory);
     this.services = openServices.apply(this::isCancelled);
     this.inputOrder = services.sequences().order();
@@ -280,11 +279,10 @@ public final class DistributedEngineSession implements EngineSession, StatementS
           binding.bindToExecute(cached, transaction, sessionContext, state);
       SessionContext context = withServices(sessionContext, transaction);
       statement.requireParameters(parameters);
-      WriteStrategy strategy =
-          blindWritePolicy.choose(statement, new StatementOptions(options(), nested));
+      boolean blind = blindWrites.admits(statement, new StatementOptions(options(), nested));
       if (state.isAutocommit() && !nested) {
         inputOrder.setMayReadRows(
-            () -> statement.mayWriteWhatItReads(strategy != WriteStrategy.READ_FIRST));
+            () -> statement.mayWriteWhatItReads(blind));
       }
       for (int i = 0; i < executions; i++) {
         statement
@@ -298,7 +296,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       MemoryBudget budget = memory();
       var execution =
           new StatementDispatcher.Execution(
-              transaction, context, state.isImplicit() && !nested, state.isAutocommit(), strategy);
+              transaction, context, state.isImplicit() && !nested, state.isAutocommit(), blind);
       PreparedStatement all =
           executions == 1 ? statement : BatchedInserts.combined(statement, executions);
       return openStatements.open(
@@ -785,9 +783,9 @@ public final class DistributedEngineSession implements EngineSession, StatementS
           transaction == null
               ? failed
               : retryEscalation.recordFailure(failed, e, transaction, timed);
-      throw services.redact(blindWritePolicy.errorToReport(error, transaction));
+      throw services.redact(blindWrites.errorToReport(error, transaction));
     } catch (SqlError e) {
-      throw services.redact(blindWritePolicy.errorToReport(e, currentTransaction));
+      throw services.redact(blindWrites.errorToReport(e, currentTransaction));
     }
   }
 

@@ -6,7 +6,6 @@ import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.engine.dml.DmlStatementRunner;
-import io.halcyon.sql.engine.dml.WriteStrategy;
 import io.halcyon.sql.engine.prepare.ExplainOptions;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
@@ -117,7 +116,7 @@ final class ExplainRunner {
             modifyingCtes,
             (changed, execution) -> timed(changed.dml(), execution));
     if (dml != null) {
-      timed(dml, () -> statement.run(dml, WriteStrategy.READ_FIRST).close());
+      timed(dml, () -> statement.run(dml, false).close());
       return;
     }
     try (BatchSource rows = statement.open(query)) {

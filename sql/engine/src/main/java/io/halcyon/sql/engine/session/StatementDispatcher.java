@@ -9,7 +9,6 @@ import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.dml.DmlStatementRunner;
 import io.halcyon.sql.engine.dml.MaterializeRunner;
-import io.halcyon.sql.engine.dml.WriteStrategy;
 import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.prepare.StatementPreparer;
@@ -52,15 +51,15 @@ record StatementDispatcher(
   /// @param context the statement's context, with the engine's services
   /// @param implicit whether the statement is outside an explicit transaction
   /// @param autocommit whether it is an autocommit statement
-  /// @param strategy how it writes, if it is a DML statement
+  /// @param mayWriteBlindly whether it may skip reads, if it is a DML statement
   record Execution(
       EngineTransaction transaction,
       SessionContext context,
       boolean implicit,
       boolean autocommit,
-      WriteStrategy strategy) {
+      boolean mayWriteBlindly) {
     Execution in(SessionContext other) {
-      return new Execution(transaction, other, implicit, autocommit, strategy);
+      return new Execution(transaction, other, implicit, autocommit, mayWriteBlindly);
     }
   }
 
@@ -215,7 +214,7 @@ record StatementDispatcher(
       case PreparedStatement.OfDml(var dml, var modifyingCtes) -> {
         WriteAccess.require(transaction, statement.statement());
         yield new DmlStatementRunner(transaction, executor, evaluation, modifyingCtes)
-            .run(dml, execution.strategy());
+            .run(dml, execution.mayWriteBlindly());
       }
       case PreparedStatement.OfExplain(var explained, var options) ->
           new ExplainRunner(

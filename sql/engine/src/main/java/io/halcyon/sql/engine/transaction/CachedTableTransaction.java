@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine.transaction;
 
-import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
@@ -17,6 +16,7 @@ import io.halcyon.sql.storage.ReadObserver;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.storage.WritePage.Write;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -443,11 +443,6 @@ final class CachedTableTransaction extends ForwardingTransaction {
   @Override
   public boolean assumeAbsent(List<byte[]> keys) {
     return !Lists.any(keys, key -> useOf(key) != null) && inner.assumeAbsent(keys);
-  }
-
-  @Override
-  public boolean patch(byte[] key, byte @Nullable [] patch) {
-    return useOf(key) == null && inner.patch(key, patch);
   }
 
   @Override

@@ -731,7 +731,8 @@ public final class EngineTransaction implements DdlTransaction {
     return tableModifier;
   }
 
-  private int rowVersion() {
+  /// Returns the version that the transaction writes into rows.
+  public int rowVersion() {
     if (rowVersion == RowVersions.NONE
         && cluster.clusterVersion() >= CatalogVersionGate.ROW_VERSIONS) {
       rowVersion = RowVersions.next();

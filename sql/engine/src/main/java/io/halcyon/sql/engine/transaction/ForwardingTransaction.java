@@ -174,6 +174,16 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public boolean supportsPatch(byte @Nullable [] patch) {
+    return inner.supportsPatch(patch);
+  }
+
+  @Override
+  public void patch(byte[] key, byte @Nullable [] patch) {
+    inner.patch(key, patch);
+  }
+
+  @Override
   public byte[] patchResult() {
     return inner.patchResult();
   }

@@ -480,10 +480,9 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public boolean patch(byte[] key, byte @Nullable [] patch) {
-    boolean done = inner.patch(key, patch);
-    hasBlindWrites |= done;
-    return done;
+  public void patch(byte[] key, byte @Nullable [] patch) {
+    inner.patch(key, patch);
+    hasBlindWrites = true;
   }
 
   @Override

@@ -136,11 +136,6 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public boolean patch(byte[] key, byte @Nullable [] patch) {
-    return !TemporaryRows.isTemporaryKey(key) && inner.patch(key, patch);
-  }
-
-  @Override
   public void put(byte[] key, byte[] value) {
     if (TemporaryRows.isTemporaryKey(key)) {
       rows.put(key, value);

@@ -1,5 +1,8 @@
 package io.halcyon.sql.table.dml;
 
+import org.jspecify.annotations.Nullable;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.table.scan.TableCounts;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.Routines;
@@ -146,6 +149,21 @@ public final class RowWriter {
       done.add(new WrittenRows(wanted.places(), TableWriter.narrowed(table, old)));
     }
     return joined(table, done);
+  }
+
+  /// Updates or deletes one row without reading it, as a blind write. The transaction must not have
+  /// written anything.
+  ///
+  /// @param table has no triggers, and is neither partitioned nor a partition
+  /// @param patch an encoded {@link io.halcyon.sql.encoding.RowPatch}; null deletes the row
+  public void patch(TableDescriptor table, byte[] key, byte @Nullable [] patch) {
+    tableModifier.requireReplicaIdentity(table, patch == null);
+    tableModifier.registerWrite(table);
+    tableModifier.blindWrites().patch(key, patch);
+    tableModifier.modifiedRows().add(table.id(), 1);
+    TableCounts counts = tableModifier.tables().counts();
+    counts.lookedUp(table, IndexDescriptor.PRIMARY, 1, 1);
+    counts.wrote(table, patch == null ? Counter.DELETED : Counter.UPDATED, 1);
   }
 
   /// @param done the result of the only batch, or one result for each row

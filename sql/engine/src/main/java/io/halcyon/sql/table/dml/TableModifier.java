@@ -1,6 +1,7 @@
 package io.halcyon.sql.table.dml;
 
 import io.halcyon.sql.storage.TransactionOptions;
+import io.halcyon.sql.table.write.UniqueCheck;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.bound.BoundDml;
@@ -25,7 +26,6 @@ import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.ColumnMapping;
-import io.halcyon.sql.table.PatchResult;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.MovedRows;
 import io.halcyon.sql.table.scan.TableReader;
@@ -181,11 +181,16 @@ public final class TableModifier {
     return rowsWritten;
   }
 
-  /// Begins a statement.
+  /// Begins a statement that checks its unique keys immediately.
   public void beginStatement(EvaluationContext newContext) {
+    beginStatement(newContext, UniqueCheck.IMMEDIATE);
+  }
+
+  /// Begins a statement.
+  public void beginStatement(EvaluationContext newContext, UniqueCheck uniqueCheck) {
     context = newContext;
     writers.clear();
-    writes.discard();
+    writes.beginStatement(uniqueCheck);
     currentStatement.release();
     currentStatement = new DmlStatementState();
     foreignKeys.discardStatement();
@@ -195,8 +200,8 @@ public final class TableModifier {
   /// except in uniqueness and exclusion checks. Foreign key actions run at the end.
   ///
   /// @return a live view of the ids of the tables that have buffered writes
-  public Set<Integer> beginMultiPartStatement(EvaluationContext newContext) {
-    beginStatement(newContext);
+  public Set<Integer> beginMultiPartStatement(EvaluationContext newContext, UniqueCheck uniqueCheck) {
+    beginStatement(newContext, uniqueCheck);
     writes.startBuffering(newContext.expressionMemory());
     return currentStatement.bufferedTables;
   }
@@ -247,8 +252,6 @@ public final class TableModifier {
   /// @param beforeWrite receives the id of each table before a nested statement writes to it; may
   ///   throw
   public <R extends @Nullable Object> R runNested(IntConsumer beforeWrite, Supplier<R> statements) {
-    // A blind write would report its error only at commit, where the function could not catch it.
-    blindWrites().cancelDeferral();
     DmlStatementState outer = currentStatement;
     EvaluationContext outerContext = context;
     Runnable restoreBuffer = writes.suspend();
@@ -417,24 +420,6 @@ public final class TableModifier {
     committing = true;
     foreignKeys.beforeCommit();
     exclusions.repeatChecks();
-  }
-
-  /// Updates or deletes one row without reading it, as a {@linkplain BlindWrites blind write}, if a
-  /// patch can express the change. The transaction must not have written anything.
-  ///
-  /// @param table neither partitioned nor a partition
-  public PatchResult patchRow(BoundDml dml, TableDescriptor table) {
-    requireReplicaIdentity(table, dml instanceof BoundDml.Delete);
-    PatchResult result =
-        blindWrites().patchRow(dml, layouts.apply(table.id()), catalog.get(), context());
-    if (result instanceof PatchResult.Patched) {
-      modified.add(table.id(), 1);
-      tables.counts().lookedUp(table, IndexDescriptor.PRIMARY, 1, 1);
-      tables
-          .counts()
-          .wrote(table, dml instanceof BoundDml.Delete ? Counter.DELETED : Counter.UPDATED, 1);
-    }
-    return result;
   }
 
   /// Fails if the table's updates or deletes are published, but subscribers could not identify the

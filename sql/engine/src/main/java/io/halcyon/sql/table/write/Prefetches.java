@@ -40,7 +40,7 @@ public final class Prefetches {
   ///
   /// @param runs one context with the parameters of each statement
   public void prefetchBatch(BoundDml dml, TableLayout layout, List<EvaluationContext> runs) {
-    IndexMatch match = BlindWriteTarget.match(layout, dml.source());
+    IndexMatch match = PrimaryKeyLookup.match(layout, dml.source());
     if (match == null) {
       return;
     }

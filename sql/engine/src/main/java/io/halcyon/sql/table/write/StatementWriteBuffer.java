@@ -79,7 +79,7 @@ public final class StatementWriteBuffer implements EntryWrites {
     this.prefetches = prefetches;
     this.transaction = transaction;
     this.tables = tables;
-    this.blindWrites = new BlindWrites(transaction, rowVersion);
+    this.blindWrites = new BlindWrites(transaction);
   }
 
   public BlindWrites blindWrites() {
@@ -128,8 +128,9 @@ public final class StatementWriteBuffer implements EntryWrites {
     }
   }
 
-  /// Suspends buffering. The returned action restores the previous buffer.
+  /// Suspends buffering for a function call. The returned action restores the previous buffer.
   public Runnable suspend() {
+    blindWrites.onFunctionCall();
     SpillingMap outer = buffer;
     ExpressionMemory outerMemory = expressionMemory;
 
@@ -140,8 +141,9 @@ public final class StatementWriteBuffer implements EntryWrites {
     };
   }
 
-  /// Discards the buffered writes.
-  public void discard() {
+  /// Begins a statement. Discards the buffered writes of a failed one.
+  public void beginStatement(UniqueCheck check) {
+    blindWrites.beginStatement(check);
     if (buffer != null) {
       buffer.close();
     }

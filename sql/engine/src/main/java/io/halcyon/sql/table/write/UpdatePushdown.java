@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Compiles a single-row `UPDATE` into a patch that the row's shard applies, and decodes the
 /// `RETURNING` row from the commit response. Serves one statement.
-final class UpdatePushdown {
+public final class UpdatePushdown {
   /// Limits the size of the expressions, because their evaluation on the leader blocks the shard's
   /// executor.
   private static final int NODES_MAX = 200;
@@ -64,7 +64,7 @@ final class UpdatePushdown {
   private final Set<Integer> returned = new TreeSet<>();
   private int nodes;
 
-  UpdatePushdown(TableLayout layout, byte[] key, EvaluationContext context) {
+  public UpdatePushdown(TableLayout layout, byte[] key, EvaluationContext context) {
     this.layout = layout;
     this.key = key;
     this.context = context;
@@ -73,7 +73,7 @@ final class UpdatePushdown {
 
   /// Returns the patch for an update that sets only {@linkplain TableLayout#findIndependentColumns
   /// independent columns}; null if the router has to read the row.
-  byte @Nullable [] patch(BoundDml.Update update, int rowVersion) {
+  public byte @Nullable [] patch(BoundDml.Update update, int rowVersion) {
     Map<Integer, @Nullable Object> constants = new HashMap<>();
     try {
       if (!addAssignments(update.assignments(), constants)
@@ -177,7 +177,7 @@ final class UpdatePushdown {
       Batch row = decode(new byte[] {RowCodec.FORMAT}, Set.of(column.index()));
       return constant(part, row.columns().get(column.index()).get(0));
     }
-    return BlindWriteTarget.isRowIndependent(part)
+    return PrimaryKeyLookup.isRowIndependent(part)
             && !BoundTrees.has(part, BoundExpression.Placeholder.class)
         ? constant(part, CompiledExpression.value(part, context))
         : BoundTrees.replaceChildren(part, this::withConstants);
@@ -231,7 +231,7 @@ final class UpdatePushdown {
   /// Returns the `RETURNING` row.
   ///
   /// @param patchResult the patch result from the commit response
-  Batch returning(byte[] patchResult) {
+  public Batch returning(byte[] patchResult) {
     if (patchResult.length == 0 && !returned.isEmpty()) {
       throw new SqlError(
           SqlState.STATEMENT_COMPLETION_UNKNOWN,

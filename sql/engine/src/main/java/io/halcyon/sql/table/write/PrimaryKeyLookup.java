@@ -6,8 +6,6 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.UserCalls;
-import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Function;
@@ -18,21 +16,14 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether an `UPDATE` or `DELETE` targets one row by its primary key and can run as a
-/// blind write, without reading the row (docs/internals/two-phase-commit.md#blind-writes). It is
-/// never called for tables with triggers. Stateless.
-final class BlindWriteTarget {
-  private BlindWriteTarget() {}
-
-  /// Returns whether deleting a row affects nothing else: the table has no secondary index and no
-  /// foreign key references it.
-  static boolean hasNoDependents(TableDescriptor table, CatalogSnapshot catalog) {
-    return table.indexes().size() == 1 && catalog.referring(table.id()).isEmpty();
-  }
+/// Recognizes a source that finds one row by its primary key. Stateless.
+public final class PrimaryKeyLookup {
+  private PrimaryKeyLookup() {}
 
   /// Returns the key of the only row that the statement can affect; null if the statement does not
   /// identify exactly one key.
-  static byte @Nullable [] key(TableLayout layout, BoundQuery source, EvaluationContext context) {
+  public static byte @Nullable [] key(
+      TableLayout layout, BoundQuery source, EvaluationContext context) {
     IndexMatch match = match(layout, source);
     if (match == null
         || !layout.rows().lossyParts().isEmpty()
@@ -73,7 +64,7 @@ final class BlindWriteTarget {
               || call.function().isOfUsers() ->
           false;
       case BoundExpression _ when UserCalls.ofOperator(expression) != null -> false;
-      default -> BoundTrees.allChildren(expression, BlindWriteTarget::isRowIndependent);
+      default -> BoundTrees.allChildren(expression, PrimaryKeyLookup::isRowIndependent);
     };
   }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests blind writes, whose commit checks that a key is absent or that a row exists
 /// (docs/internals/two-phase-commit.md#blind-writes). Clients must see no difference.
-class BlindWritePolicyTest {
+class BlindWritePlannerTest {
   private final SessionRunner sql = new SessionRunner();
 
   @BeforeEach
@@ -107,7 +107,7 @@ class BlindWritePolicyTest {
   @Test
   void whoHasMetADuplicateAsksFirstForAWhile() {
     assertThat(error("insert into t values (1, 2)")).startsWith("23505");
-    for (int i = 0; i < BlindWritePolicy.BACKOFF_STATEMENTS; i++) {
+    for (int i = 0; i < BlindWritePlanner.BACKOFF_STATEMENTS; i++) {
       assertThat(requests("insert into parent values (" + i + ")")).isOne();
     }
     assertThat(requests("insert into parent values (-1)")).isZero();
