@@ -261,6 +261,7 @@ public final class BlockingTxnClient {
           TxnCommand.NewSnapshot _,
           TxnCommand.SwapSnapshot _,
           TxnCommand.EndSnapshot _,
+          TxnCommand.KeepAlive _,
           TxnCommand.Savepoint _,
           TxnCommand.RollbackTo _,
           TxnCommand.ReleaseSavepoint _,

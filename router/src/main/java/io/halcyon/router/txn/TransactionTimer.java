@@ -48,6 +48,7 @@ final class TransactionTimer {
           TxnCommand.NewSnapshot _,
           TxnCommand.SwapSnapshot _,
           TxnCommand.EndSnapshot _,
+          TxnCommand.KeepAlive _,
           TxnCommand.Advance _,
           TxnCommand.CheckReads _,
           TxnCommand.VerifyLocks _,

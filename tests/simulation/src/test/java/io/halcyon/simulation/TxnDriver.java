@@ -462,6 +462,7 @@ final class TxnDriver {
           TxnCommand.NewSnapshot _,
           TxnCommand.SwapSnapshot _,
           TxnCommand.EndSnapshot _,
+          TxnCommand.KeepAlive _,
           TxnCommand.Advance _,
           TxnCommand.CheckReads _,
           TxnCommand.VerifyLocks _,

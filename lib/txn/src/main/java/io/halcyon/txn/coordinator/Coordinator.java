@@ -516,6 +516,7 @@ public final class Coordinator {
         attempt.snapshot().end();
         context.returnResult(step, new TxnResult.Done());
       }
+      case TxnCommand.KeepAlive _ -> context.returnResult(step, new TxnResult.Done());
       case TxnCommand.CheckReads check -> refresher.checkReads(step, check.upTo());
       case TxnCommand.VerifyLocks _ ->
           refresher.findLostLocks(

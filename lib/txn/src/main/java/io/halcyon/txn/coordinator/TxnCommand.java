@@ -264,6 +264,10 @@ public sealed interface TxnCommand {
   /// snapshot, and later ones from the snapshot at which they are made. Result: `Done`.
   record EndSnapshot() implements TxnCommand {}
 
+  /// Changes nothing, but like every command keeps the transaction from timing out as idle. Result:
+  /// `Done`.
+  record KeepAlive() implements TxnCommand {}
+
   /// Under `SERIALIZABLE`, validates all reads and locked rows up to the snapshot, or up to a later
   /// timestamp. The session does so before it reports an error, which no commit will validate. It
   /// may follow a conflict. Result: `Done`.

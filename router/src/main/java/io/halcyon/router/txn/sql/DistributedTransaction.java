@@ -786,4 +786,9 @@ final class DistributedTransaction implements StorageTransaction {
   public void resume() {
     txnClient.resume();
   }
+
+  @Override
+  public void keepAlive() {
+    txnClient.run(new TxnCommand.KeepAlive());
+  }
 }

@@ -335,6 +335,10 @@ final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
     }
   }
 
+  /// A query waits for no lock, and one without a coordinator has no idle timeout.
+  @Override
+  public void keepAlive() {}
+
   private void stopWaiting() {
     CompletableFuture<?> round = awaited;
     if (round != null) {

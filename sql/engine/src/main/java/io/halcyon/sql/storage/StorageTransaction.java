@@ -336,6 +336,9 @@ public interface StorageTransaction {
   /// Accepts calls again after {@link #cancel}.
   default void resume() {}
 
+  /// Keeps the transaction from timing out as idle while its session waits elsewhere.
+  void keepAlive();
+
   /// Starts counting shard requests, and returns a supplier of the traffic since this call.
   Supplier<Traffic> meter();
 

@@ -701,5 +701,8 @@ public final class InMemoryStorage implements Storage {
 
     @Override
     public void cancel() {}
+
+    @Override
+    public void keepAlive() {}
   }
 }

@@ -143,7 +143,7 @@ public final class DdlLocks {
           var _ = transaction.ddlSerializer().lock(new Footprint(), timeout);
           beforeAttempt.run();
         },
-        transaction::keepAlive,
+        storage::keepAlive,
         () -> {
           transaction.ddlSerializer().suspend();
           storage.releaseSharedLocks();

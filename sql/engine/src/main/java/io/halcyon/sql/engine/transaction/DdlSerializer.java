@@ -92,7 +92,7 @@ public final class DdlSerializer {
                 || stored.find(Math.abs(item.id())) != null),
         () -> {
           checkTimeout.run();
-          transaction.keepAlive();
+          transaction.storage().keepAlive();
           if (watch.isExact() || locks.holdsAny()) {
             watch.failIfDue();
           }

@@ -571,11 +571,6 @@ public final class EngineTransaction implements DdlTransaction {
     return stored;
   }
 
-  /// Keeps the transaction from timing out as idle while its session waits elsewhere.
-  void keepAlive() {
-    var _ = storage.swapSnapshot(storage.swapSnapshot(0));
-  }
-
   /// Returns whether each statement takes a new snapshot (READ COMMITTED).
   public boolean hasSnapshotPerStatement() {
     return options.hasSnapshotPerStatement();

@@ -164,6 +164,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public void keepAlive() {
+    inner.keepAlive();
+  }
+
+  @Override
   public boolean supportsOutOfLineValues() {
     return inner.supportsOutOfLineValues();
   }

@@ -70,7 +70,7 @@ final class SequenceLocks {
     storage.acquireSharedLocks(() -> {
       checkTimeout.run();
       watch.failIfDue();
-      transaction.keepAlive();
+      storage.keepAlive();
     });
   }
 }
