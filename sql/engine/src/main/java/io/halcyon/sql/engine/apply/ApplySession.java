@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine.apply;
 
-import io.halcyon.sql.storage.TransactionOptions.Scope;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
@@ -30,6 +29,7 @@ import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionOptions.Scope;
 import io.halcyon.sql.text.scalar.Calendar;
 import java.util.List;
 import java.util.Map;
@@ -198,7 +198,7 @@ final class ApplySession implements AutoCloseable {
       transaction().beginStatement();
       while (true) {
         TableDescriptor table = find(schema, name);
-        if (transaction().lockTablesShared(List.of(table.id()), List.of(table.id()), false)) {
+        if (transaction().dmlLocks().lockTables(List.of(table.id()), List.of(table.id()), false)) {
           usesPinnedTable |= isPinned(table);
           return table;
         }
@@ -210,7 +210,7 @@ final class ApplySession implements AutoCloseable {
     try {
       return TargetTables.require(transaction().snapshot(), schema, name);
     } catch (SqlError e) {
-      if (!transaction().refreshCatalog()) {
+      if (!transaction().catalog().refresh()) {
         throw e;
       }
       return TargetTables.require(transaction().snapshot(), schema, name);

@@ -68,7 +68,7 @@ public record MaterializeRunner(
   }
 
   private long load(int table, Supplier<@Nullable Batch> batches, EvaluationContext evaluation) {
-    transaction.ddlSerializer().lockLatestEdits();
+    transaction.ddlLocks().serializer().lockLatestEdits();
     long count = 0;
     try (RowLoad load =
         RowLoad.materializing(transaction, transaction.engineStorage(), table, evaluation)) {
@@ -93,7 +93,7 @@ public record MaterializeRunner(
       Supplier<BatchSource> openInTransaction,
       EvaluationContext evaluation,
       Function<Supplier<BatchSource>, Rows> storing) {
-    transaction.beginDdl();
+    transaction.catalog().beginDdl();
     if (!mayUseSeparateSnapshot || ScannedRelations.locksRows(query) || readsTemporary(query)) {
       return storing.apply(() ->
           new Unvalidated(transaction, transaction.withoutForcedValidation(openInTransaction)));

@@ -218,7 +218,7 @@ public final class RowLoad implements AutoCloseable {
     if (!isEmpty(before, transaction.storage())) {
       return false;
     }
-    transaction.beginDdl();
+    transaction.catalog().beginDdl();
     transaction.edit().put(before.next());
     StorageIdAllocator.drop(transaction.storage(), before);
     return true;
@@ -388,7 +388,7 @@ public final class RowLoad implements AutoCloseable {
       writeBuffered();
       return;
     }
-    transaction.advanceSnapshot();
+    transaction.catalog().advanceSnapshot();
     if (inserts != null || purpose == Purpose.MATERIALIZE) {
       transaction.tableModifier().changes().onLoad(transaction.snapshot().table(table));
     }

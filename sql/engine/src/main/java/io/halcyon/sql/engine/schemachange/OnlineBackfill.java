@@ -308,7 +308,7 @@ final class OnlineBackfill implements AutoCloseable {
     if (finalPlan.rewrite() != null) {
       transaction.tableModifier().recordRewrite(table, rows);
     }
-    transaction.advanceSnapshot();
+    transaction.catalog().advanceSnapshot();
   }
 
   /// Catches up with the writers, which are blocked from a timestamp on.

@@ -56,7 +56,7 @@ public record SchemaChangeRunner(
     TableDescriptor subject = DdlReadSet.targetTable(statement, view);
     if (subject == null || !mayBackfillOnline(List.of(subject.id())) || !hasManyRows(subject)) {
       lockTablesExclusive(tables, () -> {});
-      var _ = transaction.switchToLatestCatalog();
+      var _ = transaction.catalog().switchToLatest();
     }
   }
 
@@ -104,7 +104,7 @@ public record SchemaChangeRunner(
   public DdlExecutor.DdlResult applyToCatalog(
       SessionContext session, boolean implicit, IntSupplier positions) {
     WriteAccess.require(transaction, statement);
-    transaction.beginDdl();
+    transaction.catalog().beginDdl();
     transaction.storage().markBulk();
     DdlExecutor.DdlResult result =
         new DdlExecutor(transaction, session, transaction.engineStorage(), positions)

@@ -42,7 +42,8 @@ record DdlRunner(
       Statement statement, EngineTransaction transaction, SessionContext context) {
     while (!transaction.mode().readOnly()
         && transaction
-            .ddlSerializer()
+            .ddlLocks()
+            .serializer()
             .lockUpFront(
                 NamedFootprint.of(statement, transaction.view(context), context),
                 transaction.timeout())) {
@@ -62,7 +63,8 @@ record DdlRunner(
     WriteAccess.require(transaction, statement);
     Applied applied =
         transaction
-            .ddlSerializer()
+            .ddlLocks()
+            .serializer()
             .run(() ->
                 new Applied(
                     transaction.snapshot(),

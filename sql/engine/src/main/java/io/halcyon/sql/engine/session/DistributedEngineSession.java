@@ -1,8 +1,5 @@
 package io.halcyon.sql.engine.session;
 
-import io.halcyon.sql.statement.StatementOptions;
-import io.halcyon.sql.storage.TransactionOptions.Scope;
-import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
@@ -46,8 +43,11 @@ import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.StatementOptions;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.TransactionOptions;
+import io.halcyon.sql.storage.TransactionOptions.Scope;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
@@ -281,8 +281,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       statement.requireParameters(parameters);
       boolean blind = blindWrites.admits(statement, new StatementOptions(options(), nested));
       if (state.isAutocommit() && !nested) {
-        inputOrder.setMayReadRows(
-            () -> statement.mayWriteWhatItReads(blind));
+        inputOrder.setMayReadRows(() -> statement.mayWriteWhatItReads(blind));
       }
       for (int i = 0; i < executions; i++) {
         statement
@@ -404,7 +403,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       restoreContext(sessionContext);
       transaction.actAs(sessionContext);
       while (transaction.view(sessionContext).find(table) instanceof TableDescriptor target
-          && !transaction.lockSharedForWrite(target)) {
+          && !transaction.dmlLocks().lockForWrite(target)) {
         // The catalog changed, so the name may now resolve to another table.
       }
       SessionContext context = withServices(sessionContext, transaction);

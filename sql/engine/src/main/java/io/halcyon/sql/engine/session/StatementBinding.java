@@ -58,9 +58,10 @@ final class StatementBinding {
       // A read-only statement in an implicit transaction needs no protection from DDL. If more
       // statements may follow, the transaction still needs its database's lock.
       if ((state.isImplicit() && statement.onlyReads())
-          ? state.isAutocommit() || transaction.lockTablesShared(List.of(), List.of(), false)
-          : transaction.lockTablesShared(
-              statement.tables(), statement.written(), statement.nowait())) {
+          ? state.isAutocommit() || transaction.dmlLocks().lockTables(List.of(), List.of(), false)
+          : transaction
+              .dmlLocks()
+              .lockTables(statement.tables(), statement.written(), statement.nowait())) {
         return statement;
       }
     }
@@ -90,7 +91,7 @@ final class StatementBinding {
       if (transaction.hasSnapshotPerStatement()) {
         openStatements.materializeAll();
       }
-      if (!transaction.refreshCatalog()) {
+      if (!transaction.catalog().refresh()) {
         throw e;
       }
       return lookup.apply(transaction);

@@ -120,7 +120,9 @@ record StatementDispatcher(
     PreparedStatement.BoundForm locked = null;
     PreparedStatement.BoundForm wanted = statement.bound();
     while (!wanted.equals(locked) && wanted instanceof PreparedStatement.OfLock lock) {
-      transaction.runLockTable(lock.exclusive(), lock.mode(), statement.nowait());
+      transaction
+          .explicitLocks()
+          .lockTablesExclusive(lock.exclusive(), lock.mode(), statement.nowait());
       locked = lock;
       wanted =
           new StatementPreparer(List.of(), context, transaction)
@@ -237,7 +239,7 @@ record StatementDispatcher(
               SqlState.NO_ACTIVE_SQL_TRANSACTION,
               "LOCK TABLE can only be used in transaction blocks");
       case PreparedStatement.OfLock lock -> {
-        transaction.onLockTable(lock.mode());
+        transaction.explicitLocks().onLockTable(lock.mode());
         if (lock.mode().isExclusive()) {
           lockExclusive(statement, transaction, context);
         }

@@ -186,7 +186,7 @@ public record SubscriptionSetup(
                 + " SUBSCRIPTION ... SET (slot_name = NONE) to disassociate it from the slot.");
       }
       // The job has a new owner, and its old one may have committed until then.
-      transaction.advanceSnapshot();
+      transaction.catalog().advanceSnapshot();
     }
     SubscriptionStore.remove(transaction.storage(), subscription.id());
   }

@@ -1,12 +1,12 @@
 package io.halcyon.sql.engine.transaction;
 
-import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.SharedMetadataLocks;
 import io.halcyon.sql.engine.lock.TableLockMode;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.TransactionOptions;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -88,7 +88,7 @@ public final class Attempts {
       return true;
     }
     rowVersion = transaction.assignedRowVersion();
-    explicitLocks |= transaction.hasExplicitLocks();
+    explicitLocks |= transaction.explicitLocks().any();
     boolean lost = explicitLocks && transaction.storage().hasLostLocks();
     replayingCommit |= committing && !lost;
     boolean kept = endAttempt(transaction, keepLocks);
@@ -100,7 +100,7 @@ public final class Attempts {
   /// lock.
   private boolean endAttempt(EngineTransaction transaction, boolean keepLocks) {
     inherited = false;
-    TableLockMode tableLock = transaction.strongestTableLock();
+    TableLockMode tableLock = transaction.explicitLocks().strongestTableLock();
     lockedTables |= tableLock != null;
     boolean exclusive =
         transaction.edit().hasChanges() || (tableLock != null && tableLock.isExclusive());
@@ -109,7 +109,9 @@ public final class Attempts {
       if (next != null) {
         restarted =
             new Restarted(
-                next, lockedTables ? transaction.passOnSharedLocks() : null, transaction.mode());
+                next,
+                lockedTables ? transaction.schemaBound().passOnSharedLocks() : null,
+                transaction.mode());
       }
       return next != null;
     } finally {

@@ -24,7 +24,7 @@ public final class CachedTableWrites {
     }
     long version = transaction.snapshot().version();
     transaction.ddlLocks().lockTables(tables, true, transaction.timeout(), () -> {});
-    var _ = transaction.switchToLatestCatalog();
+    var _ = transaction.catalog().switchToLatest();
     return transaction.snapshot().version() != version;
   }
 
@@ -38,7 +38,7 @@ public final class CachedTableWrites {
 
   /// Before the commit, gives each cached table that the transaction has written a new version.
   static void raiseVersions(EngineTransaction transaction) {
-    for (int id : transaction.cachedTables().writtenTables()) {
+    for (int id : transaction.schemaBound().cachedTables().writtenTables()) {
       if (transaction.snapshot().find(id) instanceof TableDescriptor table) {
         transaction.edit().put(table.next());
         transaction.catalogChanged();

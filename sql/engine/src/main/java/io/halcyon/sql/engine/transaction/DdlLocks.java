@@ -13,6 +13,7 @@ import io.halcyon.sql.engine.catalog.SchemaChangeBarrier.WaitLimit;
 import io.halcyon.sql.engine.catalog.SchemaChangeBarrier.WaitPolicy;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
+import io.halcyon.sql.engine.lock.ObjectLocks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,12 +25,24 @@ public final class DdlLocks {
   private final EngineTransaction transaction;
   private final SchemaBoundTransaction storage;
   private final ExclusiveMetadataLocks locks;
+  private final DdlSerializer serializer;
 
   DdlLocks(
-      EngineTransaction transaction, SchemaBoundTransaction storage, ExclusiveMetadataLocks locks) {
+      EngineTransaction transaction,
+      SchemaBoundTransaction storage,
+      ExclusiveMetadataLocks locks,
+      TransactionResources resources) {
     this.transaction = transaction;
     this.storage = storage;
     this.locks = locks;
+    var objects =
+        new ObjectLocks(resources.cluster(), id -> isShared(transaction.catalog().stored(), id));
+    this.serializer = new DdlSerializer(transaction, resources.catalogs(), objects);
+  }
+
+  /// Returns the locks that order the transaction's DDL after other DDL.
+  public DdlSerializer serializer() {
+    return serializer;
   }
 
   /// Locks tables, waiting until no other transaction uses them, and then advances the snapshot.
@@ -46,7 +59,7 @@ public final class DdlLocks {
     if (!wanted.isEmpty() && !locks.holds(wanted)) {
       // The shared locks stay until other DDL is excluded, which would invalidate their tables'
       // use.
-      var _ = transaction.ddlSerializer().lock(DdlSerializer.ofDefinitions(shared), timeout);
+      var _ = serializer.lock(DdlSerializer.ofDefinitions(shared), timeout);
       acquire(wanted, waitPolicy(WaitLimit.DEADLOCK, timeout, beforeAttempt), timeout);
     }
   }
@@ -67,9 +80,9 @@ public final class DdlLocks {
   /// validates a sequence's values, so the wait is strict.
   void lockSequence(int id) {
     List<Integer> wanted = MetadataLocks.writerLocks(List.of(id));
-    if (transaction.storedCatalog().find(id) != null && !locks.holds(wanted)) {
+    if (transaction.catalog().stored().find(id) != null && !locks.holds(wanted)) {
       LockWaitTimeout timeout = transaction.timeout();
-      var _ = transaction.ddlSerializer().lock(DdlSerializer.ofDefinitions(List.of(id)), timeout);
+      var _ = serializer.lock(DdlSerializer.ofDefinitions(List.of(id)), timeout);
       storage.releaseSharedLocks(wanted);
       locks
           .barrier()
@@ -113,12 +126,12 @@ public final class DdlLocks {
     storage.rereadCatalogVersion();
     storage.releaseSharedLocks(lockIds);
     locks.barrier().lockExclusive(lockIds, policy, timeout);
-    transaction.catchUp();
+    transaction.catalog().catchUp();
   }
 
   /// Statements reach a partition through its ancestors, and lock only the table that they name.
   private List<Integer> sharedWithAncestors(Collection<Integer> ids) {
-    CatalogSnapshot seen = transaction.storedCatalog();
+    CatalogSnapshot seen = transaction.catalog().stored();
     return ids.stream()
         .filter(id -> isShared(seen, id))
         .flatMap(id -> seen.partitions().withAncestors(seen.table(id)).stream())
@@ -140,12 +153,12 @@ public final class DdlLocks {
         storage.hasLocked(),
         limit,
         () -> {
-          var _ = transaction.ddlSerializer().lock(new Footprint(), timeout);
+          var _ = serializer.lock(new Footprint(), timeout);
           beforeAttempt.run();
         },
         storage::keepAlive,
         () -> {
-          transaction.ddlSerializer().suspend();
+          serializer.suspend();
           storage.releaseSharedLocks();
         });
   }

@@ -54,8 +54,8 @@ public final class DdlSerializer {
       CatalogSnapshot edited = transaction.snapshot();
       transaction.rollbackTo(SAVEPOINT);
       transaction.release(SAVEPOINT);
-      if (runs == RUNS_MAX || !transaction.refreshCatalog()) {
-        CatalogSnapshot base = transaction.storedCatalog();
+      if (runs == RUNS_MAX || !transaction.catalog().refresh()) {
+        CatalogSnapshot base = transaction.catalog().stored();
         footprint.requireIndependentOf(concurrent, List.of(edited, base));
         throw SchemaConflicts.changedMeanwhile();
       }
@@ -66,7 +66,7 @@ public final class DdlSerializer {
   ///
   /// @return whether related DDL had committed, and the transaction has switched to its catalog
   public boolean lockUpFront(Footprint footprint, LockWaitTimeout timeout) {
-    return lock(footprint, timeout) && isOutdated(footprint) && transaction.refreshCatalog();
+    return lock(footprint, timeout) && isOutdated(footprint) && transaction.catalog().refresh();
   }
 
   /// Returns the footprint of redefining some tables.
@@ -83,7 +83,7 @@ public final class DdlSerializer {
 
   /// Locks the items that other transactions can know, and returns whether any lock is new.
   boolean lock(Footprint footprint, LockWaitTimeout timeout) {
-    CatalogSnapshot stored = transaction.storedCatalog().whole();
+    CatalogSnapshot stored = transaction.catalog().stored().whole();
     Runnable checkTimeout = timeout.startWait();
     DeadlockWatch watch = timeout.watchForDeadlock();
     return locks.acquire(
@@ -100,7 +100,7 @@ public final class DdlSerializer {
   }
 
   private boolean isOutdated(Footprint footprint) {
-    CatalogSnapshot base = transaction.storedCatalog();
+    CatalogSnapshot base = transaction.catalog().stored();
     CatalogSnapshot newest = catalogs.current();
     if (newest.version() == base.version()) {
       return false;

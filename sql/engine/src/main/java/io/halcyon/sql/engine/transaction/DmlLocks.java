@@ -14,20 +14,36 @@ import io.halcyon.sql.engine.lock.MetadataLocks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /// Decides which shared metadata locks a statement takes
 /// (docs/internals/catalog-and-ddl.md#metadata-locks). Owned by the session's thread.
-record DmlLocks(
-    EngineTransaction transaction,
-    SchemaBoundTransaction storage,
-    ExclusiveMetadataLocks exclusiveLocks,
-    CatalogCache catalogs) {
+public final class DmlLocks {
+  private final EngineTransaction transaction;
+  private final SchemaBoundTransaction storage;
+  private final ExclusiveMetadataLocks exclusiveLocks;
+  private final CatalogCache catalogs;
 
-  /// See {@link EngineTransaction#lockTablesShared}.
+  DmlLocks(
+      EngineTransaction transaction,
+      SchemaBoundTransaction storage,
+      ExclusiveMetadataLocks exclusiveLocks,
+      CatalogCache catalogs) {
+    this.transaction = transaction;
+    this.storage = storage;
+    this.exclusiveLocks = exclusiveLocks;
+    this.catalogs = catalogs;
+  }
+
+  /// Takes shared metadata locks on the tables that a statement is about to use. Waits for DDL in
+  /// progress on them; later DDL waits until the transaction ends.
   ///
-  /// @param seen the committed catalog that the statement was bound against
-  boolean lockTables(
-      CatalogSnapshot seen, Collection<Integer> ids, Collection<Integer> written, boolean nowait) {
+  /// @param written the subset that the statement may write
+  /// @return false if a table has changed, in which case the transaction has switched to a newer
+  ///   catalog
+  /// @throws io.halcyon.sql.error.SqlError 40001 if it cannot switch
+  public boolean lockTables(Collection<Integer> ids, Collection<Integer> written, boolean nowait) {
+    CatalogSnapshot seen = transaction.catalog().committed();
     // A transaction whose snapshot is pinned cannot switch catalogs.
     if (exclusiveLocks.isHeldForRetry() || transaction.statementStack().isSnapshotPinned()) {
       return true;
@@ -53,25 +69,34 @@ record DmlLocks(
     CatalogSnapshot newest = catalogs.current();
     // Later statements may use the moved table, when the snapshot can no longer advance.
     if (hasMovedTable(seen, newest)) {
-      transaction.advanceSnapshot();
-      if (transaction.switchToLatestCatalog()) {
+      transaction.catalog().advanceSnapshot();
+      if (transaction.catalog().switchToLatest()) {
         return false;
       }
     }
     for (int id : shared) {
       if (!storage.isUsable(id, written.contains(id), seen, newest)) {
-        transaction.advanceSnapshot();
+        transaction.catalog().advanceSnapshot();
         if (seen.sameTable(id, storage.latest().snapshot())) {
           throw SchemaConflicts.changedMeanwhile(seen.table(id));
         }
-        return !transaction.switchToLatestCatalog();
+        return !transaction.catalog().switchToLatest();
       }
     }
     RoleDescriptor revoked = storage.roles().revokedFrom(shared, database, seen, newest);
-    if (revoked != null && !transaction.refreshCatalog()) {
+    if (revoked != null && !transaction.catalog().refresh()) {
       throw SchemaConflicts.revokedMeanwhile(revoked);
     }
     return revoked == null;
+  }
+
+  /// Like {@link #lockTables}, for a table and all tables that its foreign keys reach.
+  public boolean lockForWrite(TableDescriptor table) {
+    if (table.cached() && CachedTableWrites.lockUpFront(transaction, List.of(table.id()))) {
+      return false;
+    }
+    Set<Integer> reached = transaction.snapshot().reachedFrom(table.id());
+    return lockTables(reached, reached, false);
   }
 
   private boolean takeSnapshotBeforeMoves() {
@@ -79,7 +104,7 @@ record DmlLocks(
       return true;
     }
     storage.deferMovesUntilSnapshot();
-    return !transaction.switchToLatestCatalog();
+    return !transaction.catalog().switchToLatest();
   }
 
   private static boolean hasMovedTable(CatalogSnapshot seen, CatalogSnapshot newest) {

@@ -54,7 +54,9 @@ final class DrawnColumns {
     TableDescriptor committed =
         key.length < StoredKey.SQL_PREFIX_BYTES
             ? null
-            : transaction.usedTableOf(Arrays.copyOfRange(key, 1, StoredKey.SQL_PREFIX_BYTES));
+            : transaction
+                .schemaBound()
+                .usedTableOf(Arrays.copyOfRange(key, 1, StoredKey.SQL_PREFIX_BYTES));
     if (committed == null || committed.indexNumbered(StoredKey.indexNumber(key)) == null) {
       return null;
     }

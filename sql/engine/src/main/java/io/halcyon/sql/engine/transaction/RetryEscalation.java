@@ -110,11 +110,11 @@ public final class RetryEscalation {
       return error;
     }
     lostToContention = true;
-    TableDescriptor table = transaction.usedTableOf(conflict.key());
+    TableDescriptor table = transaction.schemaBound().usedTableOf(conflict.key());
     if (table == null) {
       return error;
     }
-    boolean scanned = transaction.hasScanned(conflict.key());
+    boolean scanned = transaction.schemaBound().hasScanned(conflict.key());
     Duration attempt = timed ? since(begunNanos) : Duration.ZERO;
     tables.add(table.id());
     conflicts++;
@@ -168,7 +168,7 @@ public final class RetryEscalation {
       return;
     }
     long startNanos = clock.monotonicNanos();
-    if (!transaction.tryLockTablesForRetry(lockable, longestAttempt.plus(RUN_MAX))) {
+    if (!transaction.ddlLocks().tryLockForRetry(lockable, longestAttempt.plus(RUN_MAX))) {
       pause = since(startNanos).multipliedBy(PAUSE_FACTOR);
       pausedNanos = clock.monotonicNanos();
     }

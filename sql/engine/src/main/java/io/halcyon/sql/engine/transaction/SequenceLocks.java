@@ -34,12 +34,12 @@ final class SequenceLocks {
     this.storage = storage;
     this.exclusiveLocks = exclusiveLocks;
     this.catalogs = catalogs;
-    this.newest = transaction.storedCatalog();
+    this.newest = transaction.catalog().stored();
   }
 
   /// See {@link EngineTransaction#lockSequenceShared}.
   CatalogSnapshot lockShared(int id) {
-    CatalogSnapshot seen = transaction.storedCatalog();
+    CatalogSnapshot seen = transaction.catalog().stored();
     if (transaction.mode().readOnly() || !(seen.find(id) instanceof SequenceDescriptor known)) {
       return transaction.snapshot();
     }

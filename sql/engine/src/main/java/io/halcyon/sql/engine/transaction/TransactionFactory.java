@@ -1,7 +1,5 @@
 package io.halcyon.sql.engine.transaction;
 
-import io.halcyon.sql.storage.TransactionOptions.Scope;
-import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.ReadVersions;
@@ -17,6 +15,8 @@ import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.TransactionOptions;
+import io.halcyon.sql.storage.TransactionOptions.Scope;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +26,8 @@ public final class TransactionFactory {
   private final Storage storage;
   private final CatalogCache catalogs;
   private final CatalogLeases leases;
-  private final StatisticsCache statistics;
-  private final LocalStatistics counters;
+  private final TransactionResources resources;
   private final ProcessMemory memory;
-  private final long statementBytesMax;
-  private final long colocatedLoadBytesMax;
   private final PhysicalClock clock;
   private final Runnable onUse;
 
@@ -50,11 +47,17 @@ public final class TransactionFactory {
     this.storage = storage;
     this.catalogs = catalogs;
     this.leases = leases;
-    this.statistics = statistics;
-    this.counters = counters;
+    this.resources =
+        new TransactionResources(
+            storage,
+            catalogs,
+            statistics,
+            counters,
+            memory,
+            statementBytesMax,
+            colocatedLoadBytesMax,
+            clock);
     this.memory = memory;
-    this.statementBytesMax = statementBytesMax;
-    this.colocatedLoadBytesMax = colocatedLoadBytesMax;
     this.clock = clock;
     this.onUse = onUse;
   }
@@ -74,7 +77,12 @@ public final class TransactionFactory {
     TransactionMode mode = TransactionMode.READ_ONLY_SNAPSHOT;
     var options = TransactionOptions.of(mode, Scope.INTERNAL);
     return begin(
-        storage.begin(mode), database, options, new TemporaryTables(memory), this::noTimeout, false);
+        storage.begin(mode),
+        database,
+        options,
+        new TemporaryTables(memory),
+        this::noTimeout,
+        false);
   }
 
   /// Begins a transaction of a session.
@@ -105,7 +113,7 @@ public final class TransactionFactory {
         tableLocks == null ? new SharedMetadataLocks(storage) : tableLocks;
     EngineTransaction transaction =
         begin(restarted, sharedLocks, database, options, temporary, timeout, true);
-    transaction.markLocksInherited();
+    transaction.schemaBound().markLocksInherited();
     return transaction;
   }
 
@@ -203,14 +211,7 @@ public final class TransactionFactory {
               temporary,
               timeout,
               new ExclusiveMetadataLocks(storage, leases, clock, bound::mayBeWaitingForLock),
-              storage,
-              catalogs,
-              statistics,
-              counters,
-              memory,
-              statementBytesMax,
-              colocatedLoadBytesMax,
-              clock);
+              resources);
       cached.setBeforeWrite((table, policy) -> CachedTableWrites.lock(made, table, policy));
       begun = true;
       return made;

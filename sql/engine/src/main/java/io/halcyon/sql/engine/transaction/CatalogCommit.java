@@ -1,0 +1,70 @@
+package io.halcyon.sql.engine.transaction;
+
+import io.halcyon.sql.catalog.SchemaConflicts;
+import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.catalog.store.StatisticsStore;
+import io.halcyon.sql.engine.catalog.ExclusiveMetadataLocks;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.dml.TableModifier;
+import io.halcyon.sql.table.scan.TableCounts;
+import java.time.Duration;
+import java.util.List;
+
+/// Commits a transaction that has changed the catalog
+/// (docs/internals/catalog-and-ddl.md#metadata-locks). Owned by the session's thread.
+record CatalogCommit(
+    EngineTransaction transaction,
+    ExclusiveMetadataLocks exclusiveLocks,
+    TransactionResources resources) {
+
+  /// Returns the commit timestamp.
+  ///
+  /// @param begunNanos when the transaction began, on the monotonic clock
+  long run(long notAfter, long begunNanos) {
+    StorageTransaction storage = transaction.storage();
+    TransactionCatalog catalog = transaction.catalog();
+    var _ = storage.validateReads(true);
+    transaction.shadowStorage().publish(catalog.edit().snapshot(), storage);
+    storage.endSnapshot();
+    DdlLocks locks = transaction.ddlLocks();
+    var _ = locks.serializer().lock(catalog.edit().footprint(), transaction.timeout());
+    int level = resources.cluster().clusterVersion();
+    locks.lockToCommit(catalog.edit().affected(level));
+    lockLatestVersion(Duration.ofNanos(resources.clock().monotonicNanos() - begunNanos));
+    write(level);
+    long createdMillis = resources.clock().millis();
+    long at = exclusiveLocks.barrier().commit(storage, notAfter);
+    TableCounts.indexesCreated(
+        catalog.committed(), catalog.snapshot(), resources.counters(), createdMillis);
+    return at;
+  }
+
+  /// Waits for the catalog's leases, locks its version, and moves the edits to that version.
+  private void lockLatestVersion(Duration age) {
+    TransactionCatalog catalog = transaction.catalog();
+    exclusiveLocks.barrier().fenceAndAwaitLeases(age);
+    if (CatalogStore.lockVersion(transaction.storage()) != catalog.committed().version()) {
+      catalog.advanceSnapshot();
+      var _ = catalog.switchToLatest();
+      // The fence may have expired while other DDL committed.
+      exclusiveLocks.barrier().fenceAndAwaitLeases(age);
+    }
+  }
+
+  private void write(int level) {
+    StorageTransaction storage = transaction.storage();
+    TransactionCatalog catalog = transaction.catalog();
+    TableModifier modifier = transaction.tableModifier();
+    StatisticsStore.removeOfMoved(storage, catalog.committed(), catalog.snapshot())
+        .forEach(modifier.modifiedRows()::markFullyModified);
+    // The lock can be lost, so the version is also read with validation.
+    if (CatalogStore.version(storage) != catalog.committed().version()) {
+      throw SchemaConflicts.changedMeanwhile();
+    }
+    catalog.edit().write(storage, level, table -> exclusiveLocks.holds(List.of(table)));
+    modifier.changes().finish();
+    if (!modifier.changes().isEnabled()) {
+      catalog.edit().writeReplacedStorage(storage, modifier.modifiedRows()::hasWrites);
+    }
+  }
+}

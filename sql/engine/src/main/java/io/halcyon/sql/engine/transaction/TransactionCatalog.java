@@ -1,0 +1,177 @@
+package io.halcyon.sql.engine.transaction;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.SchemaConflicts;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.CatalogEdit;
+import io.halcyon.sql.catalog.store.ObjectIds;
+import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.catalog.LayoutCache;
+import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.table.TableLayout;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The catalog as one transaction sees it: a committed version, the session's temporary objects,
+/// and the transaction's own edits. Decides when the transaction moves to a later version. Owned by
+/// the session's thread.
+public final class TransactionCatalog {
+  private final SchemaBoundTransaction storage;
+  private final TemporaryTables temporary;
+  private final CatalogCache catalogs;
+  private final Consumer<CatalogSnapshot> onRebase;
+  private final CatalogEdit edit;
+  private final ObjectIds ids;
+  // Null unless the transaction reads the past.
+  private final @Nullable PastCatalog past;
+  // The committed catalog; the next field adds the temporary objects, and the third the edits.
+  private CatalogSnapshot stored;
+  private LayoutCache committed;
+  private LayoutCache layouts;
+  private boolean ddlStarted;
+
+  /// @param onRebase receives the previous catalog when the edits have moved to a later version
+  TransactionCatalog(
+      SchemaBoundTransaction storage,
+      TransactionMode mode,
+      TemporaryTables temporary,
+      TransactionResources resources,
+      Consumer<CatalogSnapshot> onRebase) {
+    this.storage = storage;
+    this.temporary = temporary;
+    this.catalogs = resources.catalogs();
+    this.onRebase = onRebase;
+    this.past = mode.readAt() == null ? null : new PastCatalog(catalogs);
+    this.stored = storage.latest().snapshot();
+    this.committed = temporary.overlay(storage.latest());
+    this.layouts = committed;
+    this.edit = new CatalogEdit(committed.snapshot(), storage.roles());
+    this.ids = new ObjectIds(resources.cluster());
+  }
+
+  /// Returns the committed catalog that the edits are based on, without temporary objects.
+  CatalogSnapshot stored() {
+    return stored;
+  }
+
+  /// Like {@link #stored}, with the temporary objects.
+  CatalogSnapshot committed() {
+    return committed.snapshot();
+  }
+
+  /// Like {@link #committed}, with the edits.
+  CatalogSnapshot snapshot() {
+    return past == null ? edit.snapshot() : past.link(edit.snapshot());
+  }
+
+  CatalogEdit edit() {
+    return edit;
+  }
+
+  ObjectIds ids() {
+    return ids;
+  }
+
+  TableLayout layout(long id) {
+    return layouts.layout(id);
+  }
+
+  /// Registers a table as read, and returns its layout.
+  TableLayout layoutForRead(long id) {
+    storage.registerUse((int) id, false, committed.snapshot());
+    return layout(id);
+  }
+
+  /// Registers a table as possibly written, and returns its layout.
+  TableLayout layoutForWrite(long id) {
+    storage.registerUse((int) id, true, committed.snapshot());
+    return layout(id);
+  }
+
+  /// Makes the layouts follow the edits.
+  void onEdited() {
+    layouts =
+        edit.snapshot() == committed.snapshot() ? committed : committed.editedAs(edit.snapshot());
+  }
+
+  /// In a transaction that reads the past, reads the current privileges and policies.
+  void refreshPresent() {
+    if (past != null) {
+      past.refresh();
+    }
+  }
+
+  boolean hasBegunDdl() {
+    return ddlStarted;
+  }
+
+  /// Switches to the latest known catalog, and returns whether it differs from the previous one.
+  /// Must not be called during a DDL statement, whose checks compare the catalogs before and after.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 40001 if the transaction's own DDL conflicts with that
+  ///   catalog
+  public boolean switchToLatest() {
+    if (isLatest()) {
+      return false;
+    }
+    LayoutCache latest = temporary.overlay(storage.latest());
+    CatalogSnapshot previous = snapshot();
+    edit.rebase(latest.snapshot());
+    onRebase.accept(previous);
+    ids.discardPreallocated();
+    stored = storage.latest().snapshot();
+    committed = latest;
+    onEdited();
+    return true;
+  }
+
+  private boolean isLatest() {
+    return storage.latest().snapshot().version() == committed.snapshot().version();
+  }
+
+  /// Switches to the cluster's newest catalog if possible. Returns whether the catalog changed.
+  public boolean refresh() {
+    if (past != null
+        || storage.statementStack().isSnapshotPinned()
+        || catalogs.current().version() == committed.snapshot().version()) {
+      return false;
+    }
+    advanceSnapshot();
+    return switchToLatest();
+  }
+
+  /// Advances the snapshot to the present, as far as the isolation level allows.
+  public void advanceSnapshot() {
+    storage.advance(catalogs.now());
+    storage.rereadCatalogVersion();
+  }
+
+  /// After a wait for exclusive locks, advances the snapshot past the commits that it waited for.
+  void catchUp() {
+    advanceSnapshot();
+    if (!ddlStarted) {
+      var _ = switchToLatest();
+    } else if (!isLatest()) {
+      edit.requireIndependentOf(temporary.overlay(storage.latest()).snapshot());
+    }
+  }
+
+  /// Starts DDL. The transaction gives up its catalog lease, and its reads are validated at commit
+  /// at every isolation level.
+  public void beginDdl() {
+    if (!ddlStarted) {
+      boolean unconfirmed = storage.isLeaseUnconfirmed();
+      storage.rereadCatalogVersion();
+      if (unconfirmed && !isLatest() && !storage.wasLeaseReturnedInTime()) {
+        throw SchemaConflicts.changedMeanwhile();
+      }
+      ddlStarted = true;
+    }
+    var _ = storage.validateReads(true);
+  }
+
+  boolean hasCommittedStorage(TableDescriptor table) {
+    return committed.snapshot().find(table.id()) instanceof TableDescriptor before
+        && before.storage() == table.storage();
+  }
+}
