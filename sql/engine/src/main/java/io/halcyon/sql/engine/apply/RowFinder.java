@@ -219,11 +219,8 @@ final class RowFinder {
     Batch rows =
         transaction
             .tableModifier()
-            .rowsAt(
-                leaf,
-                index.number(),
-                byEntry.keySet().stream().map(Bytes::array).toList(),
-                context);
+            .lookup(leaf, context)
+            .rowsAt(index.number(), byEntry.keySet().stream().map(Bytes::array).toList());
     Batch ofTable = mapping == null ? rows : mapping.toTable(rows);
     for (int row = 0; row < rows.size(); row++) {
       Bytes key = byEntry.get(new Bytes(layout.key(entries, rows, row)));

@@ -1,7 +1,5 @@
 package io.halcyon.sql.engine.dml;
 
-import io.halcyon.sql.table.dml.WrittenRows;
-import io.halcyon.sql.table.dml.RowWriter;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.TargetTableScans;
 import io.halcyon.sql.bound.BoundDml;
@@ -23,8 +21,10 @@ import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.GeneratedColumns;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.dml.RowWriter;
 import io.halcyon.sql.table.dml.TableModifier;
 import io.halcyon.sql.table.dml.Triggers;
+import io.halcyon.sql.table.dml.WrittenRows;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -291,12 +290,11 @@ final class DmlRunner {
   }
 
   private Batch withVersions(Batch rows) {
-    return transaction.tableModifier().withVersions(rows, false);
+    return writer().withVersions(rows, false);
   }
 
   /// Returns the table of an `UPDATE` or `DELETE`. A table that a patch could have written counts
-  /// as written here too, so that the plan does not decide which DDL conflicts with the
-  /// statement.
+  /// as written here too, so that the plan does not decide which DDL conflicts with the statement.
   private TableDescriptor targetOf(BoundDml dml) {
     TableDescriptor table = layout(dml).table();
     if (BlindWritePlanner.isPatchTarget(dml, table)) {
@@ -387,7 +385,7 @@ final class DmlRunner {
         dml instanceof BoundDml.Delete
                 || !Lists.any(dml.returning().expressions(), RowIdentifiers::mayOccurIn)
             ? rows
-            : transaction.tableModifier().withStoredValues(layout(dml).table(), rows);
+            : writer().withStoredValues(layout(dml).table(), rows);
     List<Vector> columns = new ArrayList<>();
     for (BoundExpression expression : dml.returning().expressions()) {
       columns.add(compiled(expression, rows.columns().size()).evaluate(input, context));

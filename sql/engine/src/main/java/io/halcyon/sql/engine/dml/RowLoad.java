@@ -255,7 +255,7 @@ public final class RowLoad implements AutoCloseable {
         transaction.tableModifier().rows().rewrite(current, rows);
         transaction.tableModifier().changes().onRows(transaction.layout(table), null, rows);
       }
-      case FILL_INDEX -> transaction.tableModifier().fillIndex(current, index, rows, context);
+      case FILL_INDEX -> transaction.tableModifier().rows().fillIndex(current, index, rows, context);
     }
   }
 

@@ -1,7 +1,5 @@
 package io.halcyon.sql.engine.dml;
 
-import io.halcyon.sql.table.dml.WrittenRows;
-import io.halcyon.sql.table.dml.RowWriter;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundExpression;
@@ -17,8 +15,10 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.dml.RowWriter;
 import io.halcyon.sql.table.dml.Triggers;
 import io.halcyon.sql.table.dml.UniqueKeyLookup;
+import io.halcyon.sql.table.dml.WrittenRows;
 import io.halcyon.sql.table.write.Prefetches;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
@@ -214,7 +214,7 @@ final class Upsert {
       writer().insertProposed(table, fresh);
       listener.accept(null, fresh);
     }
-    Batch all = transaction.tableModifier().withVersions(fresh, false);
+    Batch all = writer().withVersions(fresh, false);
     if (update != null && found != null && conflicting.length > 0) {
       List<byte[]> keys =
           Arrays.stream(conflicting)
@@ -374,8 +374,7 @@ final class Upsert {
     IntStream left =
         changed == null ? Arrays.stream(kept) : Arrays.stream(changed).map(row -> kept[row]);
     return new Updated(
-        transaction.tableModifier().withVersions(modified.rows(), true),
-        left.map(row -> conflicting[row]).toArray());
+        writer().withVersions(modified.rows(), true), left.map(row -> conflicting[row]).toArray());
   }
 
   private void admitUpdated(Batch rows) {

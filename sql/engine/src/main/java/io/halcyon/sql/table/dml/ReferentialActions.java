@@ -1,17 +1,20 @@
 package io.halcyon.sql.table.dml;
 
-import io.halcyon.sql.table.dml.ForeignKeys.Check;
 import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.table.ColumnMapping;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.dml.ForeignKeys.Check;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
@@ -48,8 +51,7 @@ final class ReferentialActions {
     schedule(table, before, after);
     for (TableDescriptor ancestor : tableModifier.catalog().partitions().ancestors(table)) {
       ColumnMapping mapping = new ColumnMapping(ancestor, table);
-      schedule(
-          ancestor, mapping.toTable(before), after == null ? null : mapping.toTable(after));
+      schedule(ancestor, mapping.toTable(before), after == null ? null : mapping.toTable(after));
     }
   }
 
@@ -63,10 +65,13 @@ final class ReferentialActions {
     // The actions must wait: they may modify rows that the statement has read but not yet written.
     Supplier<Batch> old = tableModifier.retain(table, before);
     Supplier<Batch> changed = after == null ? null : tableModifier.retain(table, after);
-    tableModifier.currentStatement().referentialActions.add(() ->
-        tableModifier.currentStatement().cascade(() ->
-            run(
-                table, old.get(), changed == null ? null : changed.get())));
+    tableModifier
+        .currentStatement()
+        .referentialActions
+        .add(() ->
+            tableModifier
+                .currentStatement()
+                .cascade(() -> run(table, old.get(), changed == null ? null : changed.get())));
   }
 
   /// Runs the referential actions for deleted or updated parent rows.
@@ -208,8 +213,32 @@ final class ReferentialActions {
       // No expression is evaluated.
       change.run();
     } else {
-      tableModifier.runAsOwnerOf(child, change);
+      runAsOwnerOf(child, change);
     }
+  }
+
+  /// Runs a foreign key action as the table's owner, because the table's defaults, checks and
+  /// trigger conditions are the owner's code. If the table has no recorded owner, its expressions
+  /// gain no privileges.
+  private void runAsOwnerOf(TableDescriptor table, Runnable change) {
+    EvaluationContext callerContext = tableModifier.context();
+    SessionContext session = callerContext.session();
+    RoleDescriptor owner = tableModifier.catalog().owner(table.id());
+    boolean recorded = table.temporary() || owner.owns().contains(table.id());
+    if (!recorded || owner.name().equals(session.user())) {
+      change.run();
+      return;
+    }
+    var _ =
+        session
+            .services()
+            .runAs(
+                owner.name(),
+                session,
+                ownerSession -> {
+                  tableModifier.runIn(callerContext.in(ownerSession), change);
+                  return true;
+                });
   }
 
   private void change(
@@ -237,9 +266,7 @@ final class ReferentialActions {
               ForeignKeyTypes.convertForAssignment(
                   child.columns().get(ordinal), replacement[i], tableModifier.context()));
         } else if (chosen.contains(columns.get(i))) {
-          set.put(
-              ordinal,
-              action == ActionKind.SET_NULL ? null : defaultOf(child, ordinal));
+          set.put(ordinal, action == ActionKind.SET_NULL ? null : defaultOf(child, ordinal));
         }
       }
       setColumns(child, rows, set);
@@ -256,7 +283,9 @@ final class ReferentialActions {
                 table.columns().get(ordinal).sqlType().physicalType(), value, before.size())));
     tableModifier.triggers().fireBeforeStatement(table, Event.UPDATE, set.keySet());
     var _ =
-        tableModifier.rows().update(table, before, new Batch(before.size(), columns), set.keySet(), _ -> {});
+        tableModifier
+            .rows()
+            .update(table, before, new Batch(before.size(), columns), set.keySet(), _ -> {});
   }
 
   private @Nullable Object defaultOf(TableDescriptor table, int ordinal) {

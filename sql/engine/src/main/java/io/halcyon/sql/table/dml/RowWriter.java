@@ -1,28 +1,36 @@
 package io.halcyon.sql.table.dml;
 
-import org.jspecify.annotations.Nullable;
-import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.table.scan.TableCounts;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.table.GeneratedColumns;
 import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.MovedRows;
+import io.halcyon.sql.table.scan.TableCounts;
+import io.halcyon.sql.table.write.StatementWriteBuffer;
 import io.halcyon.sql.table.write.TableWriter;
+import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Inserts, updates and deletes rows, for statements and for foreign key actions. It fires the row
 /// triggers around each change, records the change, and schedules its constraint checks. The
@@ -30,6 +38,7 @@ import java.util.stream.IntStream;
 /// triggers. Owned by the session's thread.
 public final class RowWriter {
   private final TableModifier tableModifier;
+  private final StatementWriteBuffer writes;
   private final Triggers triggers;
   private final ForeignKeys foreignKeys;
   private final ReferentialActions referentialActions;
@@ -38,11 +47,13 @@ public final class RowWriter {
 
   RowWriter(
       TableModifier tableModifier,
+      StatementWriteBuffer writes,
       Triggers triggers,
       ForeignKeys foreignKeys,
       ReferentialActions referentialActions,
       HiddenKeys hiddenKeys) {
     this.tableModifier = tableModifier;
+    this.writes = writes;
     this.triggers = triggers;
     this.foreignKeys = foreignKeys;
     this.referentialActions = referentialActions;
@@ -85,8 +96,7 @@ public final class RowWriter {
     Batch proposed =
         withGeneratedColumns(
             table, triggers.fireBeforeRows(table, Event.INSERT, Set.of(), null, rows).rows());
-    if (table.partition() != null
-        && triggers.hasInheritedBeforeInsert(table)) {
+    if (table.partition() != null && triggers.hasInheritedBeforeInsert(table)) {
       PartitionRouter router = tableModifier.tables().router();
       if (!router.rejected(table, proposed, tableModifier.context()).isEmpty()
           && router.rejected(table, rows, tableModifier.context()).isEmpty()) {
@@ -121,7 +131,8 @@ public final class RowWriter {
     List<Batch> news = writeBatches(table, after);
     List<WrittenRows> done = new ArrayList<>();
     for (int i = 0; i < olds.size(); i++) {
-      WrittenRows wanted = triggers.fireBeforeRows(table, Event.UPDATE, assigned, olds.get(i), news.get(i));
+      WrittenRows wanted =
+          triggers.fireBeforeRows(table, Event.UPDATE, assigned, olds.get(i), news.get(i));
       Batch old = wanted.of(olds.get(i));
       Batch newValue = withGeneratedColumns(table, wanted.rows());
       rowCheck.accept(newValue);
@@ -142,7 +153,8 @@ public final class RowWriter {
     List<WrittenRows> done = new ArrayList<>();
     for (Batch batch : writeBatches(table, rows)) {
       WrittenRows wanted =
-          triggers.fireBeforeRows(table, Event.DELETE, Set.of(), batch, TableWriter.narrowed(table, batch));
+          triggers.fireBeforeRows(
+              table, Event.DELETE, Set.of(), batch, TableWriter.narrowed(table, batch));
       Batch old = wanted.of(batch);
       deleteWithoutTriggers(table, old);
       triggers.scheduleAfterRows(table, Event.DELETE, Set.of(), old, null);
@@ -159,7 +171,7 @@ public final class RowWriter {
   public void patch(TableDescriptor table, byte[] key, byte @Nullable [] patch) {
     tableModifier.requireReplicaIdentity(table, patch == null);
     tableModifier.registerWrite(table);
-    tableModifier.blindWrites().patch(key, patch);
+    writes.blindWrites().patch(key, patch);
     tableModifier.modifiedRows().add(table.id(), 1);
     TableCounts counts = tableModifier.tables().counts();
     counts.lookedUp(table, IndexDescriptor.PRIMARY, 1, 1);
@@ -177,7 +189,9 @@ public final class RowWriter {
   }
 
   private static Batch concat(TableDescriptor table, List<Batch> parts) {
-    return parts.size() == 1 ? parts.getFirst() : Batches.concat(parts, table.relation("").outputs());
+    return parts.size() == 1
+        ? parts.getFirst()
+        : Batches.concat(parts, table.relation("").outputs());
   }
 
   private Batch withGeneratedColumns(TableDescriptor table, Batch rows) {
@@ -189,8 +203,11 @@ public final class RowWriter {
     if (rows.size() > 0) {
       tableModifier.tables().router().requireAccepted(table, rows, tableModifier.context());
       tableModifier.beforeWrite(table, null);
-      tableModifier.prefetches().withParents(
-          () -> foreignKeys.parentRows(table, rows), () -> tableModifier.writer(table).insert(rows));
+      tableModifier
+          .prefetches()
+          .withParents(
+              () -> foreignKeys.parentRows(table, rows),
+              () -> tableModifier.writer(table).insert(rows));
       tableModifier.changes().onRows(tableModifier.layout(table.id()), null, rows);
       count(table, Counter.INSERTED, rows);
       tableModifier.exclusions().onRowsWritten(table, null, rows);
@@ -221,7 +238,6 @@ public final class RowWriter {
             .filter(row -> layout.changesKey(before, after, row))
             .toArray();
     if (rows.length > 0) {
-
       List<byte[]> keys = layout.primaryKeys(before.select(rows, rows.length));
       tableModifier.transaction().upgradeLocks(keys);
       moved.record(table, keys, layout.primaryKeys(after.select(rows, rows.length)));
@@ -243,7 +259,9 @@ public final class RowWriter {
     tableModifier.requireReplicaIdentity(table, false);
     remove(table, rows);
     moved.record(
-        table, tableModifier.layout(table.id()).primaryKeys(rows), Collections.nCopies(rows.size(), new byte[0]));
+        table,
+        tableModifier.layout(table.id()).primaryKeys(rows),
+        Collections.nCopies(rows.size(), new byte[0]));
   }
 
   private void remove(TableDescriptor table, Batch rows) {
@@ -273,5 +291,48 @@ public final class RowWriter {
       tableModifier.writer(table).check(rows);
       tableModifier.tables().router().requireAccepted(table, rows, tableModifier.context());
     }
+  }
+
+  /// Writes the entries of one index for existing rows.
+  public void fillIndex(
+      TableDescriptor table, int index, Batch rows, EvaluationContext evaluation) {
+    new TableWriter(
+            writes, tableModifier.layout(table.id()), tableModifier.schemaOf(table), evaluation)
+        .fill(index, rows);
+  }
+
+  /// Returns rows that were just written, with the column from which `RETURNING` reads their
+  /// versions.
+  ///
+  /// @param conflicted whether `ON CONFLICT` updated the rows
+  public Batch withVersions(Batch rows, boolean conflicted) {
+    List<Vector> columns = new ArrayList<>(rows.columns());
+    columns.add(
+        Vector.repeat(
+            PhysicalType.OBJECT,
+            RowVersions.written(writes.rowVersion(), conflicted),
+            rows.size()));
+    return new Batch(rows.size(), columns);
+  }
+
+  /// Completes the column that {@link #withVersions} has added, so that `ctid` can be read from it.
+  public Batch withStoredValues(TableDescriptor table, Batch rows) {
+    int width = table.columns().size();
+    List<byte[]> keys = new ArrayList<>();
+    for (byte[] key :
+        tableModifier.keys(table, IndexDescriptor.PRIMARY, TableWriter.narrowed(table, rows))) {
+      keys.add(Objects.requireNonNull(key));
+    }
+    List<byte @Nullable []> stored = writes.written(keys);
+    VectorBuilder values = new VectorBuilder(PhysicalType.OBJECT, rows.size());
+    for (int row = 0; row < rows.size(); row++) {
+      Bytes version = (Bytes) Objects.requireNonNull(rows.columns().get(width).get(row));
+      byte[] value = stored.get(row);
+      // A trigger of a later row may have deleted this one.
+      values.add(value == null ? version : RowVersions.withColumns(version, value));
+    }
+    List<Vector> columns = new ArrayList<>(rows.columns());
+    columns.set(width, values.build());
+    return new Batch(rows.size(), columns);
   }
 }

@@ -1,33 +1,21 @@
 package io.halcyon.sql.table.dml;
 
-import io.halcyon.sql.storage.TransactionOptions;
-import io.halcyon.sql.table.write.UniqueCheck;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
-import io.halcyon.sql.bound.BoundDml;
-import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.PublicationDescriptor;
-import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.encoding.RowVersions;
-import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
-import io.halcyon.sql.table.ColumnMapping;
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.table.TableLayout;
-import io.halcyon.sql.table.scan.MovedRows;
 import io.halcyon.sql.table.scan.TableReader;
 import io.halcyon.sql.table.write.BlindWrites;
 import io.halcyon.sql.table.write.ChangeRecorder;
@@ -37,16 +25,9 @@ import io.halcyon.sql.table.write.Prefetches;
 import io.halcyon.sql.table.write.RetainedRows;
 import io.halcyon.sql.table.write.StatementWriteBuffer;
 import io.halcyon.sql.table.write.TableWriter;
-import io.halcyon.sql.type.PhysicalType;
+import io.halcyon.sql.table.write.UniqueCheck;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.Bytes;
-import io.halcyon.sql.value.Vector;
-import io.halcyon.sql.value.VectorBuilder;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +37,6 @@ import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The DML of one transaction. It begins and ends the statements, runs their checks and triggers
@@ -75,7 +55,7 @@ public final class TableModifier {
   private final ForeignKeys foreignKeys;
   private final ReferentialActions referentialActions;
   private final ExclusionConstraints exclusions;
-  
+
   private final ChangeRecorder changes;
   private final Triggers triggers;
   private final RowWriter rowWriter;
@@ -115,7 +95,12 @@ public final class TableModifier {
     this.referentialActions = new ReferentialActions(this, foreignKeys, childFinder);
     this.rowWriter =
         new RowWriter(
-            this, triggers, foreignKeys, referentialActions, new HiddenKeys(transaction, layouts));
+            this,
+            writes,
+            triggers,
+            foreignKeys,
+            referentialActions,
+            new HiddenKeys(transaction, layouts));
     this.catalog = catalog;
     this.layouts = layouts;
     this.tables = tables;
@@ -200,7 +185,8 @@ public final class TableModifier {
   /// except in uniqueness and exclusion checks. Foreign key actions run at the end.
   ///
   /// @return a live view of the ids of the tables that have buffered writes
-  public Set<Integer> beginMultiPartStatement(EvaluationContext newContext, UniqueCheck uniqueCheck) {
+  public Set<Integer> beginMultiPartStatement(
+      EvaluationContext newContext, UniqueCheck uniqueCheck) {
     beginStatement(newContext, uniqueCheck);
     writes.startBuffering(newContext.expressionMemory());
     return currentStatement.bufferedTables;
@@ -287,40 +273,6 @@ public final class TableModifier {
   private void beforeEntriesMove(int table) {
     beforeWrite(catalog.get().table(table), null);
     refreshSnapshot();
-  }
-
-  /// Returns rows that were just written, with the column from which `RETURNING` reads their
-  /// versions.
-  ///
-  /// @param conflicted whether `ON CONFLICT` updated the rows
-  public Batch withVersions(Batch rows, boolean conflicted) {
-    List<Vector> columns = new ArrayList<>(rows.columns());
-    columns.add(
-        Vector.repeat(
-            PhysicalType.OBJECT,
-            RowVersions.written(writes.rowVersion(), conflicted),
-            rows.size()));
-    return new Batch(rows.size(), columns);
-  }
-
-  /// Completes the column that {@link #withVersions} has added, so that `ctid` can be read from it.
-  public Batch withStoredValues(TableDescriptor table, Batch rows) {
-    int width = table.columns().size();
-    List<byte[]> keys = new ArrayList<>();
-    for (byte[] key : keys(table, IndexDescriptor.PRIMARY, TableWriter.narrowed(table, rows))) {
-      keys.add(Objects.requireNonNull(key));
-    }
-    List<byte @Nullable []> stored = writes.written(keys);
-    VectorBuilder values = new VectorBuilder(PhysicalType.OBJECT, rows.size());
-    for (int row = 0; row < rows.size(); row++) {
-      Bytes version = (Bytes) Objects.requireNonNull(rows.columns().get(width).get(row));
-      byte[] value = stored.get(row);
-      // A trigger of a later row may have deleted this one.
-      values.add(value == null ? version : RowVersions.withColumns(version, value));
-    }
-    List<Vector> columns = new ArrayList<>(rows.columns());
-    columns.set(width, values.build());
-    return new Batch(rows.size(), columns);
   }
 
   public RowWriter rows() {
@@ -441,45 +393,20 @@ public final class TableModifier {
     var _ = layouts.apply(table.id());
   }
 
-  /// Writes the entries of one index for existing rows.
-  public void fillIndex(
-      TableDescriptor table, int index, Batch rows, EvaluationContext evaluation) {
-    new TableWriter(writes, layouts.apply(table.id()), schemaOf(table), evaluation)
-        .fill(index, rows);
-  }
-
   /// Schedules a foreign key check of rows for the end of the statement.
   public void scheduleForeignKeyCheck(TableDescriptor table, ForeignKeyDescriptor key, Batch rows) {
     foreignKeys.validate(table, key, rows);
   }
 
-  /// Runs a foreign key action as the table's owner, because the table's defaults, checks and
-  /// trigger conditions are the owner's code. If the table has no recorded owner, its expressions
-  /// gain no privileges.
-  void runAsOwnerOf(TableDescriptor table, Runnable change) {
-    EvaluationContext callerContext = context();
-    SessionContext session = callerContext.session();
-    RoleDescriptor owner = catalog.get().owner(table.id());
-    boolean recorded = table.temporary() || owner.owns().contains(table.id());
-    if (!recorded || owner.name().equals(session.user())) {
-      change.run();
-      return;
-    }
+  /// Runs part of the current statement in another context.
+  void runIn(EvaluationContext other, Runnable change) {
+    EvaluationContext own = context;
+    context = other;
+    writers.clear();
     try {
-      var _ =
-          session
-              .services()
-              .runAs(
-                  owner.name(),
-                  session,
-                  ownerSession -> {
-                    context = callerContext.in(ownerSession);
-                    writers.clear();
-                    change.run();
-                    return true;
-                  });
+      change.run();
     } finally {
-      context = callerContext;
+      context = own;
       writers.clear();
     }
   }
@@ -499,12 +426,6 @@ public final class TableModifier {
 
   public UniqueKeyLookup lookup(TableDescriptor table, EvaluationContext evaluation) {
     return new UniqueKeyLookup(this, writes, table, evaluation);
-  }
-
-  /// See {@link UniqueKeyLookup#rowsAt}.
-  public Batch rowsAt(
-      TableDescriptor table, int index, List<byte[]> keys, EvaluationContext evaluation) {
-    return lookup(table, evaluation).rowsAt(index, keys);
   }
 
   /// Returns the statement's writer for a table. A new writer is created if the table's layout has

@@ -110,7 +110,7 @@ public final class UniqueKeyLookup {
 
   /// Returns the rows that have keys of a unique index, in the order of the keys and with their
   /// stored values.
-  Batch rowsAt(int index, List<byte[]> keys) {
+  public Batch rowsAt(int index, List<byte[]> keys) {
     if (locksRowsByEntries(index, keys)) {
       return lockRowsByEntries(index, keys).rowsAt().apply(keys);
     }
