@@ -22,8 +22,10 @@ import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.monitor.FanOut;
+import io.halcyon.sql.storage.ReadObserver;
 import io.halcyon.sql.storage.ReadOnlySnapshot;
 import io.halcyon.sql.storage.ShardScan;
+import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.storage.WritePage.Write;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +97,11 @@ final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
   }
 
   @Override
+  public byte @Nullable [] getValidated(byte[] key) {
+    return get(List.of(key)).getFirst();
+  }
+
+  @Override
   public List<byte @Nullable []> peek(List<byte[]> keys) {
     List<byte @Nullable []> values = values(keys, null);
     return values == null ? coordinated().peek(keys) : values;
@@ -126,6 +134,11 @@ final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
   @Override
   public List<RangePart> scanAll(RangesRequest request) {
     return coordinated().scanAll(request);
+  }
+
+  @Override
+  public boolean canScanAtShards(KeyRange range) {
+    return true;
   }
 
   @Override
@@ -284,6 +297,47 @@ final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
       coordinated().advance(timestamp);
     }
   }
+
+  /// The query has one snapshot, whatever the isolation level of its session.
+  @Override
+  public void newSnapshot() {}
+
+  @Override
+  public long swapSnapshot(long to) {
+    return readTimestamp();
+  }
+
+  @Override
+  public void endSnapshot() {}
+
+  /// Reads of one snapshot need no validation if nothing is written.
+  @Override
+  public boolean validateReads(boolean always) {
+    return false;
+  }
+
+  @Override
+  public void checkReads(long upTo) {}
+
+  @Override
+  public void assumeUnchanged(KeyRange keys, long until) {}
+
+  /// A snapshot that never moves sees no later commit, so there is nothing to report.
+  @Override
+  public void observeReads(ReadObserver observer) {}
+
+  /// The query takes no locks.
+  @Override
+  public void lockTimeout(LongSupplier millis) {}
+
+  @Override
+  public @Nullable StorageTransaction restart() {
+    return null;
+  }
+
+  /// Only writers and jobs do bulk work, and neither runs as a query.
+  @Override
+  public void markBulk() {}
 
   @Override
   public long readTimestamp() {

@@ -11,7 +11,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.VectorBuilder;
@@ -76,7 +76,7 @@ record StoredRows(TableLayout layout, Storage storage) {
   void forEach(long at, DecoderOutput output, BiConsumer<byte[], byte[]> consumer) {
     byte[] start = prefix(layout.table()).array();
     while (true) {
-      StorageTransaction.ScanPage page = page(start, PAGE_ROWS, at);
+      StorageReads.ScanPage page = page(start, PAGE_ROWS, at);
       for (int row = 0; row < page.keys().size(); row++) {
         output.onProgress();
         consumer.accept(page.keys().get(row), page.values().get(row));
@@ -89,9 +89,9 @@ record StoredRows(TableLayout layout, Storage storage) {
     }
   }
 
-  private StorageTransaction.ScanPage page(byte[] start, int limit, long at) {
+  private StorageReads.ScanPage page(byte[] start, int limit, long at) {
     byte[] end = requireNonNull(StoredKey.prefixEnd(prefix(layout.table()).array()));
     return storage.readSnapshotAt(
-        at, then -> then.scan(new StorageTransaction.ScanRequest(start, end, null, limit, false)));
+        at, then -> then.scan(new StorageReads.ScanRequest(start, end, null, limit, false)));
   }
 }

@@ -21,6 +21,7 @@ import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.GeneratedColumns;
 import io.halcyon.sql.table.TableLayout;
@@ -268,7 +269,7 @@ final class OidRows {
 
   private void readFound(TableLayout layout, CatalogSnapshot catalog, Consumer<Batch> consumer) {
     keys.stream()
-        .gather(Gatherers.windowFixed(StorageTransaction.RANGES_MAX))
+        .gather(Gatherers.windowFixed(StorageReads.RANGES_MAX))
         .forEach(some ->
             read(layout, catalog, KeyRange.points(some), ordinals().boxed().toList(), consumer));
   }

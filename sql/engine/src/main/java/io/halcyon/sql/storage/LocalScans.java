@@ -1,10 +1,10 @@
 package io.halcyon.sql.storage;
 
 import io.halcyon.sql.encoding.KeyRange;
-import io.halcyon.sql.storage.StorageTransaction.RangePart;
-import io.halcyon.sql.storage.StorageTransaction.RangesRequest;
-import io.halcyon.sql.storage.StorageTransaction.ScanPage;
-import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
+import io.halcyon.sql.storage.StorageReads.RangePart;
+import io.halcyon.sql.storage.StorageReads.RangesRequest;
+import io.halcyon.sql.storage.StorageReads.ScanPage;
+import io.halcyon.sql.storage.StorageReads.ScanRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -13,7 +13,7 @@ import java.util.function.Function;
 public final class LocalScans {
   private LocalScans() {}
 
-  /// Implements {@link StorageTransaction#scanAll} by scanning one range after the other.
+  /// Implements {@link StorageReads#scanAll} by scanning one range after the other.
   public static List<RangePart> scanAll(
       RangesRequest request, Function<ScanRequest, ScanPage> scan) {
     List<RangePart> parts = new ArrayList<>();

@@ -1,8 +1,8 @@
 package io.halcyon.sql.storage;
 
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.sql.storage.StorageTransaction.ScanPage;
-import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
+import io.halcyon.sql.storage.StorageReads.ScanPage;
+import io.halcyon.sql.storage.StorageReads.ScanRequest;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.BiConsumer;

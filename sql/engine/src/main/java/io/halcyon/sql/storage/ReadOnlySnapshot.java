@@ -4,38 +4,16 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.KeyRange;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.LongSupplier;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction of one statement that reads one snapshot. It has nothing to validate, and refuses
-/// to write or lock.
+/// A transaction of one statement that reads one snapshot. It refuses to write or lock, and so has
+/// no writes and no locks to report.
 public interface ReadOnlySnapshot extends StorageTransaction {
-  @Override
-  default byte @Nullable [] getValidated(byte[] key) {
-    return get(List.of(key)).getFirst();
-  }
-
-  @Override
-  default void newSnapshot() {}
-
-  @Override
-  default long swapSnapshot(long to) {
-    return readTimestamp();
-  }
-
-  @Override
-  default boolean validateReads(boolean always) {
-    return false;
-  }
-
-  @Override
-  default void assumeUnchanged(KeyRange keys, long until) {}
-
-  @Override
-  default void lockTimeout(LongSupplier millis) {}
 
   @Override
   default long writeCount() {
@@ -53,8 +31,23 @@ public interface ReadOnlySnapshot extends StorageTransaction {
   }
 
   @Override
-  default boolean canScanAtShards(KeyRange range) {
-    return true;
+  default int chooseKey(IntFunction<byte[]> keys) {
+    throw readOnly();
+  }
+
+  @Override
+  default int lockCount() {
+    return 0;
+  }
+
+  @Override
+  default boolean refusesToWait() {
+    return false;
+  }
+
+  @Override
+  default boolean hasLostLocks() {
+    return false;
   }
 
   @Override
@@ -65,6 +58,36 @@ public interface ReadOnlySnapshot extends StorageTransaction {
 
   @Override
   default void upgradeLocks(List<byte[]> keys) {
+    throw readOnly();
+  }
+
+  @Override
+  default LockedRows lockRows(List<byte[]> keys, RowLock lock) {
+    throw readOnly();
+  }
+
+  @Override
+  default LockedRows lockForInsert(List<byte[]> keys, InsertLock kind) {
+    throw readOnly();
+  }
+
+  @Override
+  default void lockRemoved(List<byte[]> keys) {
+    throw readOnly();
+  }
+
+  @Override
+  default void lockFirst(byte[] key, RowLock lock) {
+    throw readOnly();
+  }
+
+  @Override
+  default void prefetch(List<byte[]> reads, List<KeyLock> locks) {
+    throw readOnly();
+  }
+
+  @Override
+  default void endPrefetch() {
     throw readOnly();
   }
 
@@ -96,6 +119,41 @@ public interface ReadOnlySnapshot extends StorageTransaction {
   @Override
   default void delete(byte[] key) {
     throw readOnly();
+  }
+
+  @Override
+  default void putKeepingKeys(byte[] key, byte[] value) {
+    throw readOnly();
+  }
+
+  @Override
+  default void putDerived(byte[] key, byte @Nullable [] value) {
+    throw readOnly();
+  }
+
+  @Override
+  default void requireWritable(long keys) {
+    throw readOnly();
+  }
+
+  @Override
+  default byte[] patchResult() {
+    throw readOnly();
+  }
+
+  @Override
+  default void commitAfterPresent() {
+    throw readOnly();
+  }
+
+  @Override
+  default DiskMap diskMap() {
+    throw readOnly();
+  }
+
+  @Override
+  default long spillBytes() {
+    return Long.MAX_VALUE;
   }
 
   @Override

@@ -39,7 +39,7 @@ public interface Storage extends ClusterVersionSource {
   }
 
   /// Begins a transaction that reads the data as of a past timestamp, as [bulk
-  /// work][StorageTransaction#markBulk].
+  /// work][LoadAccounting#markBulk].
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused
   StorageTransaction beginAt(long timestamp);

@@ -1,5 +1,10 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.bound.TableAccess.RowLock;
+import java.util.function.IntFunction;
+import io.halcyon.sql.storage.ReadObserver;
+import io.halcyon.sql.storage.DiskMap;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
@@ -183,7 +188,7 @@ public final class InMemoryStorage implements Storage {
   }
 
   private void join(
-      StorageTransaction.@Nullable RowHint hint, byte[] key, byte @Nullable [] value) {
+      StorageReads.@Nullable RowHint hint, byte[] key, byte @Nullable [] value) {
     if (joinedRows != null && hint != null && value != null) {
       joinedRows.add(new RowKeyMapping(hint.mapping()).rowKey(key, value));
     }
@@ -380,6 +385,18 @@ public final class InMemoryStorage implements Storage {
 
     @Override
     public void assumeUnchanged(KeyRange keys, long until) {}
+
+    @Override
+    public void commitAfterPresent() {}
+
+    @Override
+    public void endSnapshot() {}
+
+    @Override
+    public void checkReads(long upTo) {}
+
+    @Override
+    public void observeReads(ReadObserver observer) {}
 
     @Override
     public ScanPage scan(ScanRequest request) {
@@ -592,6 +609,43 @@ public final class InMemoryStorage implements Storage {
     }
 
     @Override
+    public LockedRows lockRows(List<byte[]> keys, RowLock lock) {
+      return lock(keys, lock.strength(), lock.policy(), true);
+    }
+
+    @Override
+    public LockedRows lockForInsert(List<byte[]> keys, InsertLock kind) {
+      return lock(keys, LockStrength.NO_KEY_UPDATE, LockWait.WAIT);
+    }
+
+    @Override
+    public boolean refusesToWait() {
+      return false;
+    }
+
+    @Override
+    public int lockCount() {
+      return 0;
+    }
+
+    @Override
+    public boolean hasLostLocks() {
+      return false;
+    }
+
+    @Override
+    public void lockRemoved(List<byte[]> keys) {}
+
+    @Override
+    public void lockFirst(byte[] key, RowLock lock) {}
+
+    @Override
+    public void prefetch(List<byte[]> reads, List<KeyLock> locks) {}
+
+    @Override
+    public void endPrefetch() {}
+
+    @Override
     public boolean supportsOutOfLineValues() {
       return true;
     }
@@ -637,6 +691,28 @@ public final class InMemoryStorage implements Storage {
     @Override
     public void putWithTtl(byte[] key, byte[] value, Duration life) {
       put(key, value);
+    }
+
+    @Override
+    public void putKeepingKeys(byte[] key, byte[] value) {
+      put(key, value);
+    }
+
+    @Override
+    public void putDerived(byte[] key, byte @Nullable [] value) {
+      if (value == null) {
+        delete(key);
+      } else {
+        put(key, value);
+      }
+    }
+
+    @Override
+    public void requireWritable(long keys) {}
+
+    @Override
+    public int chooseKey(IntFunction<byte[]> keys) {
+      return 0;
     }
 
     @Override
@@ -704,5 +780,26 @@ public final class InMemoryStorage implements Storage {
 
     @Override
     public void keepAlive() {}
+
+    @Override
+    public void resume() {}
+
+    @Override
+    public @Nullable StorageTransaction restart() {
+      return null;
+    }
+
+    @Override
+    public void markBulk() {}
+
+    @Override
+    public long spillBytes() {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
+    public DiskMap diskMap() {
+      throw new IllegalStateException("this storage has no temporary files");
+    }
   }
 }

@@ -2,8 +2,8 @@ package io.halcyon.sql.engine.catalog;
 
 import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.storage.StorageTransaction.ScanPage;
-import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
+import io.halcyon.sql.storage.StorageReads.ScanPage;
+import io.halcyon.sql.storage.StorageReads.ScanRequest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

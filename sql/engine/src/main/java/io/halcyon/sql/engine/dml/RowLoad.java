@@ -19,6 +19,7 @@ import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.table.TableLayout;
@@ -152,8 +153,8 @@ public final class RowLoad implements AutoCloseable {
   public static boolean isEmpty(TableDescriptor table, StorageTransaction reader) {
     byte[] start = new KeyEncoder().tablePrefix(table.storage(), IndexDescriptor.PRIMARY).toBytes();
     byte[] end = Objects.requireNonNull(StoredKey.prefixEnd(start));
-    StorageTransaction.ScanPage page =
-        reader.scan(new StorageTransaction.ScanRequest(start, end, null, 1, false));
+    StorageReads.ScanPage page =
+        reader.scan(new StorageReads.ScanRequest(start, end, null, 1, false));
     return page.keys().isEmpty() && !page.more();
   }
 
@@ -249,13 +250,15 @@ public final class RowLoad implements AutoCloseable {
   private void write(Batch rows) {
     TableDescriptor current = transaction.snapshot().table(table);
     switch (purpose) {
-      case INSERT, REPLACE -> transaction.tableModifier().rows().insertWithoutTriggers(current, rows);
+      case INSERT, REPLACE ->
+          transaction.tableModifier().rows().insertWithoutTriggers(current, rows);
       case REWRITE -> transaction.tableModifier().rows().rewrite(current, rows);
       case MATERIALIZE -> {
         transaction.tableModifier().rows().rewrite(current, rows);
         transaction.tableModifier().changes().onRows(transaction.layout(table), null, rows);
       }
-      case FILL_INDEX -> transaction.tableModifier().rows().fillIndex(current, index, rows, context);
+      case FILL_INDEX ->
+          transaction.tableModifier().rows().fillIndex(current, index, rows, context);
     }
   }
 

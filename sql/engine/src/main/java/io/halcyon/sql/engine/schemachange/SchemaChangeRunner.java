@@ -21,7 +21,7 @@ import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.WriteAccess;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.table.backfill.BackfillPlan;
 import io.halcyon.sql.table.backfill.BackfillRowProcessor;
@@ -83,9 +83,9 @@ public record SchemaChangeRunner(
           int rows = 0;
           for (KeyRange left = all;
               rows < RowLoad.ROWS_MIN && bytes < RowLoad.BUFFERED_BYTES_MAX; ) {
-            StorageTransaction.ScanPage page =
+            StorageReads.ScanPage page =
                 snapshot.scan(
-                    new StorageTransaction.ScanRequest(
+                    new StorageReads.ScanRequest(
                         left.start(), left.toBefore(), null, RowLoad.ROWS_MIN - rows, false));
             if (!page.more()) {
               return false;

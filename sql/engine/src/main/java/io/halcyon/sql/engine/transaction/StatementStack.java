@@ -26,7 +26,7 @@ public final class StatementStack {
   private final Deque<StatementFrame> running = new ArrayDeque<>();
   private final LongUnaryOperator snapshots;
 
-  /// @param snapshots as {@link io.halcyon.sql.storage.StorageTransaction#swapSnapshot}
+  /// @param snapshots as {@link io.halcyon.sql.storage.SnapshotControl#swapSnapshot}
   StatementStack(LongUnaryOperator snapshots) {
     this.snapshots = snapshots;
   }

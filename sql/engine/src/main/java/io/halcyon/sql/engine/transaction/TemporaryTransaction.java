@@ -105,7 +105,9 @@ final class TemporaryTransaction extends ForwardingTransaction {
 
   @Override
   public LockedRows lockRows(List<byte[]> keys, RowLock lock) {
-    return temporary(keys) ? super.lockRows(keys, lock) : inner.lockRows(keys, lock);
+    return temporary(keys)
+        ? lock(keys, lock.strength(), lock.policy(), true)
+        : inner.lockRows(keys, lock);
   }
 
   @Override

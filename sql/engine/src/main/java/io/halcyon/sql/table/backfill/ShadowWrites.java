@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import java.util.List;
@@ -33,8 +34,7 @@ record ShadowWrites(
       KeyRange all = KeyRange.of(StorageIdAllocator.prefix(storageId));
       var _ =
           storage.readSnapshot(look ->
-              look.scan(
-                  new StorageTransaction.ScanRequest(all.start(), all.toBefore(), null, 1, false)));
+              look.scan(new StorageReads.ScanRequest(all.start(), all.toBefore(), null, 1, false)));
     }
   }
 

@@ -6,10 +6,10 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.encoding.BlockLayout;
 import io.halcyon.sql.encoding.KeyRange;
-import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.RowHint;
-import io.halcyon.sql.storage.StorageTransaction.ScanPage;
-import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageReads.RowHint;
+import io.halcyon.sql.storage.StorageReads.ScanPage;
+import io.halcyon.sql.storage.StorageReads.ScanRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -70,7 +70,7 @@ final class BlockReader {
     return Math.min(1, (double) statistics.rows() / buckets / Math.max(1, width));
   }
 
-  /// Returns the same page as a single {@link StorageTransaction#scan} of the range.
+  /// Returns the same page as a single {@link StorageReads#scan} of the range.
   ScanPage read(KeyRange range, int limit, boolean reverse, @Nullable RowHint hint) {
     learn(range.blocks());
     ScanPage page = new ScanPage(List.of(), List.of(), false);

@@ -8,12 +8,13 @@ import io.halcyon.sql.encoding.BlockLayout;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageReads.RangePart;
+import io.halcyon.sql.storage.StorageReads.RangesRequest;
+import io.halcyon.sql.storage.StorageReads.RowHint;
+import io.halcyon.sql.storage.StorageReads.ScanPage;
+import io.halcyon.sql.storage.StorageReads.ScanRequest;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.RangePart;
-import io.halcyon.sql.storage.StorageTransaction.RangesRequest;
-import io.halcyon.sql.storage.StorageTransaction.RowHint;
-import io.halcyon.sql.storage.StorageTransaction.ScanPage;
-import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -285,7 +286,7 @@ public final class EntrySource {
         rows == 0
             ? Math.max(pageRows, FIRST_PAGE + finished)
             : Math.ceilDiv(Batch.ROWS * finished, rows);
-    return Math.clamp(expected, 1, StorageTransaction.RANGES_MAX);
+    return Math.clamp(expected, 1, StorageReads.RANGES_MAX);
   }
 
   private Page range(KeyRange range) {

@@ -10,9 +10,10 @@ import io.halcyon.sql.encoding.Terms;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.TermScan;
 import io.halcyon.sql.index.TermSearch;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageReads.RangePart;
+import io.halcyon.sql.storage.StorageReads.RangesRequest;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.RangePart;
-import io.halcyon.sql.storage.StorageTransaction.RangesRequest;
 import io.halcyon.sql.value.Batch;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -198,7 +199,7 @@ final class Postings {
     List<Cursor> low =
         lists.stream()
             .filter(list -> list.rest != null && list.rows.size() <= each / 2)
-            .limit(StorageTransaction.RANGES_MAX)
+            .limit(StorageReads.RANGES_MAX)
             .toList();
     if (low.isEmpty() || ready.size() == lists.size()) {
       return;

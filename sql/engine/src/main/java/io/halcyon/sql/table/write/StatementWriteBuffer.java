@@ -9,10 +9,11 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryWrites;
 import io.halcyon.sql.memory.ExpressionMemory;
+import io.halcyon.sql.storage.RowLocks;
+import io.halcyon.sql.storage.RowLocks.InsertLock;
+import io.halcyon.sql.storage.RowLocks.LockedRows;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.InsertLock;
-import io.halcyon.sql.storage.StorageTransaction.LockedRows;
 import io.halcyon.sql.table.scan.DmlLockPolicy;
 import io.halcyon.sql.table.scan.EntrySource;
 import io.halcyon.sql.table.scan.TableReader;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// write path sees them; scans and locks do not. Other statements write through. Owned by the
 /// session's thread.
 public final class StatementWriteBuffer implements EntryWrites {
-  /// The limit of a transaction's keys in {@link StorageTransaction#lockRemoved}, whose locks count
-  /// towards no other limit.
+  /// The limit of a transaction's keys in {@link RowLocks#lockRemoved}, whose locks count towards
+  /// no other limit.
   private static final int REMOVAL_LOCKS_MAX = 10_000;
 
   private final StorageTransaction transaction;

@@ -1,0 +1,81 @@
+package io.halcyon.sql.storage;
+
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.bound.TableAccess.RowLock;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Locks keys until a transaction ends, or rolls back to an earlier savepoint.
+public interface RowLocks {
+  /// Sets the timeout for lock waits.
+  ///
+  /// @param millis called before each lock and before the commit; 0 for the router's own timeout
+  void lockTimeout(LongSupplier millis);
+
+  /// Locks keys, and returns their values as {@link StorageReads#get} does.
+  ///
+  /// `KEY_SHARE` also returns the newest versions, but neither counts as a read nor advances the
+  /// snapshot.
+  ///
+  /// @param existingOnly whether absent keys are only read, not locked
+  LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly);
+
+  /// Locks keys, including absent ones.
+  default LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
+    return lock(keys, strength, policy, false);
+  }
+
+  /// Locks existing rows as a statement requests it; absent keys are only read.
+  LockedRows lockRows(List<byte[]> keys, RowLock lock);
+
+  /// Locks keys that are about to be inserted, and returns their newest versions. Under `SNAPSHOT`,
+  /// a key that another transaction has written since the snapshot is reported as changed, and is
+  /// no serialization failure yet.
+  LockedRows lockForInsert(List<byte[]> keys, InsertLock kind);
+
+  /// Upgrades the transaction's `NO_KEY_UPDATE` locks on these keys to `UPDATE`, waiting if
+  /// necessary.
+  void upgradeLocks(List<byte[]> keys);
+
+  /// Makes other transactions that insert these unique keys wait, because this one has deleted
+  /// them. It does not wait itself, and the commit does not depend on it.
+  void lockRemoved(List<byte[]> keys);
+
+  /// Returns whether all four lock strengths are distinguished. At an older cluster version there
+  /// are only `SHARE` and `UPDATE`, and locks stay until the transaction ends.
+  boolean hasLockModes();
+
+  /// Returns whether the last request for locks was one of {@link #lock} with `NOWAIT` or `SKIP`.
+  boolean refusesToWait();
+
+  /// Returns how many keys the transaction has locked.
+  int lockCount();
+
+  /// Returns whether a conflict has taken the transaction's locks from it, as a deadlock or a
+  /// failover does.
+  boolean hasLostLocks();
+
+  /// How {@link #lockForInsert} treats keys that exist or that another transaction has locked.
+  enum InsertLock {
+    /// Locks all keys, and waits for their holders.
+    ALL,
+    /// Locks the absent keys, and waits for their holders. Existing keys are only read.
+    ABSENT,
+    /// Like `ABSENT`, but skips keys instead of waiting.
+    ABSENT_AND_FREE
+  }
+
+  /// The result of a lock request.
+  ///
+  /// @param values as from {@link StorageReads#get}; also null for a skipped key
+  /// @param skipped for each key, whether it was skipped because another transaction has locked it
+  /// @param changed for each key, whether it is absent or newer than the snapshot
+  record LockedRows(List<byte @Nullable []> values, boolean[] skipped, boolean[] changed) {
+    /// Returns the result for keys that no other transaction has locked or changed.
+    public static LockedRows uncontended(List<byte @Nullable []> values) {
+      return new LockedRows(values, new boolean[values.size()], new boolean[values.size()]);
+    }
+  }
+}
