@@ -66,10 +66,6 @@ import org.jspecify.annotations.Nullable;
 /// thread may call {@link #cancel}.
 final class DistributedTransaction implements StorageTransaction {
 
-  /// When the router's write buffers are full, a transaction spills early if it has buffered more
-  /// than the spill threshold divided by this.
-  private static final int EARLY_SPILL_DIVISOR = 32;
-
   private final BulkAccess bulk;
   private final LongSupplier hlc;
   private final TransactionDriver driver;
@@ -79,20 +75,15 @@ final class DistributedTransaction implements StorageTransaction {
   private final TransactionsConfig config;
   private final long spillBytes;
   private final long commandsAtBegin;
+  private final CoordinatedReads reads;
+  private final CoordinatedLocks locks;
+  private final FragmentScans shardScans;
+  private final SpillingWrites writeBuffer;
   // Whether {@link #restart} has given the coordinator to another transaction.
   private boolean handedOver;
-  private long writeCount;
-  private long unspilledBytes;
-  private boolean large;
-  private long readTimestamp;
   private long commitNotBefore;
-  private boolean validating;
-  private boolean refusesToWait;
   private Value commitAnswer = Value.EMPTY;
   private final List<Check> commitChecks = new ArrayList<>();
-  private volatile @Nullable RunningScan runningScan;
-  private @Nullable TrafficMeter meter;
-  private @Nullable ReadObserver observer;
 
   /// @param driver of a transaction that has had no command yet
   /// @param hlc returns the greatest timestamp that the router has received
@@ -106,59 +97,66 @@ final class DistributedTransaction implements StorageTransaction {
       LongSupplier hlc,
       @Nullable FanOut fanOut,
       Supplier<@Nullable MessageReservation> reservations) {
-    this.reservations = reservations;
-    this.bulk = bulk;
-    this.hlc = hlc;
-    this.config = transactions.config();
-    this.spillBytes = transactions.spillBytes();
-    this.driver = driver;
-    this.txnClient = new BlockingTxnClient(driver, reservations);
-    this.coordinator = driver.coordinator();
-    this.commandsAtBegin = 0;
+    this(
+        driver,
+        new BlockingTxnClient(driver, reservations),
+        bulk,
+        hlc,
+        transactions.config(),
+        transactions.spillBytes(),
+        reservations);
     driver.markRequestIdInternal();
     driver.markKeysAsSql();
     driver.setFanOut(fanOut);
   }
 
-  /// Creates the next attempt of a transaction whose coordinator has restarted.
-  private DistributedTransaction(DistributedTransaction previous) {
-    this.reservations = previous.reservations;
-    this.bulk = previous.bulk;
-    this.hlc = previous.hlc;
-    this.config = previous.config;
-    this.spillBytes = previous.spillBytes;
-    this.driver = previous.driver;
-    this.txnClient = previous.txnClient;
-    this.coordinator = previous.coordinator;
+  /// Creates the first attempt, or the next one of a transaction whose coordinator has restarted.
+  private DistributedTransaction(
+      TransactionDriver driver,
+      BlockingTxnClient txnClient,
+      BulkAccess bulk,
+      LongSupplier hlc,
+      TransactionsConfig config,
+      long spillBytes,
+      Supplier<@Nullable MessageReservation> reservations) {
+    this.reservations = reservations;
+    this.bulk = bulk;
+    this.hlc = hlc;
+    this.config = config;
+    this.spillBytes = spillBytes;
+    this.driver = driver;
+    this.txnClient = txnClient;
+    this.coordinator = driver.coordinator();
     this.commandsAtBegin = txnClient.commands();
+    this.reads = new CoordinatedReads(txnClient);
+    this.locks = new CoordinatedLocks(txnClient, coordinator, reads, reservations);
+    this.shardScans = new FragmentScans(driver, bulk, reads, this, reservations);
+    this.writeBuffer = new SpillingWrites(driver, txnClient, spillBytes);
   }
 
   /// Sets the snapshot that the coordinator was started with. Called before the first read.
   void setInitialSnapshot(long timestamp) {
-    readTimestamp = timestamp;
+    reads.onReadAt(timestamp);
   }
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    Validation validation = validating ? Validation.ALWAYS : Validation.BY_ISOLATION;
-    return ChunkedKeyReader.read(keys, part -> get(part, validation, null));
+    return reads.get(keys, null);
   }
 
   @Override
   public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
-    Validation validation = validating ? Validation.ALWAYS : Validation.BY_ISOLATION;
-    return ChunkedKeyReader.read(keys, part -> get(part, validation, rows));
+    return reads.get(keys, rows);
   }
 
   @Override
   public byte @Nullable [] getValidated(byte[] key) {
-    return ChunkedKeyReader.read(List.of(key), part -> get(part, Validation.ALWAYS, null))
-        .getFirst();
+    return reads.getValidated(key);
   }
 
   @Override
   public List<byte @Nullable []> peek(List<byte[]> keys) {
-    return ChunkedKeyReader.read(keys, part -> get(part, Validation.NEVER, null));
+    return reads.peek(keys);
   }
 
   @Override
@@ -195,102 +193,27 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public boolean validateReads(boolean always) {
-    boolean before = validating;
-    validating = always;
-    return before;
+    return reads.validateReads(always);
   }
 
   @Override
   public void observeReads(ReadObserver newObserver) {
-    observer = newObserver;
-  }
-
-  private void report(List<Row> rows) {
-    if (observer != null) {
-      observer.onRead(SqlReads.entries(rows));
-    }
-  }
-
-  /// Returns null if the values are too large for one command.
-  private @Nullable List<byte @Nullable []> get(
-      List<byte[]> keys, Validation validation, @Nullable RowHint hint) {
-    TxnResult result = txnClient.execute(SqlReads.get(keys, validation, hint));
-    if (isTooLarge(result, keys)) {
-      return null;
-    }
-    TxnResult.Rows rows = txnClient.expect(result, TxnResult.Rows.class);
-    // Under READ COMMITTED, a command that is served from cached rows takes no snapshot.
-    readTimestamp = rows.readAt() == 0 ? readTimestamp : rows.readAt();
-    report(rows.rows());
-    return SqlReads.values(rows);
-  }
-
-  private boolean isTooLarge(TxnResult result, List<?> keys) {
-    return txnClient.isRejection(result) && keys.size() > 1;
-  }
-
-  private void colocated(Span span, KeyRange range) {
-    long[] tokens = range.tokens();
-    if (tokens != null) {
-      txnClient.colocated(span, tokens);
-    }
+    reads.observeReads(newObserver);
   }
 
   @Override
   public List<RangePart> scanAll(RangesRequest request) {
-    List<Span> spans = new ArrayList<>(request.ranges().size());
-    for (KeyRange range : request.ranges()) {
-      Span span = new Span(new Key(range.start()), new Key(range.toBefore()));
-      colocated(span, range);
-      spans.add(span);
-    }
-    TxnResult.Rows answer =
-        txnClient.read(
-            new TxnCommand.Ranges(
-                spans,
-                request.limit(),
-                request.limitEach(),
-                request.reverse(),
-                validating,
-                SqlReads.join(request.rows())));
-    readTimestamp = answer.readAt();
-    report(answer.rows());
-    return parts(request.ranges(), spans, answer);
-  }
-
-  /// Splits a result by range. Its rows and its unread spans are in the order of the ranges.
-  private static List<RangePart> parts(
-      List<KeyRange> ranges, List<Span> spans, TxnResult.Rows answer) {
-    List<RangePart> parts = new ArrayList<>(ranges.size());
-    int row = 0;
-    int left = 0;
-    for (int i = 0; i < spans.size(); i++) {
-      List<byte[]> keys = new ArrayList<>();
-      List<byte[]> values = new ArrayList<>();
-      while (row < answer.rows().size() && spans.get(i).contains(answer.rows().get(row).key())) {
-        Row found = answer.rows().get(row++);
-        keys.add(found.key().bytes());
-        values.add(Objects.requireNonNull(value(found)));
-      }
-      KeyRange rest = null;
-      if (left < answer.rest().size() && spans.get(i).contains(answer.rest().get(left).start())) {
-        Span unread = answer.rest().get(left++);
-        Key end = Objects.requireNonNull(unread.end());
-        rest = ranges.get(i).between(unread.start().bytes(), end.bytes());
-      }
-      parts.add(new RangePart(keys, values, rest));
-    }
-    return parts;
+    return reads.scanAll(request);
   }
 
   @Override
   public long writeCount() {
-    return writeCount;
+    return writeBuffer.count();
   }
 
   @Override
   public WritePage writesIn(KeyRange range, int countMax, long bytesMax) {
-    if (writeCount == 0 || range.isEmpty()) {
+    if (writeCount() == 0 || range.isEmpty()) {
       return WritePage.EMPTY;
     }
     Span span = new Span(new Key(range.start()), new Key(range.toBefore()));
@@ -300,157 +223,61 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public boolean hasWritten(byte[] key) {
-    return writeCount > 0 && txnClient.callOnStrand(() -> coordinator.hasWritten(new Key(key)));
+    return writeCount() > 0 && txnClient.callOnStrand(() -> coordinator.hasWritten(new Key(key)));
   }
 
   @Override
   public int chooseKey(IntFunction<byte[]> keys) {
-    return writeCount == 0 && lockCount() == 0
+    return writeCount() == 0 && lockCount() == 0
         ? 0
         : txnClient.callOnStrand(() -> coordinator.chooseKey(i -> new Key(keys.apply(i))));
   }
 
-  /// A node of release 0.2.0 would ignore the writes in a request.
   @Override
   public boolean canScanAtShards(KeyRange range) {
-    return (bulk.clusterVersion() >= ClusterVersions.INTENT_BATCHES
-            || writesIn(range, 1, 0).writes().isEmpty())
-        && (observer == null || observer.allowsScanAtShards(range));
+    return shardScans.canScan(range);
   }
 
   @Override
   public ShardScan scanAtShards(
       List<KeyRange> ranges, byte[] fragment, List<WritePage.Write> writes) {
-    if (!writes.isEmpty() && bulk.clusterVersion() < ClusterVersions.INTENT_BATCHES) {
-      throw new InvariantViolation("shards would ignore what a transaction has buffered");
-    }
-    long first;
-    // A read may move the snapshot, and all ranges must have been read at the final one.
-    do {
-      markRead(ranges.getFirst());
-      first = readTimestamp;
-      ranges.stream().skip(1).forEach(this::markRead);
-    } while (first != readTimestamp);
-    if (observer != null) {
-      ranges.forEach(observer::onScanAtShards);
-    }
-    KeyRange firstRange = ranges.getFirst();
-    RunningScan scan =
-        bulk.scan(
-            new BulkAccess.Range(
-                firstRange.start(),
-                firstRange.toBefore(),
-                firstRange.tokens(),
-                readTimestamp,
-                driver.metadata().staleMillis() > 0),
-            fragment,
-            writes,
-            meter == null ? new TrafficMeter() : meter,
-            reservations,
-            driver::isBulk,
-            this::push);
-    if (!driver.metadata().readOnly()) {
-      // A replay compares rows in their order, and sums of floats depend on it.
-      scan.useRepeatableOrder();
-    }
-    runningScan = scan;
-    return scan;
-  }
-
-  /// Pushes the transactions that have intents on keys.
-  private void push(List<byte[]> keys) {
-    var _ = peek(keys);
-    // The write buffer would answer a point read of an own key, but a range read asks the shard.
-    List<KeyRange> own =
-        keys.stream()
-            .filter(this::hasWritten)
-            .sorted(Arrays::compareUnsigned)
-            .map(key -> new KeyRange(key, Arrays.copyOf(key, key.length + 1), StoredKey.part(key)))
-            .toList();
-    if (!own.isEmpty()) {
-      var _ = scanAll(new RangesRequest(own, own.size(), 1, false));
-    }
-  }
-
-  private void markRead(KeyRange range) {
-    Span span = new Span(new Key(range.start()), new Key(range.toBefore()));
-    colocated(span, range);
-    // Every shard records the range in its timestamp cache, so no later write lands there at or
-    // below the snapshot.
-    TxnResult.Rows rows =
-        txnClient.read(
-            new TxnCommand.Scan(
-                span, 1, false, TransactionDriver.READ_BYTES_MAX, validating, true));
-    readTimestamp = rows.readAt();
+    return shardScans.start(ranges, fragment, writes);
   }
 
   @Override
   public ScanPage scan(ScanRequest request) {
-    TxnCommand.Scan scan = SqlReads.scan(request, validating);
-    colocated(scan.span(), request.range());
-    TxnResult.Rows rows = txnClient.read(scan);
-    readTimestamp = rows.readAt();
-    report(rows.rows());
-    return SqlReads.page(request, rows);
+    return reads.scan(request);
   }
 
   @Override
   public LockedRows lock(
       List<byte[]> keys, LockStrength strength, LockWait wait, boolean existingOnly) {
-    refusesToWait = wait != LockWait.WAIT;
-    return lock(
-        keys, part -> new TxnCommand.Lock(part, mode(strength), policy(wait), existingOnly));
+    return locks.lock(keys, strength, wait, existingOnly);
   }
 
   @Override
   public LockedRows lockRows(List<byte[]> keys, RowLock lock) {
-    refusesToWait = lock.policy() != LockWait.WAIT;
-    Purpose purpose = lock.removes() ? Purpose.REMOVAL : Purpose.ROWS;
-    return lock(
-        keys,
-        part -> new TxnCommand.Lock(part, mode(lock.strength()), policy(lock.policy()), purpose));
+    return locks.lockRows(keys, lock);
   }
 
   @Override
   public void lockFirst(byte[] key, RowLock lock) {
-    txnClient.run(new TxnCommand.LockFirst(new Key(key), mode(lock.strength()), lock.removes()));
+    locks.lockFirst(key, lock);
   }
 
   @Override
   public LockedRows lockForInsert(List<byte[]> keys, InsertLock kind) {
-    refusesToWait = false;
-    WaitPolicy policy =
-        kind == InsertLock.ABSENT_AND_FREE ? WaitPolicy.SKIP_LOCKED : WaitPolicy.WAIT;
-    Purpose purpose = kind == InsertLock.ALL ? Purpose.INSERT : Purpose.INSERT_IF_ABSENT;
-    return lock(
-        keys, part -> new TxnCommand.Lock(part, LockMode.NO_KEY_EXCLUSIVE, policy, purpose));
+    return locks.lockForInsert(keys, kind);
   }
 
   @Override
   public boolean refusesToWait() {
-    return refusesToWait;
+    return locks.refusesToWait();
   }
 
   @Override
   public int lockCount() {
     return coordinator.locks();
-  }
-
-  private LockedRows lock(List<byte[]> keys, Function<List<Key>, TxnCommand.Lock> command) {
-    Set<Key> skipped = new HashSet<>();
-    Set<Key> newer = new HashSet<>();
-    List<byte @Nullable []> values =
-        ChunkedKeyReader.read(
-            keys, part -> lock(command.apply(Lists.map(part, Key::new)), skipped, newer));
-    return new LockedRows(values, marks(keys, skipped), marks(keys, newer));
-  }
-
-  private static boolean[] marks(List<byte[]> keys, Set<Key> marked) {
-    boolean[] marks = new boolean[keys.size()];
-    for (int i = 0; i < marks.length && !marked.isEmpty(); i++) {
-      marks[i] = marked.contains(new Key(keys.get(i)));
-    }
-    return marks;
   }
 
   @Override
@@ -460,13 +287,7 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public void upgradeLocks(List<byte[]> keys) {
-    List<byte[]> weaker =
-        txnClient.callOnStrand(() ->
-            Lists.filter(
-                keys, key -> coordinator.lockMode(new Key(key)) == LockMode.NO_KEY_EXCLUSIVE));
-    if (!weaker.isEmpty()) {
-      var _ = lock(weaker, LockStrength.UPDATE, LockWait.WAIT);
-    }
+    locks.upgradeLocks(keys);
   }
 
   @Override
@@ -475,73 +296,13 @@ final class DistributedTransaction implements StorageTransaction {
   }
 
   @Override
-  public void prefetch(List<byte[]> reads, List<KeyLock> locks) {
-    Map<Key, LockMode> modes = new LinkedHashMap<>();
-    locks.forEach(lock -> modes.putIfAbsent(new Key(lock.key()), mode(lock.strength())));
-    List<Key> keys = reads.stream().map(Key::new).distinct().toList();
-    txnClient.run(new TxnCommand.Prefetch(keys, modes));
+  public void prefetch(List<byte[]> toRead, List<KeyLock> toLock) {
+    locks.prefetch(toRead, toLock);
   }
 
   @Override
   public void endPrefetch() {
     txnClient.run(new TxnCommand.EndPrefetch());
-  }
-
-  private static LockMode mode(LockStrength strength) {
-    return switch (strength) {
-      case KEY_SHARE -> LockMode.KEY_SHARED;
-      case SHARE -> LockMode.SHARED;
-      case NO_KEY_UPDATE -> LockMode.NO_KEY_EXCLUSIVE;
-      case UPDATE -> LockMode.EXCLUSIVE;
-    };
-  }
-
-  private static WaitPolicy policy(LockWait wait) {
-    return switch (wait) {
-      case WAIT -> WaitPolicy.WAIT;
-      case NOWAIT -> WaitPolicy.NOWAIT;
-      case SKIP -> WaitPolicy.SKIP_LOCKED;
-    };
-  }
-
-  /// Returns null if the values are too large for one command.
-  ///
-  /// @param changed receives the keys that are absent, or newer than the snapshot
-  private @Nullable List<byte @Nullable []> lock(
-      TxnCommand.Lock lock, Set<Key> skipped, Set<Key> changed) {
-    List<Key> keys = lock.keys();
-    TxnResult result = txnClient.execute(lock);
-    if (isTooLarge(result, keys)) {
-      return null;
-    }
-    TxnResult.Locked locked = txnClient.expect(result, TxnResult.Locked.class);
-    readTimestamp = locked.readAt() == 0 ? readTimestamp : locked.readAt();
-    MessageReservation reservation = reservations.get();
-    if (reservation != null) {
-      reservation.markAwaited();
-    }
-    if (!lock.purpose().inserts()) {
-      report(locked.rows());
-    }
-    Map<Key, Row> found = new HashMap<>();
-    locked.rows().forEach(row -> found.put(row.key(), row));
-    List<byte @Nullable []> values = new ArrayList<>(keys.size());
-    for (Key key : keys) {
-      Row row = found.get(key);
-      if (row == null) {
-        skipped.add(key);
-      } else if (!row.version().exists()
-          || (locked.readAt() != 0 && row.version().timestamp() > locked.readAt())) {
-        changed.add(key);
-      }
-      values.add(row == null ? null : value(row));
-    }
-    return values;
-  }
-
-  private static byte @Nullable [] value(Row row) {
-    Value value = row.version().value();
-    return value == null ? null : value.bytes();
   }
 
   @Override
@@ -564,7 +325,7 @@ final class DistributedTransaction implements StorageTransaction {
   public void patch(byte[] key, byte @Nullable [] patch) {
     Value value = patch == null ? null : new Value(patch, 0);
     Key row = new Key(key);
-    write(row, value, new TxnCommand.Patch(row, value));
+    writeBuffer.write(row, value, new TxnCommand.Patch(row, value));
   }
 
   @Override
@@ -607,53 +368,7 @@ final class DistributedTransaction implements StorageTransaction {
   }
 
   private void write(TxnCommand.Put put) {
-    write(put.key(), put.value(), put);
-  }
-
-  private void write(Key key, @Nullable Value value, TxnCommand command) {
-    if (driver.metadata().readOnly()) {
-      throw new HalcyonException(new Failure.Invalid("the transaction is read-only"));
-    }
-    int length = value == null ? 0 : value.bytes().length;
-    if (length > StoredKey.VALUE_BYTES_MAX) {
-      // Check now: a shard would reject the commit, which cannot be abandoned once it has been
-      // sent.
-      throw new SqlError(
-          SqlState.PROGRAM_LIMIT_EXCEEDED,
-          "object is too big to be stored: size %d, maximum size %d"
-              .formatted(length, StoredKey.VALUE_BYTES_MAX));
-    }
-    reserve(TransactionDriver.writeBytes(key, value));
-    writeCount++;
-    if (command instanceof TxnCommand.Put put) {
-      txnClient.write(put);
-    } else {
-      txnClient.run(command);
-    }
-  }
-
-  private void reserve(long bytes) {
-    if (unspilledBytes > spillBytes) {
-      spill();
-    }
-    Failure full = driver.reserve(bytes);
-    if (full != null && unspilledBytes > spillBytes / EARLY_SPILL_DIVISOR) {
-      spill();
-      full = driver.reserve(bytes);
-    }
-    if (full != null) {
-      throw new HalcyonException(full);
-    }
-    unspilledBytes += bytes;
-  }
-
-  private void spill() {
-    // Two tasks, since an event loop may still run the first.
-    if (files().isPresent()) {
-      txnClient.runOnStrand(driver::spill);
-    }
-    unspilledBytes = 0;
-    large = true;
+    writeBuffer.write(put.key(), put.value(), put);
   }
 
   @Override
@@ -676,12 +391,7 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public DiskMap diskMap() {
-    return new RunDiskMap(
-        files().orElseThrow(() -> new HalcyonException(TxnFailures.rolledBack())));
-  }
-
-  private Optional<SpillFiles> files() {
-    return txnClient.callOnStrand(() -> Optional.ofNullable(driver.files()));
+    return writeBuffer.diskMap();
   }
 
   @Override
@@ -732,7 +442,7 @@ final class DistributedTransaction implements StorageTransaction {
   /// A transaction that has spilled is not restarted, because its files would stay until the end.
   @Override
   public @Nullable StorageTransaction restart() {
-    if (large
+    if (writeBuffer.isLarge()
         || handedOver
         || !txnClient.callOnStrand(() -> coordinator.isWriter() && !coordinator.hasLostLocks())) {
       return null;
@@ -741,7 +451,7 @@ final class DistributedTransaction implements StorageTransaction {
       txnClient.run(new TxnCommand.Restart(true));
     }
     handedOver = true;
-    return new DistributedTransaction(this);
+    return new DistributedTransaction(driver, txnClient, bulk, hlc, config, spillBytes, reservations);
   }
 
   /// Asks the shards, because a conflict can come before the commit has verified the locks.
@@ -759,7 +469,7 @@ final class DistributedTransaction implements StorageTransaction {
   @Override
   public Supplier<Traffic> meter() {
     TrafficMeter begun = new TrafficMeter();
-    meter = begun;
+    shardScans.setMeter(begun);
     driver.strand().execute(() -> driver.meter(begun));
     return () ->
         begun.read(
@@ -770,16 +480,13 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public long readTimestamp() {
-    return readTimestamp;
+    return reads.readTimestamp();
   }
 
   @Override
   public void cancel() {
     txnClient.cancel();
-    RunningScan scan = runningScan;
-    if (scan != null) {
-      scan.cancel();
-    }
+    shardScans.cancel();
   }
 
   @Override

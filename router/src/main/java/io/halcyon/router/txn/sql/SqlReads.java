@@ -2,7 +2,9 @@ package io.halcyon.router.txn.sql;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.router.txn.TransactionDriver;
+import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.ReadObserver;
+import io.halcyon.sql.storage.StorageReads.RangePart;
 import io.halcyon.sql.storage.StorageReads.RowHint;
 import io.halcyon.sql.storage.StorageReads.ScanPage;
 import io.halcyon.sql.storage.StorageReads.ScanRequest;
@@ -18,6 +20,7 @@ import io.halcyon.txn.spill.BufferedWrite;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Converts SQL reads into transaction commands, and their results back. Stateless.
@@ -91,5 +94,34 @@ final class SqlReads {
       }
     }
     return entries;
+  }
+
+  /// Splits a result by range. Its rows and its unread spans are in the order of the ranges.
+  static List<RangePart> parts(List<KeyRange> ranges, List<Span> spans, TxnResult.Rows answer) {
+    List<RangePart> parts = new ArrayList<>(ranges.size());
+    int row = 0;
+    int left = 0;
+    for (int i = 0; i < spans.size(); i++) {
+      List<byte[]> keys = new ArrayList<>();
+      List<byte[]> values = new ArrayList<>();
+      while (row < answer.rows().size() && spans.get(i).contains(answer.rows().get(row).key())) {
+        Row found = answer.rows().get(row++);
+        keys.add(found.key().bytes());
+        values.add(Objects.requireNonNull(value(found)));
+      }
+      KeyRange rest = null;
+      if (left < answer.rest().size() && spans.get(i).contains(answer.rest().get(left).start())) {
+        Span unread = answer.rest().get(left++);
+        Key end = Objects.requireNonNull(unread.end());
+        rest = ranges.get(i).between(unread.start().bytes(), end.bytes());
+      }
+      parts.add(new RangePart(keys, values, rest));
+    }
+    return parts;
+  }
+
+  static byte @Nullable [] value(Row row) {
+    Value value = row.version().value();
+    return value == null ? null : value.bytes();
   }
 }
