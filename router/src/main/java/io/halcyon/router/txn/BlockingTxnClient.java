@@ -204,7 +204,7 @@ public final class BlockingTxnClient {
     driver
         .strand()
         .execute(() -> {
-          driver.setParentSpan(span);
+          driver.requests().setParentSpan(span);
           submit(command, reservation, waits, future);
         });
     return OpenSession.awaitCancellable(
@@ -293,7 +293,7 @@ public final class BlockingTxnClient {
       // budget.
       reservation.markUnused();
     }
-    driver.setReservation(reservation);
+    driver.requests().setReservation(reservation);
     driver.lockWaits().setMeter(waits);
     driver.submit(
         command,

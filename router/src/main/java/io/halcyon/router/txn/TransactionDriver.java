@@ -2,21 +2,13 @@ package io.halcyon.router.txn;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.InvariantViolation;
-import io.halcyon.router.activity.TrafficMeter;
-import io.halcyon.router.txn.shard.MeteredCalls;
 import io.halcyon.router.txn.shard.RingRouting;
 import io.halcyon.router.txn.shard.TxnShardClient;
-import io.halcyon.rpc.Bugs;
-import io.halcyon.rpc.memory.MessageReservation;
-import io.halcyon.rpc.trace.TraceSpan;
-import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Effect;
 import io.halcyon.txn.coordinator.Input;
 import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.coordinator.TxnResult;
-import io.halcyon.txn.participant.Request;
-import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
@@ -25,23 +17,12 @@ import io.halcyon.txnwire.LoadClass;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Drives one transaction's coordinator, from its begin until its last intent is resolved, even
-/// after the client has left.
-///
-/// | a request ends with | the coordinator's input |
-/// |---|---|
-/// | a response | `Answered` |
-/// | no leader, no response, overload, a leader without its lease | `Undelivered`: it retries |
-/// | `NotOwner` | `Undelivered`: it retries at the key's new owner, and repeats partly completed reads |
-/// | a permanent failure (`Invalid`, `OutOfRange`, ...), or no memory for its rows for a minute | the command in progress is abandoned; for other requests `Undelivered`, a second later |
-///
-/// Abandoning a command rolls the transaction back. A commit that has requested a decision is
-/// abandoned only while it waits for a lock.
+/// after the client has left. {@link ShardRequests} sends its requests.
 ///
 /// Owned by its strand: a method is called on it unless its comment says otherwise.
 public final class TransactionDriver {
@@ -82,6 +63,7 @@ public final class TransactionDriver {
   private final TransactionMetadata metadata;
   private final TransactionTimer timer;
   private final LatchHolder latchHolder;
+  private final ShardRequests requests;
   private final LockWaitTracker lockWaits = new LockWaitTracker();
   private final Queue<TxnCommand.Put> queuedWrites = new ConcurrentLinkedQueue<>();
   private final long startMillis;
@@ -99,11 +81,6 @@ public final class TransactionDriver {
   private volatile boolean finished;
   private volatile boolean requestIdInternal;
   private volatile boolean bulk;
-  private @Nullable TrafficMeter meter;
-  private @Nullable FanOut fanOut;
-  private @Nullable MessageReservation reservation;
-  private TraceSpan span = TraceSpan.NONE;
-  private boolean ownsSpan;
 
   TransactionDriver(
       Transactions transactions,
@@ -119,6 +96,7 @@ public final class TransactionDriver {
     this.coordinator = coordinator;
     this.metadata = metadata;
     this.timer = new TransactionTimer(transactions.events(), transactions.conflicts());
+    this.requests = new ShardRequests(this, transactions, shards, routing, timer);
     this.latchHolder =
         new LatchHolder(
             transactions.latches(),
@@ -144,6 +122,15 @@ public final class TransactionDriver {
 
   public LockWaitTracker lockWaits() {
     return lockWaits;
+  }
+
+  public ShardRequests requests() {
+    return requests;
+  }
+
+  /// Returns whether the coordinator has nothing left to do. Callable from any thread.
+  boolean isFinished() {
+    return finished;
   }
 
   /// Describes the transaction for logs and alerts.
@@ -261,33 +248,6 @@ public final class TransactionDriver {
   /// See {@link RingRouting#markKeysAsSql}.
   public void markKeysAsSql() {
     routing.markKeysAsSql();
-  }
-
-  /// Sets the session's counter of shard requests. Callable from any thread, before the first
-  /// command.
-  public void setFanOut(@Nullable FanOut counter) {
-    fanOut = counter;
-  }
-
-  /// Sets the meter that counts later read and lock requests.
-  public void meter(TrafficMeter by) {
-    meter = by;
-  }
-
-  /// Sets the memory reservation for later large responses; null for none.
-  public void setReservation(@Nullable MessageReservation by) {
-    reservation = by;
-  }
-
-  /// Sets the parent span of later requests.
-  public void setParentSpan(TraceSpan parent) {
-    span = parent;
-  }
-
-  /// Like {@link #setParentSpan}, for a span that ends with the transaction.
-  public void setOwnedSpan(TraceSpan own) {
-    span = own;
-    ownsSpan = true;
   }
 
   /// Declares that all possible keys in a span have one of some tokens.
@@ -408,13 +368,13 @@ public final class TransactionDriver {
     }
   }
 
-  private void stepCoordinator(Input input) {
+  void stepCoordinator(Input input) {
     TxnResult result = null;
     routing.beginStep();
     try {
       for (Effect effect : coordinator.step(input, transactions.millis())) {
         switch (effect) {
-          case Effect.Send send -> send(send);
+          case Effect.Send send -> requests.send(send);
           case Effect.ReturnResult returned -> result = returned.result();
         }
       }
@@ -434,175 +394,6 @@ public final class TransactionDriver {
     } else if (abandonReason != null && !coordinator.mayStillCommit()) {
       var _ = tryAbort(abandonReason);
     }
-  }
-
-  private void send(Effect.Send send) {
-    if (fanOut != null && MeteredCalls.isOfStatement(send.request())) {
-      fanOut.sent(send.shard().value());
-    }
-    long sent = nanos();
-    timer.onRequest(send.request(), sent);
-    lockWaits.onRequest(send.request(), sent);
-    Consumer<Response> observed = shards.observer(metadata.session()).sent(send.request());
-    TxnShardClient.Reply reply =
-        new TxnShardClient.Reply() {
-          private long waitedMillis;
-          private volatile boolean cancelled;
-
-          /// Newer heartbeats replace this one, so its retries end even if timeouts have stretched.
-          @Override
-          public boolean isWanted() {
-            return !isHeartbeat(send.request())
-                || nanos() - sent < transactions.config().callTimeout().toNanos();
-          }
-
-          /// If the strand is busy, a cancellation shows only at the next call.
-          @Override
-          public boolean isStillAwaited() {
-            strand.execute(() -> cancelled = finished || !coordinator.isPending(send.call()));
-            return !cancelled && !isHeartbeat(send.request());
-          }
-
-          @Override
-          public void onLockWait(long millis) {
-            waitedMillis = millis;
-          }
-
-          @Override
-          public TraceSpan span() {
-            return isHeartbeat(send.request()) ? TraceSpan.NONE : span;
-          }
-
-          @Override
-          public void onResponse(Response response) {
-            strand.execute(() -> {
-              if (!finished) {
-                observed.accept(response);
-                long now = nanos();
-                timer.onResponse(send.request(), response, now);
-                if (coordinator.isPending(send.call())) {
-                  lockWaits.onResponse(send.request(), response, waitedMillis, sent, now);
-                }
-                stepCoordinator(new Input.ResponseReceived(send.call(), response));
-              }
-            });
-          }
-
-          @Override
-          public void onFailure(Failure failure) {
-            strand.execute(() -> onCallFailed(send, sent, failure));
-          }
-        };
-    shards.send(
-        send.shard(),
-        routing.epoch(send.request()),
-        send.request(),
-        bulk ? LoadClass.BULK : routing.loadClass(send.request()),
-        meter == null ? reply : MeteredCalls.counted(send, reply, meter),
-        reservation,
-        metadata.staleMillis());
-  }
-
-  private static boolean isHeartbeat(Request request) {
-    return request instanceof Request.Heartbeat || request instanceof Request.Touch;
-  }
-
-  private void onCallFailed(Effect.Send send, long sent, Failure failure) {
-    if (finished) {
-      return;
-    }
-    lockWaits.onFailure(send.request(), sent);
-    if (failure instanceof Failure.NotOwner) {
-      if ((send.request() instanceof Request.Release || send.request() instanceof Request.Unlock)
-          && !shards.isInRing(send.shard())) {
-        // The shard no longer exists, and neither do its locks.
-        stepCoordinator(new Input.ResponseReceived(send.call(), new Response.Done()));
-        return;
-      }
-      // An abandoned call must not change the map that later calls use.
-      if (coordinator.isPending(send.call())) {
-        routing.onNotOwner(send.request());
-      }
-    }
-    boolean givenUp =
-        isPermanent(failure)
-            || Bugs.isBug(failure)
-            || (isMemoryTimeout(failure) && coordinator.isPending(send.call()));
-    if (givenUp && belongsToCommand(send.request()) && tryAbort(failure)) {
-      return;
-    }
-    if (isPermanent(failure)) {
-      log.atWarn()
-          .addKeyValue("txn", coordinator.id())
-          .addKeyValue("request", send.request().getClass().getSimpleName())
-          .addKeyValue("problem", failure.message())
-          .log("a shard refuses a request of a transaction");
-      transactions.runAfterRejection(this, () -> undelivered(send));
-    } else {
-      undelivered(send);
-    }
-  }
-
-  private void undelivered(Effect.Send send) {
-    if (!finished) {
-      stepCoordinator(new Input.RequestFailed(send.call()));
-      transactions.scheduleRetryTick(this);
-    }
-  }
-
-  /// Returns whether a call timed out waiting for memory, as opposed to being abandoned by its
-  /// command.
-  private boolean isMemoryTimeout(Failure failure) {
-    return failure instanceof Failure.Overloaded full
-        && full.answerBytes() > 0
-        && reservation != null
-        && !reservation.isClosed();
-  }
-
-  private static boolean isPermanent(Failure failure) {
-    return switch (failure) {
-      case Failure.NotOwner _,
-          Failure.NotLeader _,
-          Failure.Unavailable _,
-          Failure.Blocked _,
-          Failure.Overloaded _,
-          Failure.DeadlineExceeded _,
-          Failure.Ambiguous _,
-          Failure.ClockSkew _,
-          Failure.Corrupted _,
-          Failure.Internal _ ->
-          false;
-      case Failure.RetryWindowPassed _,
-          Failure.Invalid _,
-          Failure.Denied _,
-          Failure.Unsupported _,
-          Failure.WrongValue _,
-          Failure.OutOfRange _,
-          Failure.OfTransaction _ ->
-          true;
-    };
-  }
-
-  /// Returns whether a request belongs to the command in progress, rather than to background work.
-  private boolean belongsToCommand(Request request) {
-    return switch (request) {
-      case Request.Read _, Request.Lock _, Request.Prepare _, Request.Refresh _, Request.Push _ ->
-          isBusy();
-      case Request.CommitOnePhase _,
-          Request.Apply _,
-          Request.NextValues _,
-          Request.Commit _,
-          Request.Abort _,
-          Request.Heartbeat _,
-          Request.Touch _,
-          Request.ResolveAll _,
-          Request.Resolve _,
-          Request.Forget _,
-          Request.Release _,
-          Request.Unlock _,
-          Request.Status _ ->
-          false;
-    };
   }
 
   private void deliverResult(TxnResult result) {
@@ -651,9 +442,7 @@ public final class TransactionDriver {
   private void finish() {
     if (!finished) {
       finished = true;
-      if (ownsSpan) {
-        span.end();
-      }
+      requests.onTransactionFinished();
       if (files != null) {
         files.close();
       }

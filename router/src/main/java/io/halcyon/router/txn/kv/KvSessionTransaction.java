@@ -321,7 +321,7 @@ final class KvSessionTransaction {
       Consumer<TxnResponse.Builder> reply,
       Function<TxnResult, TxnResponse.Builder> success) {
     MessageReservation reservation = pool.newReservation();
-    driver.setReservation(reservation);
+    driver.requests().setReservation(reservation);
     driver.submit(
         command,
         new TransactionDriver.ResultCallback() {

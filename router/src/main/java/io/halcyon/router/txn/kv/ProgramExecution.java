@@ -91,8 +91,8 @@ final class ProgramExecution {
     this.strand = driver.strand();
     this.reservation = reservation;
     this.reply = new ReleasingReply(reply, reservation);
-    driver.setReservation(reservation);
-    driver.setParentSpan(reply.span());
+    driver.requests().setReservation(reservation);
+    driver.requests().setParentSpan(reply.span());
     this.run = newRun();
   }
 

@@ -98,7 +98,7 @@ public final class TransactionSessions {
     TransactionDriver driver =
         transactions.begin(
             strand, parameters.settings(), parameters.start(), parameters.metadata());
-    driver.setOwnedSpan(tracing.request("kv transaction", begin.getTraceparent()));
+    driver.requests().setOwnedSpan(tracing.request("kv transaction", begin.getTraceparent()));
     return new KvSessionTransaction(driver, dispatcher.pool(), role);
   }
 

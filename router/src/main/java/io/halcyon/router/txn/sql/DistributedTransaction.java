@@ -2,19 +2,14 @@ package io.halcyon.router.txn.sql;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.bulk.BulkAccess;
-import io.halcyon.router.bulk.RunningScan;
 import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.router.txn.BlockingTxnClient;
-import io.halcyon.router.txn.SpillFiles;
 import io.halcyon.router.txn.TransactionDriver;
 import io.halcyon.router.txn.Transactions;
-import io.halcyon.router.txn.TxnFailures;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.bound.LockStrength;
@@ -22,8 +17,6 @@ import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.RowPatch;
-import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.sql.storage.ReadObserver;
@@ -33,28 +26,14 @@ import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.storage.WritePage;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.TxnCommand;
-import io.halcyon.txn.coordinator.TxnCommand.Lock.Purpose;
-import io.halcyon.txn.coordinator.TxnCommand.Validation;
 import io.halcyon.txn.coordinator.TxnResult;
-import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request.Check;
-import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.record.Key;
-import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -107,7 +86,7 @@ final class DistributedTransaction implements StorageTransaction {
         reservations);
     driver.markRequestIdInternal();
     driver.markKeysAsSql();
-    driver.setFanOut(fanOut);
+    driver.requests().setFanOut(fanOut);
   }
 
   /// Creates the first attempt, or the next one of a transaction whose coordinator has restarted.
@@ -451,7 +430,8 @@ final class DistributedTransaction implements StorageTransaction {
       txnClient.run(new TxnCommand.Restart(true));
     }
     handedOver = true;
-    return new DistributedTransaction(driver, txnClient, bulk, hlc, config, spillBytes, reservations);
+    return new DistributedTransaction(
+        driver, txnClient, bulk, hlc, config, spillBytes, reservations);
   }
 
   /// Asks the shards, because a conflict can come before the commit has verified the locks.
@@ -470,7 +450,7 @@ final class DistributedTransaction implements StorageTransaction {
   public Supplier<Traffic> meter() {
     TrafficMeter begun = new TrafficMeter();
     shardScans.setMeter(begun);
-    driver.strand().execute(() -> driver.meter(begun));
+    driver.strand().execute(() -> driver.requests().setMeter(begun));
     return () ->
         begun.read(
             txnClient.callOnStrand(coordinator::shardsWritten).stream()
