@@ -130,16 +130,16 @@ public final class PostgresSource implements Source {
   }
 
   @Override
-  public long createSlot(String name) {
+  public Lsn createSlot(String name) {
     return createSlot(name, "LOGICAL pgoutput NOEXPORT_SNAPSHOT");
   }
 
-  private long createSlot(String name, String kind) {
+  private Lsn createSlot(String name, String kind) {
     List<List<String>> rows =
         query(
             "create replication slot \"%s\"".formatted(name),
             "CREATE_REPLICATION_SLOT " + QuotedName.always(name) + " " + kind);
-    return Lsn.parse(rows.getFirst().get(1)).position();
+    return Lsn.parse(rows.getFirst().get(1));
   }
 
   @Override
@@ -158,7 +158,7 @@ public final class PostgresSource implements Source {
   }
 
   @Override
-  public long confirmedPosition(String slot) {
+  public Lsn confirmedPosition(String slot) {
     List<List<String>> rows =
         query(
             "read replication slot \"%s\"".formatted(slot),
@@ -169,12 +169,12 @@ public final class PostgresSource implements Source {
           SqlState.UNDEFINED_OBJECT,
           "logical replication slot \"%s\" does not exist on the publisher".formatted(slot));
     }
-    return Lsn.parse(rows.getFirst().getFirst()).position();
+    return Lsn.parse(rows.getFirst().getFirst());
   }
 
   /// Only the creation of a slot ties a snapshot to an LSN. The slot ends with the connection.
   @Override
-  public long beginSnapshot() {
+  public Lsn beginSnapshot() {
     execute("begin a snapshot", "BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ");
     return createSlot(
         "halcyon_copy_" + Long.toHexString(Randomness.identity()),
@@ -209,10 +209,10 @@ public final class PostgresSource implements Source {
   }
 
   @Override
-  public Changes follow(String slot, List<String> publications, long from) {
+  public Changes follow(String slot, List<String> publications, Lsn from) {
     // The driver puts the slot's name and the options into its command as they are.
     String names = String.join(",", Lists.map(publications, QuotedName::always));
-    long end = Lsn.parse(identify().get(2)).position();
+    Lsn end = Lsn.parse(identify().get(2));
     PGReplicationStream stream =
         call(
             "start replication slot \"%s\"".formatted(slot),
@@ -223,7 +223,7 @@ public final class PostgresSource implements Source {
                     .replicationStream()
                     .logical()
                     .withSlotName(QuotedName.always(slot))
-                    .withStartPosition(LogSequenceNumber.valueOf(from))
+                    .withStartPosition(LogSequenceNumber.valueOf(from.position()))
                     .withSlotOption("proto_version", 1)
                     .withSlotOption("publication_names", names.replace("'", "''"))
                     .withStatusInterval(STATUS_INTERVAL_SECONDS, TimeUnit.SECONDS)
@@ -236,7 +236,7 @@ public final class PostgresSource implements Source {
   /// @param lsnIsTime whether the source is Halcyon, whose LSNs are timestamps
   /// @param end the end of the source's log when the stream began
   private record SlotChanges(
-      Connection connection, PGReplicationStream stream, boolean lsnIsTime, long from, long end)
+      Connection connection, PGReplicationStream stream, boolean lsnIsTime, Lsn from, Lsn end)
       implements Changes {
     @Override
     public @Nullable ByteBuffer poll() {
@@ -250,24 +250,24 @@ public final class PostgresSource implements Source {
     }
 
     @Override
-    public long position() {
-      return stream.getLastReceiveLSN().asLong();
+    public Lsn position() {
+      return new Lsn(stream.getLastReceiveLSN().asLong());
     }
 
     @Override
     public long positionMicros(long nowMicros) {
       if (!lsnIsTime) {
-        return Long.compareUnsigned(position(), end) < 0 ? 0 : nowMicros;
+        return position().compareTo(end) < 0 ? 0 : nowMicros;
       }
-      return position() == from
+      return position().equals(from)
           ? 0
-          : Calendar.ofUnixMillis(HlcTimestamp.millisOf(new Lsn(position()).timestamp()));
+          : Calendar.ofUnixMillis(HlcTimestamp.millisOf(position().timestamp()));
     }
 
     @Override
-    public void confirm(long lsn) {
-      stream.setFlushedLSN(LogSequenceNumber.valueOf(lsn));
-      stream.setAppliedLSN(LogSequenceNumber.valueOf(lsn));
+    public void confirm(Lsn lsn) {
+      stream.setFlushedLSN(LogSequenceNumber.valueOf(lsn.position()));
+      stream.setAppliedLSN(LogSequenceNumber.valueOf(lsn.position()));
       try {
         stream.forceUpdateStatus();
       } catch (SQLException e) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.subscription;
 
+import io.halcyon.sql.value.Lsn;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ public interface ChangeStream extends AutoCloseable {
   @Nullable StreamMessage next(Duration wait);
 
   /// Lets the source discard the transactions below a position, which must be committed.
-  void confirm(long lsn);
+  void confirm(Lsn lsn);
 
   @Override
   void close();

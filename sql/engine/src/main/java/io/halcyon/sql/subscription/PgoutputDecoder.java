@@ -3,6 +3,7 @@ package io.halcyon.sql.subscription;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.Encoding;
+import io.halcyon.sql.value.Lsn;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ public final class PgoutputDecoder {
   private static final int RESTART_IDENTITY = 2;
 
   private final Map<Integer, StreamMessage.SourceTable> tables = new HashMap<>();
-  private long finishLsn;
+  private Lsn finishLsn = Lsn.NONE;
 
   /// Returns null for a message that only describes later ones.
   ///
@@ -39,14 +40,14 @@ public final class PgoutputDecoder {
     int kind = in.get();
     return switch (kind) {
       case 'B' -> {
-        finishLsn = in.getLong();
+        finishLsn = new Lsn(in.getLong());
         yield new StreamMessage.Begin(finishLsn);
       }
       case 'C' -> {
         // The flags and the finish LSN.
         var _ = in.get();
         var _ = in.getLong();
-        yield new StreamMessage.Commit(in.getLong(), in.getLong());
+        yield new StreamMessage.Commit(new Lsn(in.getLong()), in.getLong());
       }
       case 'R' -> {
         tables.put(in.getInt(), description(in));

@@ -1,6 +1,7 @@
 package io.halcyon.sql.subscription;
 
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.value.Lsn;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
@@ -50,14 +51,14 @@ public interface Source extends AutoCloseable {
     @Nullable ByteBuffer poll();
 
     /// Between two transactions, returns the LSN below which all commits have been returned.
-    long position();
+    Lsn position();
 
     /// Returns the time up to which {@link #position} includes all commits; 0 if that is unknown,
     /// as while the source works through a backlog. Both times are in microseconds since 2000.
     long positionMicros(long nowMicros);
 
     /// Lets the source discard what is below an LSN, and asks it for a keepalive message.
-    void confirm(long lsn);
+    void confirm(Lsn lsn);
   }
 
   void connect();
@@ -71,17 +72,17 @@ public interface Source extends AutoCloseable {
   List<Table> tables(List<String> publications);
 
   /// Creates a permanent slot, and returns the LSN at which its changes begin.
-  long createSlot(String name);
+  Lsn createSlot(String name);
 
   /// Drops a slot as soon as it is not in use. Returns false if it does not exist.
   boolean dropSlot(String name);
 
   /// Returns the LSN up to which a slot has been confirmed.
-  long confirmedPosition(String slot);
+  Lsn confirmedPosition(String slot);
 
   /// Fixes the snapshot for the rest of the connection. Returns an LSN: the snapshot contains
   /// exactly the transactions whose finish LSN is below it.
-  long beginSnapshot();
+  Lsn beginSnapshot();
 
   /// Passes the published rows of a table to a consumer, in the text format of `COPY`.
   ///
@@ -89,7 +90,7 @@ public interface Source extends AutoCloseable {
   void copy(Table table, Consumer<byte[]> data);
 
   /// Starts reading the transactions whose finish LSN is at least `from`. No other call may follow.
-  Changes follow(String slot, List<String> publications, long from);
+  Changes follow(String slot, List<String> publications, Lsn from);
 
   /// Returns how many bytes have arrived, including keepalive messages.
   long bytesReceived();

@@ -1,11 +1,11 @@
 package io.halcyon.sql.subscription;
 
+import io.halcyon.sql.value.Lsn;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a subscription receives from its slot. LSNs are unsigned, and times are in microseconds
-/// since 2000-01-01 UTC.
+/// What a subscription receives from its slot. Times are in microseconds since 2000-01-01 UTC.
 public sealed interface StreamMessage {
   /// Returns roughly how much memory the message occupies.
   default int bytes() {
@@ -13,21 +13,21 @@ public sealed interface StreamMessage {
   }
 
   /// @param finishLsn identifies the transaction, for `SKIP` and in errors
-  record Begin(long finishLsn) implements StreamMessage {}
+  record Begin(Lsn finishLsn) implements StreamMessage {}
 
   /// @param endLsn where to resume after the transaction
-  record Commit(long endLsn, long micros) implements StreamMessage {}
+  record Commit(Lsn endLsn, long micros) implements StreamMessage {}
 
   /// The source has sent all commits below an LSN, and has nothing more to send for now. Means
   /// nothing inside a transaction.
   ///
   /// @param micros as {@link Source.Changes#positionMicros}
-  record Idle(long lsn, long micros) implements StreamMessage {}
+  record Idle(Lsn lsn, long micros) implements StreamMessage {}
 
   /// A change within a transaction.
   sealed interface Change extends StreamMessage {
     /// Returns the transaction's {@link Begin#finishLsn}.
-    long finishLsn();
+    Lsn finishLsn();
   }
 
   /// An insert, update or delete.
@@ -35,11 +35,11 @@ public sealed interface StreamMessage {
   /// @param oldRow has at least the replica identity; null for an insert
   /// @param newRow null for a delete
   record RowChange(
-      long finishLsn, SourceTable table, @Nullable Tuple oldRow, @Nullable Tuple newRow, int bytes)
+      Lsn finishLsn, SourceTable table, @Nullable Tuple oldRow, @Nullable Tuple newRow, int bytes)
       implements Change {}
 
   /// One `TRUNCATE` statement.
-  record Truncate(long finishLsn, List<SourceTable> tables, boolean restartIdentity)
+  record Truncate(Lsn finishLsn, List<SourceTable> tables, boolean restartIdentity)
       implements Change {}
 
   /// A table at the source.

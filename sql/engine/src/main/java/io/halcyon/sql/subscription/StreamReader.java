@@ -1,5 +1,6 @@
 package io.halcyon.sql.subscription;
 
+import io.halcyon.sql.value.Lsn;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
@@ -33,18 +34,18 @@ public final class StreamReader implements ChangeStream {
   private final BlockingQueue<StreamMessage> queue = new LinkedBlockingQueue<>();
   private final Semaphore space = new Semaphore(QUEUED_BYTES_MAX);
   private final CountDownLatch closed = new CountDownLatch(1);
-  private volatile long confirmed;
+  private volatile Lsn confirmed;
   private volatile @Nullable RuntimeException failure;
 
   // Owned by the reading thread.
-  private long reported;
+  private Lsn reported = Lsn.NONE;
   private long reportedNanos;
 
   // Owned by the consumer.
   private long heardBytes;
   private long heardNanos;
 
-  private StreamReader(Source source, Source.Changes changes, long confirmed, PhysicalClock clock) {
+  private StreamReader(Source source, Source.Changes changes, Lsn confirmed, PhysicalClock clock) {
     this.source = source;
     this.changes = changes;
     this.confirmed = confirmed;
@@ -55,7 +56,7 @@ public final class StreamReader implements ChangeStream {
 
   /// @param from a position that may be confirmed
   public static StreamReader start(
-      Source source, String slot, List<String> publications, long from, PhysicalClock clock) {
+      Source source, String slot, List<String> publications, Lsn from, PhysicalClock clock) {
     StreamReader reader =
         new StreamReader(source, source.follow(slot, publications, from), from, clock);
     Thread.ofVirtual().name("halcyon-subscription-reader").start(reader::run);
@@ -113,8 +114,8 @@ public final class StreamReader implements ChangeStream {
 
   private void reportIfDue() {
     long now = clock.monotonicNanos();
-    long lsn = confirmed;
-    if (lsn != reported || now - reportedNanos >= REPORT_INTERVAL.toNanos()) {
+    Lsn lsn = confirmed;
+    if (!lsn.equals(reported) || now - reportedNanos >= REPORT_INTERVAL.toNanos()) {
       changes.confirm(lsn);
       reported = lsn;
       reportedNanos = now;
@@ -155,7 +156,7 @@ public final class StreamReader implements ChangeStream {
   }
 
   @Override
-  public void confirm(long lsn) {
+  public void confirm(Lsn lsn) {
     confirmed = lsn;
   }
 

@@ -1,5 +1,7 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -7,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.value.Lsn;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
@@ -17,6 +20,7 @@ public final class DescriptorCodec {
   public static final ObjectMapper JSON =
       JsonMapper.builder()
           .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
+          .addMixIn(Lsn.class, LsnAsNumber.class)
           .build();
 
   /// The prefix of an object that an earlier release must not read. That release would ignore
@@ -24,6 +28,15 @@ public final class DescriptorCodec {
   public static final String NEEDS_LEVEL = "needs_level_";
 
   private static final Pattern MARK = Pattern.compile(NEEDS_LEVEL + "([0-9]{1,4}) ");
+
+  /// Stores an LSN as its position.
+  private abstract static class LsnAsNumber {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    LsnAsNumber(long position) {}
+
+    @JsonValue
+    abstract long position();
+  }
 
   private DescriptorCodec() {}
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.sql.value.Lsn;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +40,12 @@ public record SubscriptionDescriptor(
   ///
   /// @param follow false if the job only copies tables
   /// @param synchronousCommit only shown: every commit is as durable as the highest level
-  /// @param skipLsn the finish LSN of a source transaction to skip; 0 for none
+  /// @param skipLsn the finish LSN of a source transaction to skip, or `NONE`
   public record Options(
-      boolean follow, boolean disableOnError, String synchronousCommit, long skipLsn) {
-    public static final Options DEFAULT = new Options(true, false, "off", 0);
+      boolean follow, boolean disableOnError, String synchronousCommit, Lsn skipLsn) {
+    public static final Options DEFAULT = new Options(true, false, "off", Lsn.NONE);
 
-    public Options skipping(long lsn) {
+    public Options skipping(Lsn lsn) {
       return new Options(follow, disableOnError, synchronousCommit, lsn);
     }
   }
@@ -110,7 +111,7 @@ public record SubscriptionDescriptor(
         publications,
         false,
         slot.renamed(null),
-        options.skipping(0),
+        options.skipping(Lsn.NONE),
         revision + 1,
         comment);
   }

@@ -76,6 +76,10 @@ public record Lsn(long position) implements Comparable<Lsn> {
     return new Lsn(sum.longValue());
   }
 
+  public boolean isNone() {
+    return position == 0;
+  }
+
   public Lsn max(Lsn other) {
     return compareTo(other) >= 0 ? this : other;
   }

@@ -1,5 +1,7 @@
 package io.halcyon.sql.catalog.store;
 
+import io.halcyon.sql.value.Lsn;
+
 /// A table that a subscription writes, with the state of its initial copy. Immutable.
 ///
 /// @param table the local table's id
@@ -7,9 +9,9 @@ package io.halcyon.sql.catalog.store;
 ///   0 if nothing was copied
 /// @param rowsEstimated negative if unknown
 public record SubscribedTable(
-    int table, boolean copied, long snapshotLsn, long rows, long bytes, long rowsEstimated) {
+    int table, boolean copied, Lsn snapshotLsn, long rows, long bytes, long rowsEstimated) {
   /// Returns whether the changes of a source transaction are yet to be applied to the table.
-  public boolean lacks(long finishLsn) {
-    return copied && Long.compareUnsigned(finishLsn, snapshotLsn) >= 0;
+  public boolean lacks(Lsn finishLsn) {
+    return copied && finishLsn.compareTo(snapshotLsn) >= 0;
   }
 }

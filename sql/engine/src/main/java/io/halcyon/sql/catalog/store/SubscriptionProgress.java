@@ -1,9 +1,10 @@
 package io.halcyon.sql.catalog.store;
 
+import io.halcyon.sql.value.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/// How far a subscription has come. Its job stores this record with each commit. LSNs are unsigned,
-/// and times are in microseconds since 2000-01-01 UTC, with 0 for none. Immutable.
+/// How far a subscription has come. Its job stores this record with each commit. Times are in
+/// microseconds since 2000-01-01 UTC, with 0 for none. Immutable.
 ///
 /// @param revision that of the definition with which the job has last made progress
 /// @param origin null before the job has first read the source
@@ -28,13 +29,13 @@ public record SubscriptionProgress(
   /// @param storedMicros when the position was stored
   /// @param missingRows the updates and deletes that have found no row
   public record Applied(
-      long position,
+      Lsn position,
       long throughMicros,
       long storedMicros,
       long transactions,
       long changes,
       long missingRows) {
-    public static final Applied NONE = new Applied(0, 0, 0, 0, 0, 0);
+    public static final Applied NONE = new Applied(Lsn.NONE, 0, 0, 0, 0, 0);
 
     /// Returns the position and the known times of a later step, with the counts of both.
     public Applied then(Applied step) {
@@ -61,7 +62,7 @@ public record SubscriptionProgress(
   /// @param temporary whether it is likely to pass without a user's action
   /// @param text may quote a row, as may `key`
   /// @param table the local table's qualified name
-  /// @param finishLsn that of the source transaction; 0 if the error concerns none
+  /// @param finishLsn that of the source transaction; `NONE` if the error concerns none
   public record Problem(
       int revision,
       boolean temporary,
@@ -69,7 +70,7 @@ public record SubscriptionProgress(
       String text,
       @Nullable String table,
       @Nullable String key,
-      long finishLsn,
+      Lsn finishLsn,
       long micros) {
     /// Returns the error without anything that may quote a row.
     public Problem withoutValues() {
@@ -79,15 +80,15 @@ public record SubscriptionProgress(
   }
 
   /// Returns whether the position is above an LSN.
-  public boolean hasPassed(long lsn) {
-    return Long.compareUnsigned(applied.position(), lsn) > 0;
+  public boolean hasPassed(Lsn lsn) {
+    return applied.position().compareTo(lsn) > 0;
   }
 
   /// Returns the progress after a step of the stream, which ends an error that it gets past.
   public SubscriptionProgress advanced(int newRevision, Origin from, Applied step) {
     var next = new SubscriptionProgress(newRevision, from, applied.then(step), null, errors);
     Problem problem = errors.current();
-    return problem != null && problem.finishLsn() != 0 && !next.hasPassed(problem.finishLsn())
+    return problem != null && !problem.finishLsn().isNone() && !next.hasPassed(problem.finishLsn())
         ? next
         : next.withProblem(null);
   }

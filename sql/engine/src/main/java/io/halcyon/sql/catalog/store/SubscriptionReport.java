@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.value.Lsn;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +81,14 @@ public record SubscriptionReport(
     if (end != null && ofJob != null) {
       long micros = Calendar.ofUnixMillis(HlcTimestamp.millisOf(end.timestamp()));
       return new SubscriptionProgress.Problem(
-          definition.revision(), false, ofJob.sqlState(), ofJob.message(), null, null, 0, micros);
+          definition.revision(),
+          false,
+          ofJob.sqlState(),
+          ofJob.message(),
+          null,
+          null,
+          Lsn.NONE,
+          micros);
     }
     SubscriptionProgress.Problem problem = progress.errors().current();
     return problem == null || (definition.enabled() && problem.revision() != definition.revision())

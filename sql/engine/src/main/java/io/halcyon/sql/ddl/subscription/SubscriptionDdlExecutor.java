@@ -105,14 +105,14 @@ public record SubscriptionDdlExecutor(CatalogEditor editor) {
     return changed;
   }
 
-  private SubscriptionDescriptor skipping(SubscriptionDescriptor old, long lsn) {
+  private SubscriptionDescriptor skipping(SubscriptionDescriptor old, Lsn lsn) {
     SubscriptionProgress progress =
         editor.storage().readSnapshot(snapshot -> SubscriptionStore.progress(snapshot, old.id()));
-    if (lsn != 0 && progress.hasPassed(lsn)) {
+    if (!lsn.isNone() && progress.hasPassed(lsn)) {
       throw new SqlError(
           SqlState.INVALID_PARAMETER_VALUE,
           "skip WAL location (LSN %s) must be greater than origin LSN %s"
-              .formatted(new Lsn(lsn), new Lsn(progress.applied().position())));
+              .formatted(lsn, progress.applied().position()));
     }
     return old.with(old.enabled(), old.slot(), old.options().skipping(lsn));
   }

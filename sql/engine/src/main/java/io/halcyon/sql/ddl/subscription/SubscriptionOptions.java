@@ -155,14 +155,14 @@ public final class SubscriptionOptions {
         old.skipLsn());
   }
 
-  /// Returns the LSN of `SKIP`; 0 for `NONE`.
-  long skipLsn() {
+  /// Returns the LSN of `SKIP`, which may be `NONE`.
+  Lsn skipLsn() {
     String text = values.getOrDefault("lsn", "none");
     if (text.equals("none")) {
-      return 0;
+      return Lsn.NONE;
     }
-    long lsn = Lsn.parse(text).position();
-    if (lsn == 0) {
+    Lsn lsn = Lsn.parse(text);
+    if (lsn.isNone()) {
       throw new SqlError(SqlState.INVALID_PARAMETER_VALUE, "invalid WAL location (LSN): " + text);
     }
     return lsn;

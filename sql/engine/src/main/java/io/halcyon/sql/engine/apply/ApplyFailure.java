@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.store.SubscriptionProgress;
 import io.halcyon.sql.engine.transaction.SqlFailureTranslator;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.value.Lsn;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,14 +30,10 @@ final class ApplyFailure extends RuntimeException {
   private final @Nullable String table;
   private final boolean pinned;
   private final @Nullable String key;
-  private final long finishLsn;
+  private final transient Lsn finishLsn;
 
   private ApplyFailure(
-      SqlError error,
-      @Nullable String table,
-      boolean pinned,
-      @Nullable String key,
-      long finishLsn) {
+      SqlError error, @Nullable String table, boolean pinned, @Nullable String key, Lsn finishLsn) {
     super(error.sqlState(), null, false, false);
     this.error = error;
     this.table = table;
@@ -65,7 +62,7 @@ final class ApplyFailure extends RuntimeException {
             : subject.schema() + "." + subject.table(),
         false,
         key.lookingAt() ? key.group(1) : null,
-        0);
+        Lsn.NONE);
   }
 
   /// Returns the failure of a table and, unless `row` is null, of the row with this key.
@@ -78,7 +75,7 @@ final class ApplyFailure extends RuntimeException {
     return new ApplyFailure(error, table, pinned || condition, key, finishLsn);
   }
 
-  ApplyFailure ofTransaction(long lsn) {
+  ApplyFailure ofTransaction(Lsn lsn) {
     return new ApplyFailure(error, table, pinned, key, lsn);
   }
 
@@ -111,7 +108,7 @@ final class ApplyFailure extends RuntimeException {
             shortened(text, TEXT_CHARS_MAX),
             table,
             key == null ? null : shortened(key, TEXT_CHARS_MAX),
-            blamed ? finishLsn : 0,
+            blamed ? finishLsn : Lsn.NONE,
             micros);
     return pinned ? problem.withoutValues() : problem;
   }

@@ -48,7 +48,7 @@ final class StreamFollower {
   private final SubscriptionProgress.Origin origin;
   private final PhysicalClock clock;
 
-  private long position;
+  private Lsn position;
   private long committedNanos;
 
   // Whether the last attempt to apply the next transactions had a serialization failure.
@@ -63,15 +63,15 @@ final class StreamFollower {
 
   /// A transaction of the source, without the chunks that have been applied.
   private static final class SourceTransaction {
-    private final long finishLsn;
+    private final Lsn finishLsn;
     private final List<StreamMessage.Change> changes = new ArrayList<>();
     private long bytes;
     private long appliedChanges;
     private long missingRows;
-    private long endLsn;
+    private Lsn endLsn = Lsn.NONE;
     private long commitMicros;
 
-    SourceTransaction(long finishLsn) {
+    SourceTransaction(Lsn finishLsn) {
       this.finishLsn = finishLsn;
     }
   }
@@ -141,7 +141,7 @@ final class StreamFollower {
 
   private void receive(StreamMessage message) {
     switch (message) {
-      case StreamMessage.Begin(long finishLsn) -> arriving = new SourceTransaction(finishLsn);
+      case StreamMessage.Begin(Lsn finishLsn) -> arriving = new SourceTransaction(finishLsn);
       case StreamMessage.Change change -> add(requireArriving(), change);
       case StreamMessage.Commit commit -> end(requireArriving(), commit);
       case StreamMessage.Idle idle -> {
@@ -161,11 +161,11 @@ final class StreamFollower {
   }
 
   private boolean isApplied(SourceTransaction transaction) {
-    return Long.compareUnsigned(transaction.finishLsn, position) < 0;
+    return transaction.finishLsn.compareTo(position) < 0;
   }
 
   private boolean isSkipped(SourceTransaction transaction) {
-    return transaction.finishLsn == fence.subscription().options().skipLsn();
+    return transaction.finishLsn.equals(fence.subscription().options().skipLsn());
   }
 
   private void add(SourceTransaction transaction, StreamMessage.Change change) {
@@ -271,15 +271,15 @@ final class StreamFollower {
     if (Lists.any(transactions, this::isSkipped)) {
       log.atInfo()
           .addKeyValue("subscription", fence.subscription().name())
-          .addKeyValue("lsn", new Lsn(fence.subscription().options().skipLsn()))
+          .addKeyValue("lsn", fence.subscription().options().skipLsn())
           .log("source transaction skipped");
     }
   }
 
   /// Stores a position without changes, so that the source can discard its log up to there.
   private void commitIdle(StreamMessage.Idle idle) {
-    long reached = Long.compareUnsigned(idle.lsn(), position) > 0 ? idle.lsn() : position;
-    if (reached == position && idle.micros() == 0) {
+    Lsn reached = idle.lsn().max(position);
+    if (reached.equals(position) && idle.micros() == 0) {
       return;
     }
     var step = new SubscriptionProgress.Applied(reached, idle.micros(), nowMicros(), 0, 0, 0);
@@ -294,12 +294,12 @@ final class StreamFollower {
   }
 
   private void requirePosition(SubscriptionProgress stored) {
-    if (stored.applied().position() != position) {
+    if (!stored.applied().position().equals(position)) {
       throw new CommitFence.Outdated();
     }
   }
 
-  private void onCommitted(long newPosition) {
+  private void onCommitted(Lsn newPosition) {
     position = newPosition;
     committedNanos = clock.monotonicNanos();
     reader.confirm(newPosition);

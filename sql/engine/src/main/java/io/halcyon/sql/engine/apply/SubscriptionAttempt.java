@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
+import java.util.function.Function;
 
 /// One connection of a subscription's job to its source, under one definition. It either copies the
 /// tables that have not been copied, or follows the slot. Owned by the job's thread.
@@ -58,13 +58,13 @@ final class SubscriptionAttempt {
   /// @param streams starts to read the slot at a position
   void run(
       Source source,
-      LongFunction<ChangeStream> streams,
+      Function<Lsn, ChangeStream> streams,
       ApplySession session,
       BooleanSupplier stopped) {
     String slot = Objects.requireNonNull(subscription.slot().name());
     var origin =
         new SubscriptionProgress.Origin(source.systemId(), subscription.slot().generation());
-    long confirmed = source.confirmedPosition(slot);
+    Lsn confirmed = source.confirmedPosition(slot);
     requireContinuity(origin, slot, confirmed);
     if (copies()) {
       copy(source, session);
@@ -73,15 +73,15 @@ final class SubscriptionAttempt {
     Map<Integer, SubscribedTable> byId = new HashMap<>();
     tables.forEach(each -> byId.put(each.table(), each));
     // A slot that a user has named may be ahead. No position below its own may be stored then.
-    Lsn start = new Lsn(progress.applied().position()).max(new Lsn(confirmed));
-    try (ChangeStream stream = streams.apply(start.position())) {
+    Lsn start = progress.applied().position().max(confirmed);
+    try (ChangeStream stream = streams.apply(start)) {
       new StreamFollower(fence, new ChangeApplier(session, byId), stream, origin, progress, clock)
           .run(stopped);
     }
   }
 
   /// The source itself would silently skip transactions in both cases.
-  private void requireContinuity(SubscriptionProgress.Origin origin, String slot, long confirmed) {
+  private void requireContinuity(SubscriptionProgress.Origin origin, String slot, Lsn confirmed) {
     SubscriptionProgress.Origin known = progress.origin();
     if (known != null && !known.systemId().equals(origin.systemId())) {
       throw new SqlError(
@@ -89,12 +89,12 @@ final class SubscriptionAttempt {
               "the publisher is not the system that the subscription has read so far")
           .withHint("Correct the connection string, or drop the subscription and create it again.");
     }
-    long position = progress.applied().position();
-    if (origin.equals(known) && position != 0 && Long.compareUnsigned(confirmed, position) > 0) {
+    Lsn position = progress.applied().position();
+    if (origin.equals(known) && !position.isNone() && confirmed.compareTo(position) > 0) {
       throw new SqlError(
               SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
               "replication slot \"%s\" is at %s, but the subscription has applied only up to %s"
-                  .formatted(slot, new Lsn(confirmed), new Lsn(position)))
+                  .formatted(slot, confirmed, position))
           .withDetail("The slot was advanced, created again or read by another client.")
           .withHint(
               "To continue without the transactions in between, name the slot again with ALTER"
@@ -103,7 +103,7 @@ final class SubscriptionAttempt {
   }
 
   private void copy(Source source, ApplySession session) {
-    long snapshotLsn = source.beginSnapshot();
+    Lsn snapshotLsn = source.beginSnapshot();
     Map<List<String>, Source.Table> published = new HashMap<>();
     source
         .tables(subscription.publications())

@@ -139,7 +139,7 @@ public final class SubscriptionWorker {
     }
   }
 
-  private ChangeStream read(Source source, SubscriptionDescriptor subscription, long from) {
+  private ChangeStream read(Source source, SubscriptionDescriptor subscription, Lsn from) {
     String slot = Objects.requireNonNull(subscription.slot().name());
     return StreamReader.start(source, slot, subscription.publications(), from, clock);
   }
@@ -201,7 +201,7 @@ public final class SubscriptionWorker {
         .addKeyValue("subscription", subscription.name())
         .addKeyValue("sqlstate", problem.sqlState())
         .addKeyValue("table", Objects.requireNonNullElse(problem.table(), ""))
-        .addKeyValue("lsn", new Lsn(problem.finishLsn()))
+        .addKeyValue("lsn", problem.finishLsn())
         .setCause(expected ? null : thrown)
         .log(
             problem.temporary()

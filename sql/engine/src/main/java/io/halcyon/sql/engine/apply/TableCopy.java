@@ -19,6 +19,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.subscription.Source;
 import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Lsn;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,7 @@ final class TableCopy {
   private final CommitFence fence;
   private final ApplySession session;
   private final Source.Table published;
-  private final long snapshotLsn;
+  private final Lsn snapshotLsn;
   private final PhysicalClock clock;
 
   private final List<List<@Nullable String>> batch = new ArrayList<>();
@@ -53,7 +54,7 @@ final class TableCopy {
       CommitFence fence,
       ApplySession session,
       Source.Table published,
-      long snapshotLsn,
+      Lsn snapshotLsn,
       PhysicalClock clock) {
     this.fence = fence;
     this.session = session;

@@ -23,6 +23,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.subscription.Source;
 import io.halcyon.sql.subscription.Watchdog;
+import io.halcyon.sql.value.Lsn;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -134,7 +135,7 @@ public record SubscriptionSetup(
         SubscriptionStore.putTable(
             store,
             subscription.id(),
-            new SubscribedTable(table, !copiesData, 0, 0, 0, published.rowsEstimated()));
+            new SubscribedTable(table, !copiesData, Lsn.NONE, 0, 0, published.rowsEstimated()));
       }
     }
     unpublished.forEach(table -> SubscriptionStore.removeTable(store, subscription.id(), table));

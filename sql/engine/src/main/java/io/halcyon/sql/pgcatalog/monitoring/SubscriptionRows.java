@@ -67,8 +67,8 @@ final class SubscriptionRows {
     };
   }
 
-  private static @Nullable Lsn lsn(long position) {
-    return position == 0 ? null : new Lsn(position);
+  private static @Nullable Lsn lsn(Lsn position) {
+    return position.isNone() ? null : position;
   }
 
   private static @Nullable Long time(long micros) {
@@ -84,12 +84,12 @@ final class SubscriptionRows {
   private static void definition(
       SubscriptionReport report, CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     SubscriptionDescriptor subscription = report.definition();
-    long skipLsn = subscription.options().skipLsn();
+    Lsn skipLsn = subscription.options().skipLsn();
     var _ =
         rows.next()
             .set("oid", subscription.id())
             .set("subdbid", subscription.database())
-            .set("subskiplsn", new Lsn(report.progress().hasPassed(skipLsn) ? 0 : skipLsn))
+            .set("subskiplsn", report.progress().hasPassed(skipLsn) ? Lsn.NONE : skipLsn)
             .set("subname", subscription.name())
             .set("subowner", catalog.owner(subscription.id()).id())
             .set("subenabled", subscription.enabled())

@@ -21,6 +21,7 @@ import io.halcyon.sql.engine.session.DistributedEngineSession;
 import io.halcyon.sql.engine.subscription.TargetTables;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.value.Lsn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -84,7 +85,8 @@ final class FaultyRun {
     storage.update(transaction -> {
       for (String name : ScriptedSource.TABLES) {
         int table = TargetTables.require(catalog(), "public", name).id();
-        SubscriptionStore.putTable(transaction, id, new SubscribedTable(table, false, 0, 0, 0, -1));
+        SubscriptionStore.putTable(
+            transaction, id, new SubscribedTable(table, false, Lsn.NONE, 0, 0, -1));
       }
       SubscriptionStore.ensureJob(transaction, created, submitter);
     });
@@ -115,7 +117,7 @@ final class FaultyRun {
 
   private boolean isOver() {
     return !violations.isEmpty()
-        || applied().position() == ScriptedSource.endOf(ScriptedSource.TRANSACTIONS);
+        || applied().position().equals(ScriptedSource.endOf(ScriptedSource.TRANSACTIONS));
   }
 
   private void attempt() {
@@ -169,7 +171,7 @@ final class FaultyRun {
 
   /// Each table must be the source's as of the position or, if that is later, of its copy.
   private void check() {
-    long position = applied().position();
+    Lsn position = applied().position();
     require(
         ScriptedSource.countBelow(source.confirmedPosition("s"))
             <= ScriptedSource.countBelow(position),
@@ -180,8 +182,7 @@ final class FaultyRun {
     checked = true;
     for (SubscribedTable table : storage.readSnapshot(now -> SubscriptionStore.tables(now, id))) {
       String name = catalog().table(table.table()).name();
-      int count =
-          table.copied() ? ScriptedSource.countBelow(Math.max(position, table.snapshotLsn())) : 0;
+      int count = table.copied() ? ScriptedSource.countBelow(position.max(table.snapshotLsn())) : 0;
       List<String> rows = sql.run("select n from " + name + " order by n");
       require(
           rows.equals(ScriptedSource.rowsAfter(name, count)),

@@ -9,6 +9,7 @@ import io.halcyon.sql.subscription.StreamMessage;
 import io.halcyon.sql.subscription.StreamMessage.RowChange;
 import io.halcyon.sql.subscription.StreamMessage.SourceTable;
 import io.halcyon.sql.subscription.StreamMessage.Tuple;
+import io.halcyon.sql.value.Lsn;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -44,7 +45,7 @@ final class ScriptedSource implements Source {
   private final Runnable meanwhile;
   private int committed;
   private int snapshot;
-  private long confirmed = endOf(0);
+  private Lsn confirmed = endOf(0);
 
   /// @param meanwhile runs whenever the job waits for the source
   ScriptedSource(RandomGenerator random, @Nullable ApplyMutation mutation, Runnable meanwhile) {
@@ -53,13 +54,13 @@ final class ScriptedSource implements Source {
     this.meanwhile = meanwhile;
   }
 
-  static long endOf(int transaction) {
-    return (transaction + 1L) * LSN_STEP;
+  static Lsn endOf(int transaction) {
+    return new Lsn((transaction + 1L) * LSN_STEP);
   }
 
   /// Returns how many transactions lie below an LSN.
-  static int countBelow(long lsn) {
-    return (int) Math.max(0, lsn / LSN_STEP - 1);
+  static int countBelow(Lsn lsn) {
+    return (int) Math.max(0, lsn.position() / LSN_STEP - 1);
   }
 
   /// Returns a table's rows after a number of transactions, in ascending order.
@@ -89,7 +90,7 @@ final class ScriptedSource implements Source {
   }
 
   @Override
-  public long confirmedPosition(String slot) {
+  public Lsn confirmedPosition(String slot) {
     return confirmed;
   }
 
@@ -99,7 +100,7 @@ final class ScriptedSource implements Source {
   }
 
   @Override
-  public long beginSnapshot() {
+  public Lsn beginSnapshot() {
     committed = Math.min(TRANSACTIONS, committed + random.nextInt(3));
     snapshot = committed;
     return endOf(snapshot);
@@ -116,7 +117,7 @@ final class ScriptedSource implements Source {
     snapshot = own;
   }
 
-  ChangeStream stream(long from) {
+  ChangeStream stream(Lsn from) {
     int repeated = random.nextInt(3) == 0 ? random.nextInt(4) : 0;
     return new ChangeStream() {
       private final Deque<StreamMessage> unsent = new ArrayDeque<>();
@@ -129,9 +130,9 @@ final class ScriptedSource implements Source {
           return random.nextBoolean() ? null : new StreamMessage.Idle(endOf(sent), 1);
         }
         if (unsent.isEmpty()) {
-          long finish = endOf(sent++);
+          Lsn finish = endOf(sent++);
           boolean asNew = mutation == ApplyMutation.RESENT_TAKEN_FOR_NEW;
-          addTransaction(sent, asNew ? Math.max(from, finish) : finish, unsent);
+          addTransaction(sent, asNew ? from.max(finish) : finish, unsent);
         }
         StreamMessage message = unsent.remove();
         if (message instanceof StreamMessage.Commit commit
@@ -142,8 +143,8 @@ final class ScriptedSource implements Source {
       }
 
       @Override
-      public void confirm(long lsn) {
-        confirmed = Math.max(confirmed, lsn);
+      public void confirm(Lsn lsn) {
+        confirmed = confirmed.max(lsn);
       }
 
       @Override
@@ -151,7 +152,7 @@ final class ScriptedSource implements Source {
     };
   }
 
-  private void addTransaction(int n, long finish, Deque<StreamMessage> out) {
+  private void addTransaction(int n, Lsn finish, Deque<StreamMessage> out) {
     int bytes = random.nextInt(5) == 0 ? LARGE_BYTES : 100;
     out.add(new StreamMessage.Begin(finish));
     out.add(new RowChange(finish, described("head"), n == 1 ? null : row(n - 1), row(n), bytes));
@@ -184,7 +185,7 @@ final class ScriptedSource implements Source {
   }
 
   @Override
-  public long createSlot(String name) {
+  public Lsn createSlot(String name) {
     throw new UnsupportedOperationException();
   }
 
@@ -194,7 +195,7 @@ final class ScriptedSource implements Source {
   }
 
   @Override
-  public Changes follow(String slot, List<String> publications, long from) {
+  public Changes follow(String slot, List<String> publications, Lsn from) {
     throw new UnsupportedOperationException();
   }
 
