@@ -98,6 +98,7 @@ class MigrateIT {
     assertThat(start.code()).isEqualTo(1);
     assertThat(start.out())
         .contains("public.child: table: INHERITS", "public.child: it has no usable replica")
+        .contains("Use one table or declarative partitioning")
         .contains("public.parent keep: rule", "pgstattuple: extension", "public.native(text)")
         .contains("postgis: extension", "public.places.outline: column of type public.geometry")
         .contains("large objects", "public.cache", "public.doubled: it has no usable replica")

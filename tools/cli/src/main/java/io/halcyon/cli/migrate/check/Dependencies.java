@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Set;
 
 /// What the source's objects need in order to be created, by their addresses, such as `1259/16385`.
-record Dependencies(Map<String, List<String>> needs) {
+///
+/// @param inheriting the tables with a parent, other than partitions
+record Dependencies(Map<String, List<String>> needs, Set<String> inheriting) {
   /// A relation also needs what its own statement creates: its query, defaults and checks. A
   /// constraint's index, and a composite type's relation, stand for them in `pg_depend`.
   private static final String EDGES =
@@ -27,12 +29,20 @@ record Dependencies(Map<String, List<String>> needs) {
             and objid in (select oid from pg_constraint where contype = 'c')))
       """;
 
+  private static final String INHERITING =
+      """
+      select c.tableoid || '/' || c.oid from pg_class c join pg_inherits i on i.inhrelid = c.oid
+      where not c.relispartition
+      """;
+
   static Dependencies read(Database source) {
     Map<String, List<String>> needs = new HashMap<>();
     for (Fields edge : source.query(EDGES)) {
       needs.computeIfAbsent(edge.text(0), _ -> new ArrayList<>()).add(edge.text(1));
     }
-    return new Dependencies(needs);
+    Set<String> inheriting = new HashSet<>();
+    source.query(INHERITING).forEach(table -> inheriting.add(table.text(0)));
+    return new Dependencies(needs, inheriting);
   }
 
   /// Returns an address with all that it needs, directly or not; nothing for an empty address.

@@ -177,7 +177,7 @@ final class SchemaTrial {
     return findings;
   }
 
-  private static Finding describe(Refusal refusal) {
+  private Finding describe(Refusal refusal) {
     SchemaObject object = refusal.object();
     boolean ofValues = object.kind().equals(SchemaObject.VALUE_SETTING);
     String kind = ofValues ? "setting" : object.kind().toLowerCase(Locale.ROOT);
@@ -192,7 +192,7 @@ final class SchemaTrial {
       return Finding.acceptable(object.label(), problem, "Make the application work without it");
     }
     String remedy =
-        refusal.reason().contains("INHERITS")
+        dependencies.inheriting().contains(object.address())
             ? "Use one table or declarative partitioning"
             : REMEDIES.getOrDefault(object.kind(), "Change or drop it in the source");
     return Finding.error(
