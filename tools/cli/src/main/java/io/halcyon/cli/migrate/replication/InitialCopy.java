@@ -161,15 +161,13 @@ public final class InitialCopy {
     }
   }
 
-  /// Names each statement by its position, and the kind and label of its object, with tabs between.
+  /// Returns the objects' statements by their stored {@link StepName}s.
   private static Map<String, String> steps(List<SchemaObject> objects) {
     Map<String, String> steps = new TreeMap<>();
     for (SchemaObject object : objects) {
       for (String statement : object.statements()) {
         String kind = object.kind().toLowerCase(Locale.ROOT);
-        steps.put(
-            String.format(Locale.ROOT, "%08d\t%s\t%s", steps.size(), kind, object.label()),
-            statement);
+        steps.put(new StepName(steps.size(), kind, object.label()).stored(), statement);
       }
     }
     return steps;
@@ -239,10 +237,10 @@ public final class InitialCopy {
     target.database().execute(SchemaPlan.SESSION + "; set row_security = on");
     int done = 0;
     for (Map.Entry<String, String> step : steps.entrySet()) {
-      String[] name = step.getKey().split("\t", 3);
-      String object = name[1] + " " + name[2];
+      StepName name = StepName.parse(step.getKey());
+      String object = name.kind() + " " + name.label();
       try {
-        if (!excluded.contains(name[2])) {
+        if (!excluded.contains(name.label())) {
           listener.step("creating %s (%d of %d)".formatted(object, done + 1, steps.size()));
           target.database().execute(step.getValue());
         }
@@ -254,7 +252,7 @@ public final class InitialCopy {
         if (done > 0 || !e.is("42P07", "42710")) {
           throw new MigrationException(
               "cannot create %s: %s\nRemove the cause and run the command again, or add --exclude %s"
-                  .formatted(object, e.reason(), ShellWord.of(name[2])),
+                  .formatted(object, e.reason(), ShellWord.of(name.label())),
               e);
         }
       }
