@@ -417,7 +417,14 @@ public final class Router implements AutoCloseable {
             change ->
                 operators.changeHistory(change, config.transactions().callTimeout()).getHistory(),
             clock);
-    Slots slots = new Slots(engine, storage, watches, protections, timeouts);
+    Slots slots =
+        new Slots(
+            engine,
+            storage,
+            watches,
+            protections,
+            timeouts,
+            config.sql().replication().slotLease());
     slots.start();
     closers.push(slots::close);
     return slots;
@@ -486,7 +493,8 @@ public final class Router implements AutoCloseable {
                 spread.groupBytes(),
                 spread.keyRate(),
                 spread.interval(),
-                spread.pauseMax()));
+                spread.pauseMax()),
+            sql.replication().subscriber());
     return new DistributedSqlEngine(storage, bounds, clock, notifications);
   }
 

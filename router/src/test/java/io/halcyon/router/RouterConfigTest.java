@@ -12,6 +12,7 @@ import io.halcyon.router.kv.KvConfig;
 import io.halcyon.router.kv.ScanConfig;
 import io.halcyon.router.pgwire.PostgresConfig;
 import io.halcyon.router.sql.DefaultIsolation;
+import io.halcyon.router.sql.ReplicationConfig;
 import io.halcyon.router.sql.SpreadConfig;
 import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.router.transact.TransactionsConfig;
@@ -103,6 +104,10 @@ class RouterConfigTest {
               key-rate: 53
               interval: 54s
               pause-max: 55s
+            replication:
+              slot-lease: 56s
+              receiver-timeout: 57s
+              retry-interval: 58s
         """;
 
     assertThat(
@@ -153,7 +158,9 @@ class RouterConfigTest {
                     Duration.ofSeconds(44),
                     false,
                     DefaultIsolation.READ_COMMITTED,
-                    new SpreadConfig(51, 52, 53, Duration.ofSeconds(54), Duration.ofSeconds(55))),
+                    new SpreadConfig(51, 52, 53, Duration.ofSeconds(54), Duration.ofSeconds(55)),
+                    new ReplicationConfig(
+                        Duration.ofSeconds(56), Duration.ofSeconds(57), Duration.ofSeconds(58))),
                 new PostgresConfig(
                     false, 34, 350_000, 360_000, Duration.ofSeconds(36), Duration.ofSeconds(37)),
                 new ConsoleConfig(42, Duration.ofMillis(43)),

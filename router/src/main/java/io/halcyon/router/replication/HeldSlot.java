@@ -99,7 +99,7 @@ final class HeldSlot {
   /// Returns whether no other session can have acquired the slot. A lease that has ended is renewed
   /// later, unless another session has.
   boolean isLeased() {
-    return clock.monotonicNanos() - renewedNanos <= SlotTable.LEASE.toNanos();
+    return clock.monotonicNanos() - renewedNanos <= table.lease().toNanos();
   }
 
   /// @throws SqlError if the slot is lost or taken, or the lease has not been renewed for long
@@ -134,7 +134,7 @@ final class HeldSlot {
       return;
     }
     boolean due =
-        clock.monotonicNanos() - renewedNanos > SlotTable.LEASE.toNanos() / RENEWALS_PER_LEASE;
+        clock.monotonicNanos() - renewedNanos > table.lease().toNanos() / RENEWALS_PER_LEASE;
     boolean changed =
         !confirmed().equals(stored.confirmed())
             || !reader.equals(requireNonNull(stored.holder()).reader());

@@ -23,10 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The transactions on stored slots. Each is retried after a conflict, and may be repeated after an
 /// unknown outcome. Thread-safe; blocks, and throws {@link HalcyonException} if storage fails.
-record SlotTable(Storage storage, Timeouts timeouts) {
-  /// How long a dead router's session keeps a slot from other readers.
-  static final Duration LEASE = Duration.ofSeconds(15);
-
+///
+/// @param lease how long a dead router's session keeps a slot from other readers
+record SlotTable(Storage storage, Timeouts timeouts, Duration lease) {
   /// The lease of a slot that ends with it, which must outlast a failover.
   private static final Duration TEMPORARY_LEASE = Duration.ofMinutes(1);
 
@@ -150,10 +149,10 @@ record SlotTable(Storage storage, Timeouts timeouts) {
     return slot;
   }
 
-  private static StoredSlot hold(
+  private StoredSlot hold(
       StorageTransaction transaction, StoredSlot slot, long token, @Nullable Reader reader) {
-    Duration lease = slot.state() == State.PERSISTENT ? LEASE : TEMPORARY_LEASE;
-    long until = transaction.readTimestamp() + HlcTimestamp.packMillis(lease.toMillis());
+    Duration length = slot.state() == State.PERSISTENT ? lease : TEMPORARY_LEASE;
+    long until = transaction.readTimestamp() + HlcTimestamp.packMillis(length.toMillis());
     StoredSlot held =
         slot.with(slot.confirmed(), reader == null ? null : new Holder(token, until, reader));
     SlotStore.put(transaction, held);

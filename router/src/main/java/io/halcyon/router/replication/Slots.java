@@ -78,11 +78,12 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
       Storage storage,
       Watches watches,
       SlotProtections protections,
-      Timeouts timeouts) {
+      Timeouts timeouts,
+      Duration lease) {
     this.engine = engine;
     this.storage = storage;
     this.sources = new SlotDecoder.Sources(engine, storage, watches);
-    this.table = new SlotTable(storage, timeouts);
+    this.table = new SlotTable(storage, timeouts, lease);
     this.protections = protections;
     this.clock = protections.clock();
   }
@@ -354,7 +355,7 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
         StoredSlot.Holder holder = translated(() -> table.holder(name));
         first = first == null ? holder : first;
         boolean live = holder != null && !Objects.equals(holder, first);
-        Duration patience = live ? RELEASE_WAIT : SlotTable.LEASE.plus(RELEASE_WAIT);
+        Duration patience = live ? RELEASE_WAIT : table.lease().plus(RELEASE_WAIT);
         if (clock.monotonicNanos() - begun > patience.toNanos()) {
           throw e;
         }

@@ -54,7 +54,8 @@ public record SqlConfig(
                 + "that never retry. ALTER SYSTEM, databases, roles and sessions override it. Give "
                 + "all routers the same value. The flag --default-isolation sets it too.")
         DefaultIsolation defaultIsolation,
-    SpreadConfig spread) {
+    SpreadConfig spread,
+    ReplicationConfig replication) {
   private static final Duration LEASE_MAX = Duration.ofMinutes(1);
 
   /// Timestamps may be a second ahead after a change of leader.
@@ -98,7 +99,7 @@ public record SqlConfig(
     }
   }
 
-  /// Creates settings with the default spreading of tables.
+  /// Creates settings with the defaults for spreading and replication.
   public SqlConfig(
       int sessionsMax,
       long statementBytesMax,
@@ -119,7 +120,8 @@ public record SqlConfig(
         jobLease,
         statistics,
         defaultIsolation,
-        SpreadConfig.DEFAULT);
+        SpreadConfig.DEFAULT,
+        ReplicationConfig.DEFAULT);
   }
 
   /// Creates settings with SERIALIZABLE as the default isolation.
@@ -155,7 +157,8 @@ public record SqlConfig(
         jobLease,
         statistics,
         level,
-        spread);
+        spread,
+        replication);
   }
 
   public SqlConfig withSpread(SpreadConfig other) {
@@ -169,6 +172,7 @@ public record SqlConfig(
         jobLease,
         statistics,
         defaultIsolation,
-        other);
+        other,
+        replication);
   }
 }

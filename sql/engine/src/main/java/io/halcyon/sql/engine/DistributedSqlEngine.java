@@ -188,7 +188,15 @@ public final class DistributedSqlEngine implements SqlEngine {
   }
 
   private void runSubscription(JobLease lease, BooleanSupplier closed) {
-    new SubscriptionWorker(storage, catalogs, sources, this::openSession, clock, lease, closed)
+    new SubscriptionWorker(
+            storage,
+            catalogs,
+            sources,
+            this::openSession,
+            config.subscriber(),
+            clock,
+            lease,
+            closed)
         .run();
   }
 

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.sql.engine.spread.SpreadSettings;
 import io.halcyon.sql.memory.SpillSpace;
+import io.halcyon.sql.subscription.SubscriberTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -23,7 +24,8 @@ public record EngineConfig(
     long spillBytesMax,
     Duration catalogLease,
     Duration jobLease,
-    SpreadSettings spread) {
+    SpreadSettings spread,
+    SubscriberTimeouts subscriber) {
   /// The defaults, with catalog leases disabled.
   public static final EngineConfig DEFAULT =
       new EngineConfig(
@@ -33,7 +35,8 @@ public record EngineConfig(
           64L << 30,
           Duration.ZERO,
           Duration.ofSeconds(15),
-          SpreadSettings.DEFAULT);
+          SpreadSettings.DEFAULT,
+          SubscriberTimeouts.DEFAULT);
 
   /// The heap size is divided by this: sorting doubles the memory of the rows, and other components
   /// need heap too.

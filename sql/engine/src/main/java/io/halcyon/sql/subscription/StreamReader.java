@@ -1,12 +1,12 @@
 package io.halcyon.sql.subscription;
 
-import io.halcyon.sql.value.Lsn;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.value.Lsn;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -25,11 +25,9 @@ public final class StreamReader implements ChangeStream {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
   private static final Duration REPORT_INTERVAL = Duration.ofMillis(500);
 
-  /// As PostgreSQL's `wal_receiver_timeout`.
-  private static final Duration SILENCE_MAX = Duration.ofSeconds(60);
-
   private final Source source;
   private final Source.Changes changes;
+  private final Duration silenceMax;
   private final PhysicalClock clock;
   private final BlockingQueue<StreamMessage> queue = new LinkedBlockingQueue<>();
   private final Semaphore space = new Semaphore(QUEUED_BYTES_MAX);
@@ -45,10 +43,16 @@ public final class StreamReader implements ChangeStream {
   private long heardBytes;
   private long heardNanos;
 
-  private StreamReader(Source source, Source.Changes changes, Lsn confirmed, PhysicalClock clock) {
+  private StreamReader(
+      Source source,
+      Source.Changes changes,
+      Lsn confirmed,
+      Duration silenceMax,
+      PhysicalClock clock) {
     this.source = source;
     this.changes = changes;
     this.confirmed = confirmed;
+    this.silenceMax = silenceMax;
     this.clock = clock;
     this.heardNanos = clock.monotonicNanos();
     this.reportedNanos = heardNanos;
@@ -56,9 +60,14 @@ public final class StreamReader implements ChangeStream {
 
   /// @param from a position that may be confirmed
   public static StreamReader start(
-      Source source, String slot, List<String> publications, Lsn from, PhysicalClock clock) {
+      Source source,
+      String slot,
+      List<String> publications,
+      Lsn from,
+      Duration silenceMax,
+      PhysicalClock clock) {
     StreamReader reader =
-        new StreamReader(source, source.follow(slot, publications, from), from, clock);
+        new StreamReader(source, source.follow(slot, publications, from), from, silenceMax, clock);
     Thread.ofVirtual().name("halcyon-subscription-reader").start(reader::run);
     return reader;
   }
@@ -148,10 +157,10 @@ public final class StreamReader implements ChangeStream {
     if (bytes != heardBytes) {
       heardBytes = bytes;
       heardNanos = now;
-    } else if (now - heardNanos > clock.stretch(SILENCE_MAX.toNanos())) {
+    } else if (now - heardNanos > clock.stretch(silenceMax.toNanos())) {
       throw new SqlError(
           SqlState.CONNECTION_FAILURE,
-          "the publisher has sent nothing for %d s".formatted(SILENCE_MAX.toSeconds()));
+          "the publisher has sent nothing for %d s".formatted(silenceMax.toSeconds()));
     }
   }
 

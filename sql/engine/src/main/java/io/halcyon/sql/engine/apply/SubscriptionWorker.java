@@ -17,6 +17,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.subscription.ChangeStream;
 import io.halcyon.sql.subscription.Source;
 import io.halcyon.sql.subscription.StreamReader;
+import io.halcyon.sql.subscription.SubscriberTimeouts;
 import io.halcyon.sql.subscription.Watchdog;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.value.Lsn;
@@ -35,16 +36,13 @@ public final class SubscriptionWorker {
   private static final Logger log = LoggerFactory.getLogger(SubscriptionWorker.class);
   private static final Duration DEFINITION_POLL_INTERVAL = Duration.ofMillis(500);
   private static final Duration TEMPORARY_ERROR_PAUSE = Duration.ofSeconds(1);
-
-  /// As PostgreSQL's `wal_retrieve_retry_interval`.
-  private static final Duration ERROR_PAUSE = Duration.ofSeconds(5);
-
   private static final Duration IDLE_PAUSE = Duration.ofMinutes(1);
 
   private final Storage storage;
   private final CatalogCache catalogs;
   private final Sources sources;
   private final IntFunction<DistributedEngineSession> sessions;
+  private final SubscriberTimeouts timeouts;
   private final PhysicalClock clock;
   private final JobLease lease;
   private final BooleanSupplier closed;
@@ -63,6 +61,7 @@ public final class SubscriptionWorker {
       CatalogCache catalogs,
       Sources sources,
       IntFunction<DistributedEngineSession> sessions,
+      SubscriberTimeouts timeouts,
       PhysicalClock clock,
       JobLease lease,
       BooleanSupplier closed) {
@@ -70,6 +69,7 @@ public final class SubscriptionWorker {
     this.catalogs = catalogs;
     this.sources = sources;
     this.sessions = sessions;
+    this.timeouts = timeouts;
     this.clock = clock;
     this.lease = lease;
     this.closed = closed;
@@ -141,7 +141,8 @@ public final class SubscriptionWorker {
 
   private ChangeStream read(Source source, SubscriptionDescriptor subscription, Lsn from) {
     String slot = Objects.requireNonNull(subscription.slot().name());
-    return StreamReader.start(source, slot, subscription.publications(), from, clock);
+    return StreamReader.start(
+        source, slot, subscription.publications(), from, timeouts.receiverTimeout(), clock);
   }
 
   private ApplySession open(CatalogSnapshot catalog, SubscriptionDescriptor subscription) {
@@ -180,7 +181,7 @@ public final class SubscriptionWorker {
         session.disable(fence::require);
       }
     }
-    return failure.isTemporary() ? TEMPORARY_ERROR_PAUSE : ERROR_PAUSE;
+    return failure.isTemporary() ? TEMPORARY_ERROR_PAUSE : timeouts.retryInterval();
   }
 
   /// Omits the message and the key, which may quote rows.

@@ -33,7 +33,8 @@ class SpreaderTest {
             usual.spillBytesMax(),
             Duration.ZERO,
             Duration.ofHours(1),
-            SETTINGS),
+            SETTINGS,
+            usual.subscriber()),
         SystemClock.INSTANCE);
   }
 
