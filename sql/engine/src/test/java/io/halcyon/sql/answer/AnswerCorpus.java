@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /// a row, `!` an error, its detail and its hint. `# zone Z` sets the time zone for what follows,
 /// other `#` lines are remarks. Tabs, line ends and backslashes are escaped; `\N` is NULL.
 public final class AnswerCorpus {
-  /// Written by hand, or from templates, by family.
+  /// Model-written or generated from templates, by family.
   public static final List<String> FAMILIES =
       List.of(
           "boolean",
