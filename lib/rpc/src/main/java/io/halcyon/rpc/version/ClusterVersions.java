@@ -107,8 +107,12 @@ public record ClusterVersions(int oldest, int newest) {
   /// their keys, and consecutive keys may share a token.
   public static final int COLOCATION = 20;
 
+  /// The catalog stores the references of its SQL texts, which an earlier router would not keep up
+  /// to date.
+  public static final int RECORDED_REFERENCES = 21;
+
   /// The cluster versions that this build supports.
-  public static final ClusterVersions BUILD = new ClusterVersions(1, COLOCATION);
+  public static final ClusterVersions BUILD = new ClusterVersions(1, RECORDED_REFERENCES);
 
   public ClusterVersions {
     if (oldest < 1 || newest < oldest) {

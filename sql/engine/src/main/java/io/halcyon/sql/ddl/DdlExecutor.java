@@ -59,6 +59,7 @@ import io.halcyon.sql.ddl.type.DomainDdlExecutor;
 import io.halcyon.sql.ddl.type.EnumDdlExecutor;
 import io.halcyon.sql.ddl.type.RangeDdlExecutor;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.reference.ReferenceRecorder;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.backfill.BackfillPlan;
 import java.util.List;
@@ -104,7 +105,7 @@ public final class DdlExecutor {
   /// @param autocommit whether it runs in autocommit mode, and so may use several transactions
   public DdlResult run(Statement statement, boolean autocommit) {
     DdlTransaction transaction = editor.transaction();
-    CatalogSnapshot before = editor.snapshot();
+    CatalogSnapshot before = ReferenceRecorder.complete(editor.snapshot());
     String tag = dispatch(statement, autocommit);
     PartitionInheritance.propagate(editor, statement, before);
     PartitionRules.validate(editor, before);
@@ -121,6 +122,7 @@ public final class DdlExecutor {
     transaction.temporary().defined(transaction.edit().requireWithinSizeLimit());
     transaction.catalogChanged();
     List<DescriptorDiff> differences = DescriptorDiff.between(before, editor.snapshot());
+    ReferenceRecorder.complete(editor.snapshot());
     ColumnCountLimits.validate(differences);
     SessionLifetimes.validate(differences, editor.snapshot(), editor.storage().clusterVersion());
     UniqueNames.validate(before, editor.snapshot(), differences);

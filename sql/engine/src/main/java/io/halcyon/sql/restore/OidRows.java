@@ -6,8 +6,8 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.PartitionBound;
+import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.dependency.DependencyValidator;
@@ -103,7 +103,7 @@ final class OidRows {
   }
 
   private static List<Integer> relationsIn(List<String> expressions) {
-    return expressions.stream().flatMap(each -> Dependencies.relationsIn(each).stream()).toList();
+    return expressions.stream().flatMap(each -> RegclassIds.relationsIn(each).stream()).toList();
   }
 
   private static List<Integer> relationsInPartitionKey(TableDescriptor table) {

@@ -10,7 +10,6 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
@@ -21,6 +20,7 @@ import io.halcyon.sql.catalog.Materialized;
 import io.halcyon.sql.catalog.MultirangeDescriptor;
 import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.RangeDescriptor;
+import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RowTypes;
@@ -137,7 +137,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         old.columns(),
         Lists.map(old.types(), this::id),
         old.modifiers(),
-        Dependencies.renumbered(old.query(), this::id),
+        RegclassIds.renumbered(old.query(), this::id),
         Lists.map(old.uses(), this::id),
         found(old.names()),
         old.options(),
@@ -157,7 +157,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
     return old == null
         ? null
         : new Materialized(
-            Dependencies.renumbered(old.query(), this::id),
+            RegclassIds.renumbered(old.query(), this::id),
             Lists.map(old.uses(), this::id),
             found(old.names()),
             old.populated());
@@ -324,7 +324,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
   }
 
   private String sequences(String old) {
-    return Dependencies.withRelations(old, this::id);
+    return RegclassIds.withRelations(old, this::id);
   }
 
   private IndexDescriptor index(IndexDescriptor old) {

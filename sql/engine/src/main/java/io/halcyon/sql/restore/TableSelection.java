@@ -20,6 +20,7 @@ import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.RangeDescriptor;
+import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -150,7 +151,7 @@ final class TableSelection {
   }
 
   private void sequences(@Nullable String defaultText) {
-    for (int id : Dependencies.relationsIn(defaultText == null ? "" : defaultText)) {
+    for (int id : RegclassIds.relationsIn(defaultText == null ? "" : defaultText)) {
       if (saved.find(id) instanceof SequenceDescriptor) {
         sequence(id);
       }

@@ -4,6 +4,7 @@ import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.bound.ReferenceListener;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.context.SessionContext;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// The state that the binders of one statement share. Not thread-safe.
 final class BindContext {
   final Catalog catalog;
+  final ReferenceListener references;
   final SessionContext session;
   final ParameterTypes parameters;
   final Coercion coercion;
@@ -73,6 +75,7 @@ final class BindContext {
     this.policyTables = policyTables;
     this.targets = targets;
     this.catalog = catalog;
+    this.references = catalog.references();
     this.session = session;
     this.parameters = parameters;
     this.coercion = new Coercion(catalog, session, parameters);

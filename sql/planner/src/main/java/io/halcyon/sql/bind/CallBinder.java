@@ -198,10 +198,12 @@ final class CallBinder {
               || (pathway instanceof Casts.Pathway.InputOutput
                   && !(operand.type().isRow() && target.category() == 'S'));
     }
+    if (!isCast) {
+      return null;
+    }
+    context.references.type(target, call.function().at());
     int modifier = target.domain() == null ? -1 : target.domain().modifier();
-    return isCast
-        ? coercion.toDeclared(operand, target, modifier, Cast.Context.EXPLICIT, call.at())
-        : null;
+    return coercion.toDeclared(operand, target, modifier, Cast.Context.EXPLICIT, call.at());
   }
 
   private @Nullable Function exact(QualifiedName name, Given given) {
@@ -217,6 +219,7 @@ final class CallBinder {
       String kind, QualifiedName name, Given given, Position at, Expression.@Nullable Call call) {
     Choice choice = best(kind, name, given, at, call);
     context.resolved(choice.function(), at);
+    context.references.function(choice.function(), name.at());
     if (choice.function().steps() != null) {
       catalog.aggregated(choice.function());
     }
@@ -400,7 +403,8 @@ final class CallBinder {
   private BoundExpression defaultOf(Function function, int index) {
     int first = function.arguments().size() - function.defaults().size();
     String sql = function.defaults().get(index - first);
-    BoundExpression value = expressions.bind(new Parser(ParserConfig.DEFAULT).expression(sql));
+    Expression parsed = new Parser(ParserConfig.DEFAULT).expression(sql);
+    BoundExpression value = context.references.inOtherText(() -> expressions.bind(parsed));
     // Only explicit arguments, not defaults, determine the collation of a call.
     return Collations.apply(value, null);
   }

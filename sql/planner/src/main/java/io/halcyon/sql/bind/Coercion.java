@@ -5,6 +5,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.CustomNames;
+import io.halcyon.sql.bound.ReferenceListener;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -38,6 +39,7 @@ final class Coercion {
   private final Catalog catalog;
   final Collations collations;
   final CustomNames custom;
+  final ReferenceListener references;
   private BiConsumer<String, BoundExpression.Constant> literals = (_, _) -> {};
 
   /// Parameters of these types accept a value without conversion.
@@ -59,6 +61,7 @@ final class Coercion {
     this.catalog = catalog;
     this.collations = new Collations(catalog);
     this.custom = catalog.customNames();
+    this.references = catalog.references();
     this.session = session;
     this.parameters = parameters;
   }
@@ -66,6 +69,12 @@ final class Coercion {
   /// Registers a listener that receives each literal's text and the constant that it is parsed as.
   void onLiteral(BiConsumer<String, BoundExpression.Constant> listener) {
     literals = listener;
+  }
+
+  /// Reports the user-defined operator, cast or text search object that an expression resolves to.
+  void chosen(int object, Position at) {
+    custom.chosen(object, at);
+    references.customObject(object, at);
   }
 
   /// Returns whether a cast exists in the given context.
@@ -151,7 +160,7 @@ final class Coercion {
                 ? custom.casts().find(Types.elementOf(from), Types.elementOf(type))
                 : custom.casts().find(from, type);
         if (defined != null) {
-          custom.chosen(defined.id(), to.at());
+          chosen(defined.id(), to.at());
         }
         yield to.along(pathway, value);
       }
@@ -213,8 +222,10 @@ final class Coercion {
       Integer own = custom.searchObject(target, text);
       Object value;
       if (own != null) {
-        custom.chosen(own, constant.at());
+        chosen(own, constant.at());
         value = own.longValue();
+      } else if (references.takesObjectName(target, text, constant.at())) {
+        return deferred(constant, target);
       } else {
         value =
             Types.namesObjects(target) && !isOfDefinition(constant)
@@ -223,16 +234,22 @@ final class Coercion {
       }
       var meant = new BoundExpression.Constant(constant.at(), target, given, value);
       literals.accept(text, meant);
+      references.literal(text, meant);
       return meant;
     } catch (SqlError error) {
       if (constant.at().stored() && releasesAcceptedMore(target)) {
         // Fails when it is evaluated, so that the table stays readable and the definition can be
         // dropped.
-        var text = new BoundExpression.Constant(constant.at(), Types.TEXT, -1, constant.value());
-        return new BoundExpression.TextConversion(constant.at(), target, -1, text);
+        return deferred(constant, target);
       }
       throw error.at(constant.at());
     }
+  }
+
+  /// Returns an expression that parses a literal when it is evaluated.
+  private static BoundExpression deferred(BoundExpression.Constant literal, SqlType target) {
+    var text = new BoundExpression.Constant(literal.at(), Types.TEXT, -1, literal.value());
+    return new BoundExpression.TextConversion(literal.at(), target, -1, text);
   }
 
   /// Returns whether releases up to 0.2.0 may have stored a malformed literal of a type.

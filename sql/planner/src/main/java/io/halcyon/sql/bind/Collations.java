@@ -34,6 +34,7 @@ public record Collations(Catalog catalog) {
     if (found == null) {
       throw missing(name).at(at);
     }
+    catalog.references().collation(found, name.at());
     return type.collated(found.withExplicit(true));
   }
 

@@ -112,6 +112,7 @@ public final class DmlBinder {
           "relation \"" + String.join(".", name.parts()) + "\" does not exist",
           name.at());
     }
+    context.references.relation(found, name.at());
     return switch (found.kind()) {
       case TABLE -> TargetRelation.of(found, context.catalog);
       case VIEW -> view(found, command);

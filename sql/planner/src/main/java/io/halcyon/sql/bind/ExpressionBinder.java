@@ -145,6 +145,7 @@ final class ExpressionBinder {
   /// Returns the columns of a `FROM` item or the fields of a variable, or null if the reference
   /// names neither.
   private @Nullable List<Scope.Named> star(Expression.ColumnRef reference) {
+    context.references.resolvingColumns(reference.at());
     List<Scope.Named> columns = scope.star(reference.parts(), reference.at());
     BoundExpression row =
         columns == null ? context.variable(reference.parts(), true, reference.at()) : null;
@@ -341,6 +342,7 @@ final class ExpressionBinder {
   private BoundExpression column(Expression.ColumnRef reference) {
     List<String> parts = reference.parts();
     Position at = reference.at();
+    context.references.resolvingColumns(at);
     if (reference.star() && parts.size() == 2 && scope.star(parts, at) != null) {
       return column(new Expression.ColumnRef(at, List.of(parts.getLast()), true));
     }
@@ -423,6 +425,7 @@ final class ExpressionBinder {
 
   /// Returns whether an expression is a whole-row reference to a `FROM` item.
   boolean namesItem(Expression expression) {
+    context.references.resolvingColumns(expression.at());
     return expression instanceof Expression.ColumnRef(Position at, List<String> parts, boolean star)
         && parts.size() == 1
         && scope.hasSource(parts.getFirst())

@@ -218,7 +218,8 @@ final class FromBinder {
       scope.storedValuesOf(found);
     }
     ColumnUse reads = context.catalog.columnUse(found, context.view, Command.SELECT);
-    scope.reportReads(reads);
+    context.references.relation(found, relation.name().at());
+    scope.reportReads(context.references.columnsOf(found, reads));
     RowLock lock = locking.of(known);
     if (lock != null) {
       context.catalog.locked(found, context.view);

@@ -121,6 +121,7 @@ record JoinBinder(
       conditions.add(
           context.operators.call(OperatorName.of("="), both.getFirst(), both.getLast(), join.at()));
       BoundExpression one = merged(kind, both.getFirst(), both.getLast(), common);
+      context.references.resolvingColumns(join.at());
       scope.merge(conditions.size() - 1, leftColumn, rightColumn, one);
     }
     if (join.using() != null && join.using().alias() != null) {

@@ -88,7 +88,7 @@ final class OperatorBinder {
               at);
         }
         declared = Lists.map(declared, type -> type.declaredAs(null));
-        coercion.custom.chosen(operator.id(), at);
+        coercion.chosen(operator.id(), at);
       }
     }
     if (function == null) {

@@ -206,7 +206,7 @@ public final class QueryBinder {
   <T> T withinView(long id, Supplier<T> part) {
     long around = context.view;
     context.view = id;
-    T bound = withCommonTables(CommonTables.NONE, part);
+    T bound = context.references.inOtherText(() -> withCommonTables(CommonTables.NONE, part));
     context.view = around;
     return bound;
   }

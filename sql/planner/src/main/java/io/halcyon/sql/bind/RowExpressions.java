@@ -1,10 +1,12 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Catalog;
+import io.halcyon.sql.bound.ColumnUse;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
@@ -44,6 +46,7 @@ public final class RowExpressions {
     Scope scope = new Scope(null);
     if (relation != null) {
       scope.add(relation.name(), relation.schema(), relation.outputs());
+      scope.reportReads(catalog.references().columnsOf(relation, ColumnUse.UNCHECKED));
     }
     return new RowExpressions(
         new BindContext(catalog, session, List.of(), true), scope, Clause.VALUES);
@@ -67,6 +70,7 @@ public final class RowExpressions {
   static RowExpressions ofPolicy(BindContext context, RelationDescriptor table) {
     Scope scope = new Scope(null);
     scope.addTable(table.name(), table.schema(), table.outputs(), table.id());
+    scope.reportReads(context.references.columnsOf(table, ColumnUse.UNCHECKED));
     return new RowExpressions(context, scope, Clause.POLICY);
   }
 
@@ -74,8 +78,10 @@ public final class RowExpressions {
   /// `old` row, then those of the `new` row.
   public RowExpressions ofTriggers(RelationDescriptor relation) {
     Scope both = new Scope(null);
-    both.add("old", null, relation.outputs());
-    both.add("new", null, relation.outputs());
+    for (String row : List.of("old", "new")) {
+      both.add(row, null, relation.outputs());
+      both.reportReads(context.references.columnsOf(relation, ColumnUse.UNCHECKED));
+    }
     return new RowExpressions(context, both, clause);
   }
 
@@ -128,10 +134,12 @@ public final class RowExpressions {
       return List.of();
     }
     RowExpressions ofValue = ofValue(type.declaredAs(null), domain.modifier(), catalog, session);
-    return domain.checks().stream()
-        .map(check ->
-            ofValue.condition(new Parser(ParserConfig.DEFAULT).expression(check.condition())))
-        .toList();
+    Parser parser = new Parser(ParserConfig.DEFAULT);
+    return catalog
+        .references()
+        .inOtherText(() ->
+            Lists.map(
+                domain.checks(), check -> ofValue.condition(parser.expression(check.condition()))));
   }
 
   /// Returns a binder for the checks of a domain.

@@ -200,6 +200,7 @@ final class SelectBinder {
   /// Resolves a key of `ORDER BY`, `GROUP BY` or `DISTINCT ON`: an output column by name or number,
   /// or an expression. In `GROUP BY` an input column hides an output column of the same name.
   private BoundExpression key(Expression written, Clause clause, SelectList list) {
+    context.references.resolvingColumns(written.at());
     BoundExpression input =
         clause == Clause.GROUP_BY
                 && written instanceof Expression.ColumnRef(Position at, var parts, boolean star)

@@ -42,8 +42,13 @@ final class SelectList {
     if (item.expression() instanceof Expression.Indirection(var at, var base, var path)
         && path.getLast() instanceof Accessor.AllFields) {
       List<Accessor> before = path.subList(0, path.size() - 1);
-      return RowFields.all(
-          binder.bind(before.isEmpty() ? base : new Expression.Indirection(at, base, before)));
+      BoundExpression row =
+          binder.bind(before.isEmpty() ? base : new Expression.Indirection(at, base, before));
+      List<Scope.Named> fields = RowFields.all(row);
+      for (int i = 0; i < fields.size(); i++) {
+        context.references.field(row.type(), i, at);
+      }
+      return fields;
     }
     BoundExpression value = binder.bind(item.expression());
     return List.of(new Scope.Named(ColumnNames.of(item), value, ""));
@@ -55,6 +60,7 @@ final class SelectList {
       throw new SqlError(
           SqlState.SYNTAX_ERROR, "SELECT * with no tables specified is not valid", reference.at());
     }
+    context.references.resolvingColumns(reference.at());
     List<Scope.Named> columns = scope.star(reference.parts(), reference.at());
     if (columns != null) {
       return columns;

@@ -75,7 +75,8 @@ record TargetRelation(
       scope.storedValuesOf(table);
     }
     scope.typeRows(named.row());
-    scope.reportReads(catalog.columnUse(named, 0, Command.SELECT));
+    scope.reportReads(
+        catalog.references().columnsOf(named, catalog.columnUse(named, 0, Command.SELECT)));
   }
 
   /// Reports writes to the columns at the given positions, for each view and for the table.
@@ -157,6 +158,8 @@ record TargetRelation(
     List<RelationDescriptor.Column> all = named.columns();
     for (int i = 0; i < all.size(); i++) {
       if (all.get(i).name().equals(column.column()) && !all.get(i).hidden()) {
+        catalog.references().resolvingColumns(column.at());
+        catalog.references().columnsOf(named, ColumnUse.UNCHECKED).add(i);
         return i;
       }
     }

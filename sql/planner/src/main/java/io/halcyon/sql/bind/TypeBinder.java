@@ -51,6 +51,7 @@ public final class TypeBinder {
     if (type == null) {
       throw missing(name).at(name.at());
     }
+    catalog.references().type(type, name.name().at());
     Domain domain = type.domain();
     if (domain != null && type.isArray() && !name.arrayBounds().isEmpty()) {
       throw SqlError.unsupported(

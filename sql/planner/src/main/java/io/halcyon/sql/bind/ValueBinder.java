@@ -229,6 +229,7 @@ final class ValueBinder {
         && indirection.path().size() == 1
         && indirection.path().getFirst() instanceof Accessor.Field(String field)
         && row.names().contains(field)) {
+      coercion.references.field(base.type(), row.names().indexOf(field), indirection.at());
       return row.fields().get(row.names().indexOf(field));
     }
     if (indirection.path().size() == 1
@@ -236,6 +237,7 @@ final class ValueBinder {
         && base.type().details() instanceof TypeDetails.Fields(var fields)) {
       List<String> names = fields.stream().map(TypeDetails.Field::name).toList();
       if (names.contains(field)) {
+        coercion.references.field(base.type(), names.indexOf(field), indirection.at());
         return coercion.collations.orDefault(
             RowFields.select(base, fields.get(names.indexOf(field)), names.indexOf(field)));
       }

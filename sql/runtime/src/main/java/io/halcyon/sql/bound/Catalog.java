@@ -146,6 +146,11 @@ public interface Catalog {
     return CustomNames.NONE;
   }
 
+  /// Returns the listener for the names that the binder resolves.
+  default ReferenceListener references() {
+    return ReferenceListener.NONE;
+  }
+
   /// Returns whether a schema exists.
   boolean hasSchema(String name);
 

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// The objects of all databases, with their resolved types and their {@link Lookup} indexes.
 /// Versions share their unchanged structure.
 ///
-/// Only {@link #with} mutates an instance, before it returns it. Thread-safe after that.
+/// {@link #with} mutates an instance before it returns it. After that only {@link #record} does.
+/// Thread-safe.
 final class CatalogObjects {
   private static final List<Descriptor> BUILT_IN =
       Stream.<Descriptor>concat(
@@ -48,6 +49,7 @@ final class CatalogObjects {
   // Keys: lookup key (31 bits) | object id (32 bits).
   private final Map<Lookup, LongTrie<Descriptor>> indexes = new EnumMap<>(Lookup.class);
   private final LongAdder visited;
+  private volatile ReferenceIndex references = ReferenceIndex.EMPTY;
 
   private CatalogObjects(IdMap<Placed> byId, IdMap<ResolvedType> types, LongAdder visited) {
     this.byId = byId;
@@ -142,7 +144,39 @@ final class CatalogObjects {
       }
     }
     next.addAll(pending.values());
+    next.references = referencesAfter(written, removed);
     return next;
+  }
+
+  ReferenceIndex references() {
+    return references;
+  }
+
+  synchronized void record(RecordedReferences recorded, boolean stored) {
+    references = references.with(recorded, stored);
+  }
+
+  private ReferenceIndex referencesAfter(
+      Collection<Descriptor> written, Collection<Integer> removed) {
+    ReferenceIndex index = references;
+    for (int id : removed) {
+      index = index.without(id);
+    }
+    for (Descriptor object : written) {
+      // Every write to a cached table raises its version.
+      boolean unchanged =
+          index.byObject().containsKey(object.id())
+              && object instanceof TableDescriptor table
+              && find(table.id()) instanceof TableDescriptor old
+              && old.unversioned().equals(table.unversioned());
+      if (!unchanged) {
+        index =
+            StoredTexts.of(object).isEmpty()
+                ? index.without(object.id())
+                : index.invalidated(object.id());
+      }
+    }
+    return index;
   }
 
   /// Returns the objects whose types must be resolved again when another object changes.

@@ -326,6 +326,10 @@ public final class CatalogSnapshot {
     return known;
   }
 
+  public References references() {
+    return new References(this, objects);
+  }
+
   public Tablespaces tablespaces() {
     return new Tablespaces(this);
   }

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 /// them. Stateless.
 public final class CatalogVersionGate {
   /// The newest cluster version that added anything to descriptors.
-  static final int NEWEST = 20;
+  static final int NEWEST = 21;
+
+  /// The first cluster version that stores the references of stored SQL.
+  public static final int RECORDED_REFERENCES = 21;
 
   /// The first cluster version with colocated tables and key blocks.
   public static final int COLOCATION = 20;

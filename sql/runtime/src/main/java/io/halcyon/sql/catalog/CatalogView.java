@@ -5,6 +5,7 @@ import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.bound.Policies.Command;
+import io.halcyon.sql.bound.ReferenceListener;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -35,6 +36,7 @@ public final class CatalogView implements Catalog {
   private final @Nullable Relation inside;
   private final boolean sealed;
   private final Predicate<OperatorDescriptor> trusted;
+  private final ReferenceListener references;
 
   /// @param searchPath schema names; those that do not exist are skipped
   /// @param virtual the virtual relations, by schema and name
@@ -42,7 +44,14 @@ public final class CatalogView implements Catalog {
       CatalogSnapshot snapshot,
       List<String> searchPath,
       Map<String, Map<String, RelationDescriptor>> virtual) {
-    this(snapshot, withSystem(searchPath, snapshot), virtual, null, false, _ -> false);
+    this(
+        snapshot,
+        withSystem(searchPath, snapshot),
+        virtual,
+        null,
+        false,
+        _ -> false,
+        ReferenceListener.NONE);
   }
 
   private CatalogView(
@@ -51,7 +60,9 @@ public final class CatalogView implements Catalog {
       Map<String, Map<String, RelationDescriptor>> virtual,
       @Nullable Relation inside,
       boolean sealed,
-      Predicate<OperatorDescriptor> trusted) {
+      Predicate<OperatorDescriptor> trusted,
+      ReferenceListener references) {
+    this.references = references;
     this.trusted = trusted;
     this.snapshot = snapshot;
     this.searchPath = searchPath;
@@ -64,20 +75,30 @@ public final class CatalogView implements Catalog {
   /// implicitly, so `public` adds no overloads: otherwise any role that may create a function there
   /// could change their results.
   public CatalogView sealed() {
-    return new CatalogView(snapshot, searchPath, virtual, inside, true, trusted);
+    return new CatalogView(snapshot, searchPath, virtual, inside, true, trusted, references);
   }
 
   /// Returns the resolver for a role's DDL, whose expressions may call the operators that it
   /// trusts.
   public CatalogView trusting(Predicate<OperatorDescriptor> operators) {
-    return new CatalogView(snapshot, searchPath, virtual, inside, sealed, operators);
+    return new CatalogView(snapshot, searchPath, virtual, inside, sealed, operators, references);
   }
 
   /// Returns the resolver for the query of a view or materialized view. The reader's search path
   /// must not redirect the query to other tables, because the reader's privileges on those are not
   /// checked.
   public CatalogView inside(Relation view) {
-    return new CatalogView(snapshot, searchPath, virtual, view, sealed, trusted);
+    return new CatalogView(snapshot, searchPath, virtual, view, sealed, trusted, references);
+  }
+
+  /// Returns the same resolver with a listener for the names that the binder resolves.
+  public CatalogView reportingTo(ReferenceListener listener) {
+    return new CatalogView(snapshot, searchPath, virtual, inside, sealed, trusted, listener);
+  }
+
+  @Override
+  public ReferenceListener references() {
+    return references;
   }
 
   @Override

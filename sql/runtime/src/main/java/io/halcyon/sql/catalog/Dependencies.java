@@ -10,11 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiFunction;
-import java.util.function.IntFunction;
-import java.util.function.IntUnaryOperator;
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,100 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// Finds the dependencies of catalog objects. Expressions and queries are stored as text, so an
 /// apparent reference counts as a dependency. Immutable.
 public final class Dependencies {
-  /// The cast that follows a sequence's id in stored SQL.
-  public static final String AS_SEQUENCE = "::pg_catalog.regclass";
-
-  /// Matches a relation id in either form: `16384::regclass`, as expressions store it, or a {@link
-  /// #mention}. String literals and quoted names match too, without an id, so that their contents
-  /// are skipped.
-  private static final Pattern REGCLASS =
-      Pattern.compile(
-          "'[^']*+'|\"[^\"]*+\""
-              + "|\\b(?<stored>1?\\d{1,9})(?<cast>::(?:pg_catalog\\.)?regclass)"
-              + "|CAST\\((?<mentioned>1?\\d{1,9}) AS pg_catalog\\.regclass\\)");
-
-  private static final String STORED = "stored";
-  private static final String MENTIONED = "mentioned";
-
   private final CatalogSnapshot catalog;
 
   public Dependencies(CatalogSnapshot catalog) {
     this.catalog = catalog;
-  }
-
-  /// Returns the SQL for a `regclass` value in a view's query. It survives renaming the relation.
-  public static String mention(int relation) {
-    return "CAST(" + relation + " AS pg_catalog.regclass)";
-  }
-
-  /// Returns the query of a view with other ids in its {@linkplain #mention mentions}.
-  public static String renumbered(String query, IntUnaryOperator ids) {
-    return replace(query, MENTIONED, (id, _) -> mention(ids.applyAsInt(id)));
-  }
-
-  /// Converts the {@linkplain #mention mentions} in a printed expression to the stored form.
-  public static String withStoredRelations(String printed) {
-    return replace(printed, MENTIONED, (id, _) -> id + AS_SEQUENCE);
-  }
-
-  /// Returns the distinct relation ids of either form in a text, including built-in ones.
-  public static List<Integer> regclassIds(String text) {
-    return REGCLASS
-        .matcher(text)
-        .results()
-        .map(Dependencies::id)
-        .filter(id -> id != 0)
-        .distinct()
-        .toList();
-  }
-
-  /// Replaces the relation ids of either form in a text, with their casts.
-  ///
-  /// @param replacement returns the text for an id; null to keep it
-  public static String replaceRegclasses(String text, IntFunction<@Nullable String> replacement) {
-    return REGCLASS
-        .matcher(text)
-        .replaceAll(found -> {
-          int id = id(found);
-          String replaced = id == 0 ? null : replacement.apply(id);
-          return replaced == null ? "$0" : Matcher.quoteReplacement(replaced);
-        });
-  }
-
-  /// Returns the id of a match of either form; 0 for a literal or a name.
-  private static int id(MatchResult found) {
-    String digits = found.group(found.group(STORED) == null ? MENTIONED : STORED);
-    return digits == null ? 0 : Integer.parseInt(digits);
-  }
-
-  private static Stream<Integer> ids(String text, String form) {
-    return REGCLASS
-        .matcher(text)
-        .results()
-        .filter(found -> found.group(form) != null)
-        .map(Dependencies::id);
-  }
-
-  private static String replace(
-      String text, String form, BiFunction<Integer, MatchResult, String> replacement) {
-    return REGCLASS
-        .matcher(text)
-        .replaceAll(
-            found -> found.group(form) == null ? "$0" : replacement.apply(id(found), found));
-  }
-
-  /// Returns the ids of the relations that an expression uses as `regclass` values, such as its
-  /// sequences.
-  public static List<Integer> relationsIn(String expression) {
-    if (!expression.contains("regclass")) {
-      return List.of();
-    }
-    return ids(expression, STORED).filter(id -> id >= CatalogSnapshot.FIRST_USER_ID).toList();
-  }
-
-  /// Returns an expression with other ids for its {@linkplain #relationsIn relations}.
-  public static String withRelations(String expression, IntUnaryOperator ids) {
-    return replace(expression, STORED, (id, found) -> ids.applyAsInt(id) + found.group("cast"));
   }
 
   /// Returns the ids of the relations that a view reads, and of the others that it mentions.
@@ -124,7 +29,8 @@ public final class Dependencies {
     if (query == null || !query.contains("regclass")) {
       return view.uses();
     }
-    Stream<Integer> mentioned = ids(query, MENTIONED).filter(id -> id != view.id());
+    Stream<Integer> mentioned =
+        RegclassIds.mentionedIn(query).stream().filter(id -> id != view.id());
     return Stream.concat(view.uses().stream(), mentioned).distinct().toList();
   }
 
@@ -247,7 +153,7 @@ public final class Dependencies {
       ids.add(sequence.ownerTable());
     }
     for (String text : texts(object)) {
-      ids.addAll(relationsIn(text));
+      ids.addAll(RegclassIds.relationsIn(text));
     }
     if (object instanceof FunctionDescriptor function) {
       ids.add(function.schema());

@@ -229,4 +229,29 @@ public record FunctionDescriptor(
         overloads,
         aggregate);
   }
+
+  /// Returns a copy with equivalent SQL for its parameter defaults and its body.
+  FunctionDescriptor withTexts(List<Parameter> newParameters, String newBody) {
+    return new FunctionDescriptor(
+        id,
+        schema,
+        name,
+        newParameters,
+        result,
+        rowsOf,
+        returnsSet,
+        language,
+        newBody,
+        volatility,
+        strict,
+        settings,
+        reach,
+        calls,
+        comment,
+        procedure,
+        definer,
+        restricted,
+        overloads,
+        aggregate);
+  }
 }

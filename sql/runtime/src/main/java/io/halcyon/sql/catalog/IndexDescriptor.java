@@ -447,6 +447,10 @@ public record IndexDescriptor(
     return with(name, newParts, predicate, comment, storage);
   }
 
+  IndexDescriptor withParts(List<Part> newParts, @Nullable String newPredicate) {
+    return with(name, newParts, newPredicate, comment, storage);
+  }
+
   public IndexDescriptor named(String newName) {
     return with(newName, parts, predicate, comment, storage);
   }

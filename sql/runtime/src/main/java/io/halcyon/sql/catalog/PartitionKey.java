@@ -64,7 +64,7 @@ public record PartitionKey(Strategy strategy, List<IndexDescriptor.Part> parts) 
   /// Returns a copy with other ids for its types and collations.
   public PartitionKey renumbered(IntUnaryOperator ids) {
     return new PartitionKey(strategy, Lists.map(parts, part -> renumbered(part, ids)))
-        .respelled(text -> Dependencies.withRelations(text, ids));
+        .respelled(text -> RegclassIds.withRelations(text, ids));
   }
 
   private static IndexDescriptor.Part renumbered(IndexDescriptor.Part part, IntUnaryOperator ids) {

@@ -116,7 +116,7 @@ public record Policy(
         .changing(old -> {
           Map<String, Used> names = new HashMap<>(old.names());
           names.replaceAll((_, used) -> new Used(ids.applyAsInt(used.id()), used.nextColumn()));
-          return new Condition(Dependencies.withRelations(old.text(), ids), names);
+          return new Condition(RegclassIds.withRelations(old.text(), ids), names);
         });
   }
 }

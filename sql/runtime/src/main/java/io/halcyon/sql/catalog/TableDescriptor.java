@@ -162,7 +162,7 @@ public record TableDescriptor(
 
   /// Returns a copy with another comment on a {@link #constraint}.
   public TableDescriptor commenting(int constraint, @Nullable String text) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.constraintComments = new HashMap<>(constraintComments);
     builder.constraintComments.compute(constraint, (_, _) -> text);
     return builder.build();
@@ -304,7 +304,7 @@ public record TableDescriptor(
     if (Dependencies.userTypes(this).isEmpty() && !Lists.any(columns, each -> each.domain() != 0)) {
       return this;
     }
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.columns = Lists.map(columns, column -> column.resolved(types));
     builder.indexes =
         Lists.map(
@@ -327,7 +327,7 @@ public record TableDescriptor(
   }
 
   public TableDescriptor withColumns(List<ColumnDescriptor> newColumns, int next) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.columns = newColumns;
     builder.nextColumn = next;
     return builder.build();
@@ -342,7 +342,7 @@ public record TableDescriptor(
   }
 
   public TableDescriptor withIndexes(List<IndexDescriptor> newIndexes, int next) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.indexes = newIndexes;
     builder.nextIndex = next;
     return builder.build();
@@ -361,7 +361,7 @@ public record TableDescriptor(
   /// @param ofTriggers rewrites trigger conditions, which reference `old` and `new`
   public TableDescriptor respelled(
       UnaryOperator<String> respelled, UnaryOperator<String> ofTriggers) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.checks =
         checks.stream().map(check -> check.respelled(respelled.apply(check.condition()))).toList();
     builder.indexes = indexes.stream().map(index -> index.respelled(respelled)).toList();
@@ -374,7 +374,7 @@ public record TableDescriptor(
   /// Returns a copy with one trigger replaced by another; either may be null.
   public TableDescriptor replacing(
       @Nullable TriggerDescriptor old, @Nullable TriggerDescriptor now) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.triggers =
         Stream.concat(triggers.stream().filter(each -> !each.equals(old)), Stream.ofNullable(now))
             .toList();
@@ -382,19 +382,19 @@ public record TableDescriptor(
   }
 
   public TableDescriptor secured(RowSecurity newSecurity) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.security = newSecurity;
     return builder.build();
   }
 
   public TableDescriptor withReplication(TableReplication other) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.replication = other;
     return builder.build();
   }
 
   public TableDescriptor withPlacement(Placement other) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.placement = other;
     return builder.build();
   }
@@ -402,7 +402,7 @@ public record TableDescriptor(
   /// Returns a copy with another choice of blocks. Its rows are to be rewritten if {@link
   /// #hasKeyBlocks} changes.
   public TableDescriptor withKeyBlocks(KeyBlocks other) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.keyBlocks = other;
     return builder.build();
   }
@@ -440,33 +440,33 @@ public record TableDescriptor(
   }
 
   public TableDescriptor withChecks(List<CheckDescriptor> newChecks) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.checks = newChecks;
     return builder.build();
   }
 
   public TableDescriptor withForeignKeys(List<ForeignKeyDescriptor> newKeys) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.foreignKeys = newKeys;
     return builder.build();
   }
 
   public TableDescriptor named(int newSchema, String newName) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.schema = newSchema;
     builder.name = newName;
     return builder.build();
   }
 
   public TableDescriptor commented(@Nullable String text) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.comment = text;
     return builder.build();
   }
 
   /// Returns a copy without the comments on the table and its parts.
   public TableDescriptor uncommented() {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.comment = null;
     builder.constraintComments = Map.of();
     builder.columns = Lists.map(columns, column -> column.commented(null));
@@ -526,14 +526,14 @@ public record TableDescriptor(
   }
 
   public TableDescriptor withPartition(@Nullable Partition link) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.partition = link;
     return builder.build();
   }
 
   /// Returns a partitioned copy of a new table.
   public TableDescriptor partitionedBy(PartitionKey key) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.partitionKey = key;
     builder.columns =
         Stream.concat(columns.stream(), PartitionKey.systemColumns().stream()).toList();
@@ -542,20 +542,20 @@ public record TableDescriptor(
 
   /// Returns the table as a materialized view.
   public TableDescriptor materializing(Materialized view) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.materialized = view;
     return builder.build();
   }
 
   public TableDescriptor withCached(boolean isCached) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.cached = isCached;
     return builder.build();
   }
 
   /// Returns a copy with a new storage id, and therefore without rows.
   public TableDescriptor stored(int newStorage) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.storage = newStorage;
     builder.copiedFrom = 0;
     builder.indexes = indexes.stream().map(index -> index.storedUnder(0)).toList();
@@ -570,7 +570,7 @@ public record TableDescriptor(
 
   /// Returns a copy whose storage has the unchanged keys and values of an earlier version.
   public TableDescriptor copyOf(TableDescriptor earlier) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.copiedFrom = earlier.origin();
     return builder.build();
   }
@@ -581,105 +581,22 @@ public record TableDescriptor(
   }
 
   public TableDescriptor withLastMove(@Nullable TableMove move) {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.lastMove = move;
     return builder.build();
   }
 
   /// Returns a copy with the version incremented.
   public TableDescriptor next() {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.version = version + 1;
     return builder.build();
   }
 
   /// Returns a copy for comparisons that ignore the version.
   public TableDescriptor unversioned() {
-    Builder builder = new Builder(this);
+    TableBuilder builder = new TableBuilder(this);
     builder.version = 0;
     return builder.build();
-  }
-
-  /// A mutable copy, so that only one place has to carry all fields over.
-  private static final class Builder {
-    private final int id;
-    private int storage;
-    private long version;
-    private int schema;
-    private String name;
-    private List<ColumnDescriptor> columns;
-    private List<IndexDescriptor> indexes;
-    private List<CheckDescriptor> checks;
-    private List<ForeignKeyDescriptor> foreignKeys;
-    private int nextColumn;
-    private int nextIndex;
-    private @Nullable String comment;
-    private @Nullable Materialized materialized;
-    private boolean cached;
-    private List<TriggerDescriptor> triggers;
-    private RowSecurity security;
-    private Map<Integer, String> constraintComments;
-    private @Nullable PartitionKey partitionKey;
-    private @Nullable Partition partition;
-    private TableReplication replication;
-    private Placement placement;
-    private KeyBlocks keyBlocks;
-    private @Nullable TableMove lastMove;
-    private int copiedFrom;
-
-    Builder(TableDescriptor from) {
-      id = from.id;
-      storage = from.storage;
-      version = from.version;
-      schema = from.schema;
-      name = from.name;
-      columns = from.columns;
-      indexes = from.indexes;
-      checks = from.checks;
-      foreignKeys = from.foreignKeys;
-      nextColumn = from.nextColumn;
-      nextIndex = from.nextIndex;
-      comment = from.comment;
-      materialized = from.materialized;
-      cached = from.cached;
-      triggers = from.triggers;
-      security = from.security;
-      constraintComments = from.constraintComments;
-      partitionKey = from.partitionKey;
-      partition = from.partition;
-      replication = from.replication;
-      placement = from.placement;
-      keyBlocks = from.keyBlocks;
-      lastMove = from.lastMove;
-      copiedFrom = from.copiedFrom;
-    }
-
-    TableDescriptor build() {
-      return new TableDescriptor(
-          id,
-          storage,
-          version,
-          schema,
-          name,
-          columns,
-          indexes,
-          checks,
-          foreignKeys,
-          nextColumn,
-          nextIndex,
-          comment,
-          materialized,
-          cached,
-          triggers,
-          security,
-          constraintComments,
-          partitionKey,
-          partition,
-          replication,
-          placement,
-          keyBlocks,
-          lastMove,
-          copiedFrom);
-    }
   }
 }

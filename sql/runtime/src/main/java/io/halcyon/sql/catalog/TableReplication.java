@@ -3,6 +3,7 @@ package io.halcyon.sql.catalog;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.runtime.Lists;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -83,6 +84,16 @@ public record TableReplication(
     return new TableReplication(identity, index, List.of(), unlogged);
   }
 
+  /// @param change gets the id of a publication and the row filter for it
+  TableReplication withFilters(BiFunction<Integer, String, String> change) {
+    return new TableReplication(
+        identity,
+        index,
+        Lists.map(
+            memberships, each -> each.respelled(sql -> change.apply(each.publication(), sql))),
+        unlogged);
+  }
+
   TableReplication respelled(UnaryOperator<String> respelled) {
     return new TableReplication(
         identity, index, Lists.map(memberships, each -> each.respelled(respelled)), unlogged);
@@ -106,7 +117,7 @@ public record TableReplication(
                         each.filter(),
                         each.filterColumns())),
             unlogged)
-        .respelled(text -> Dependencies.withRelations(text, ids));
+        .respelled(text -> RegclassIds.withRelations(text, ids));
   }
 
   /// Keeps {@link #DEFAULT} out of the stored descriptors, which earlier releases read.

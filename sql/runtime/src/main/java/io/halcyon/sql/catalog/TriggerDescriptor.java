@@ -83,7 +83,7 @@ public record TriggerDescriptor(
   /// Returns a copy with other ids for the trigger and its function.
   public TriggerDescriptor renumbered(IntUnaryOperator ids) {
     return with(ids.applyAsInt(id), name, ids.applyAsInt(function), condition, enabled, comment)
-        .respelled(text -> Dependencies.withRelations(text, ids));
+        .respelled(text -> RegclassIds.withRelations(text, ids));
   }
 
   TriggerDescriptor respelled(UnaryOperator<String> respelled) {

@@ -20,6 +20,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.PartitionTrees;
 import io.halcyon.sql.catalog.PublicationDescriptor;
+import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -310,7 +311,7 @@ public final class DropExecutor {
     }
     dependents.addAll(
         new DependentExpressions(
-                editor, text -> Dependencies.relationsIn(text).contains(relation.id()), cascade)
+                editor, text -> RegclassIds.relationsIn(text).contains(relation.id()), cascade)
             .removeAll(relation.id(), relation.described(), droppedTogether));
     dependents.addAll(
         new TypeRemover(editor)

@@ -13,8 +13,8 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CustomObject;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SearchObjects;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoredSql {
 
   private static final Pattern SERIAL =
-      Pattern.compile("nextval\\(\\d+" + Pattern.quote(Dependencies.AS_SEQUENCE) + "\\)");
+      Pattern.compile("nextval\\(\\d+" + Pattern.quote(RegclassIds.AS_SEQUENCE) + "\\)");
 
   private StoredSql() {}
 
@@ -58,13 +58,13 @@ public final class StoredSql {
 
   /// Returns the stored form of a `regclass` reference to a sequence or other relation.
   public static String regclassReference(int id) {
-    return id + Dependencies.AS_SEQUENCE;
+    return id + RegclassIds.AS_SEQUENCE;
   }
 
   /// Returns whether a column's default uses a sequence.
   public static boolean usesSequence(ColumnDescriptor column, int sequence) {
     String text = column.defaultText();
-    return text != null && Dependencies.relationsIn(text).contains(sequence);
+    return text != null && RegclassIds.relationsIn(text).contains(sequence);
   }
 
   /// Returns the stored text of an expression over the columns of at most one table.
@@ -213,7 +213,7 @@ public final class StoredSql {
   }
 
   public static String print(Expression expression, Spelling spelling) {
-    return Dependencies.withStoredRelations(Printer.print(expression, spelling));
+    return RegclassIds.withStoredRelations(Printer.print(expression, spelling));
   }
 
   static QualifiedName withSchema(QualifiedName name, CatalogView view) {

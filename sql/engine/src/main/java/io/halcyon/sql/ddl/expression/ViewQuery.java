@@ -8,8 +8,8 @@ import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.CatalogView;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -90,7 +90,7 @@ public record ViewQuery(
         };
     Descriptor found = view.snapshot().find((int) oid);
     return found instanceof Relation relation && !SchemaDescriptor.isTemporary(found)
-        ? Dependencies.mention(relation.id())
+        ? RegclassIds.mention(relation.id())
         : null;
   }
 

@@ -3,9 +3,9 @@ package io.halcyon.sql.engine.transaction;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
@@ -140,7 +140,7 @@ final class DrawnColumns {
       Set<List<Integer>> visited) {
     String text = column.defaultText();
     if (owns(catalog, table, column.id(), sequence)
-        || (text != null && Dependencies.regclassIds(text).contains(sequence.id()))) {
+        || (text != null && RegclassIds.regclassIds(text).contains(sequence.id()))) {
       return column;
     }
     for (ForeignKeyDescriptor key : table.foreignKeys()) {

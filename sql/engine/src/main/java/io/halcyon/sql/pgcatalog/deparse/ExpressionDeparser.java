@@ -6,8 +6,8 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.lexer.QuotedName;
@@ -54,7 +54,7 @@ public final class ExpressionDeparser {
   /// @param stored the stored text, with sequences as OIDs and types in `public` unqualified
   public static String deparse(
       String stored, NameScope scope, List<String> path, CatalogSnapshot catalog) {
-    return Dependencies.replaceRegclasses(
+    return RegclassIds.replaceRegclasses(
         ExtensionNameQualifier.ofExpression(
             withSchemas(stored, path, catalog), scope, path, catalog),
         id ->

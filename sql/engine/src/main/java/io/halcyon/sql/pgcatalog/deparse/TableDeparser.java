@@ -3,9 +3,9 @@ package io.halcyon.sql.pgcatalog.deparse;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.KeyBlocks;
+import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.lexer.QuotedName;
@@ -132,7 +132,7 @@ public final class TableDeparser {
     }
     SequenceDescriptor like =
         (SequenceDescriptor)
-            Objects.requireNonNull(catalog.find(Dependencies.regclassIds(text).getFirst()));
+            Objects.requireNonNull(catalog.find(RegclassIds.regclassIds(text).getFirst()));
     return String.format(
         Locale.ROOT,
         " GENERATED %s AS IDENTITY (START %d INCREMENT %d MINVALUE %d MAXVALUE %d CACHE %d %s)",

@@ -16,6 +16,7 @@ import io.halcyon.sql.catalog.CustomResolver;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -78,7 +79,7 @@ final class ObjectReferenceCollector implements Catalog {
     if (table != null) {
       references.addColumns(expression, table);
     }
-    return references.with(Dependencies.regclassIds(text));
+    return references.with(RegclassIds.regclassIds(text));
   }
 
   private void add(ResolvedFunctions calls) {

@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.PinnedFunctions;
+import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
@@ -180,7 +181,7 @@ final class FullScans {
         || (on instanceof FunctionDescriptor called && Dependencies.calls(object, called, catalog))
         || (on instanceof SequenceDescriptor
             && Lists.any(
-                Dependencies.texts(object), text -> text.contains(id + Dependencies.AS_SEQUENCE)))
+                Dependencies.texts(object), text -> text.contains(id + RegclassIds.AS_SEQUENCE)))
         || (object instanceof Relation relation
             && (Dependencies.needs(relation).contains(id)
                 || Lists.any(relation.triggers(), each -> each.function() == id)))

@@ -4,31 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class DependenciesTest {
+class RegclassIdsTest {
   private static final String TEXT =
       "f(20001::regclass, CAST(20002 AS pg_catalog.regclass), 1259::pg_catalog.regclass,"
           + " '20003::regclass', \"CAST(20004 AS pg_catalog.regclass)\", x20005::regclass)";
 
   @Test
   void idsInLiteralsAndNamesAreSkipped() {
-    assertThat(Dependencies.regclassIds(TEXT)).containsExactly(20001, 20002, 1259);
-    assertThat(Dependencies.relationsIn(TEXT)).containsExactly(20001);
+    assertThat(RegclassIds.regclassIds(TEXT)).containsExactly(20001, 20002, 1259);
+    assertThat(RegclassIds.relationsIn(TEXT)).containsExactly(20001);
   }
 
   @Test
   void eachRewriteChangesOnlyItsOwnForm() {
-    assertThat(Dependencies.withRelations(TEXT, id -> id + 7))
+    assertThat(RegclassIds.withRelations(TEXT, id -> id + 7))
         .isEqualTo(TEXT.replace("20001", "20008").replace("1259", "1266"));
-    assertThat(Dependencies.renumbered(TEXT, id -> id + 7))
+    assertThat(RegclassIds.renumbered(TEXT, id -> id + 7))
         .isEqualTo(TEXT.replace("20002", "20009"));
-    assertThat(Dependencies.withStoredRelations(TEXT))
+    assertThat(RegclassIds.withStoredRelations(TEXT))
         .isEqualTo(
             TEXT.replace("CAST(20002 AS pg_catalog.regclass)", "20002::pg_catalog.regclass"));
   }
 
   @Test
   void aReplacementIsTakenLiterally() {
-    assertThat(Dependencies.replaceRegclasses(TEXT, id -> id == 20001 ? "$1" : null))
+    assertThat(RegclassIds.replaceRegclasses(TEXT, id -> id == 20001 ? "$1" : null))
         .isEqualTo(TEXT.replace("20001::regclass", "$1"));
   }
 }

@@ -1,0 +1,180 @@
+package io.halcyon.sql.reference;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.ColumnUse;
+import io.halcyon.sql.bound.ReferenceListener;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.CollationDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Reference;
+import io.halcyon.sql.catalog.Reference.Kind;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SearchObjects;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.reference.BoundText.Literal;
+import io.halcyon.sql.reference.BoundText.Occurrence;
+import io.halcyon.sql.type.Collation;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
+import io.halcyon.sql.type.Types;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// Turns what the binder resolves into {@link Reference}s. It leaves out built-in objects, which
+/// cannot be dropped or renamed. An instance serves one text.
+final class ReferenceCollector implements ReferenceListener {
+  private final CatalogView names;
+  private final CatalogSnapshot catalog;
+  private final Set<Occurrence> occurrences = new LinkedHashSet<>();
+  private final Map<Integer, Literal> literals = new LinkedHashMap<>();
+  private int columnsOffset;
+  private boolean inOtherText;
+
+  ReferenceCollector(CatalogView names) {
+    this.names = names;
+    this.catalog = names.snapshot();
+  }
+
+  List<Occurrence> occurrences() {
+    return List.copyOf(occurrences);
+  }
+
+  List<Literal> literals() {
+    return List.copyOf(literals.values());
+  }
+
+  /// Adds a relation that the text or its descriptor has by id.
+  void relationById(int id) {
+    if (catalog.find(id) instanceof Relation) {
+      add(Kind.RELATION, id, 0, Occurrence.BY_ID);
+    }
+  }
+
+  private void add(Kind kind, int id, int part, int offset) {
+    if (!inOtherText && catalog.find(id) != null) {
+      occurrences.add(new Occurrence(new Reference(kind, id, part), offset));
+    }
+  }
+
+  @Override
+  public void relation(RelationDescriptor relation, Position at) {
+    if (relation.kind() != RelationDescriptor.Kind.VIRTUAL) {
+      add(Kind.RELATION, (int) relation.id(), 0, at.offset());
+    }
+  }
+
+  @Override
+  public void resolvingColumns(Position at) {
+    if (!inOtherText) {
+      columnsOffset = at.offset();
+    }
+  }
+
+  @Override
+  public ColumnUse columnsOf(RelationDescriptor relation, ColumnUse use) {
+    if (!(catalog.find((int) relation.id()) instanceof Relation stored)) {
+      return use;
+    }
+    return place -> {
+      use.add(place);
+      if (place >= 0 && place < relation.columns().size()) {
+        int number =
+            stored instanceof TableDescriptor table ? table.columns().get(place).id() : place + 1;
+        add(Kind.COLUMN, stored.id(), number, columnsOffset);
+      }
+    };
+  }
+
+  @Override
+  public void field(SqlType row, int index, Position at) {
+    Descriptor definer = catalog.definerOf(row.oid());
+    if (definer != null && index < row.fields().size()) {
+      // The type of a whole-row reference may lack the numbers.
+      String name = row.fields().get(index).name();
+      for (TypeDetails.Field field : catalog.type(row.oid()).fields()) {
+        if (field.name().equals(name)) {
+          add(Kind.FIELD, definer.id(), field.number(), at.offset());
+        }
+      }
+    }
+  }
+
+  @Override
+  public void type(SqlType type, Position at) {
+    addType(Kind.TYPE, type, at);
+  }
+
+  private void addType(Kind kind, SqlType type, Position at) {
+    Descriptor definer = catalog.definerOf(type.declaredOid());
+    if (definer != null) {
+      add(kind, definer.id(), type.declaredOid(), at.offset());
+    }
+  }
+
+  @Override
+  public void collation(Collation collation, Position at) {
+    if (catalog.find(collation.oid()) instanceof CollationDescriptor) {
+      add(Kind.COLLATION, collation.oid(), 0, at.offset());
+    }
+  }
+
+  @Override
+  public void function(Function function, Position at) {
+    if (function.isOfUsers()) {
+      add(Kind.FUNCTION, function.id(), 0, at.offset());
+    } else {
+      // The constructors of a user-defined range have no descriptors, and the name of their type.
+      type(function.result(), at);
+    }
+  }
+
+  @Override
+  public void customObject(int id, Position at) {
+    add(Kind.CUSTOM_OBJECT, id, 0, at.offset());
+  }
+
+  @Override
+  public void literal(String written, BoundExpression.Constant meant) {
+    if (!inOtherText) {
+      literals.put(meant.at().offset(), new Literal(written, meant));
+      // A literal is parsed as the base type of a domain.
+      addType(Kind.LITERAL, meant.type().declaredAs(null), meant.at());
+    }
+  }
+
+  @Override
+  public boolean takesObjectName(SqlType type, String name, Position at) {
+    if (!Types.namesObjects(type) || SearchObjects.kindOf(type) != null) {
+      return false;
+    }
+    // Stored SQL has other relations by id.
+    List<String> parts = type.equals(Types.REGCLASS) ? QuotedName.parts(name) : List.of();
+    TableDescriptor table = parts.size() == 2 ? names.tableOfIndex(parts) : null;
+    IndexDescriptor index = table == null ? null : table.index(parts.getLast());
+    if (table != null && index != null) {
+      add(Kind.INDEX, table.id(), index.id(), at.offset());
+    }
+    return true;
+  }
+
+  @Override
+  public <T> T inOtherText(Supplier<T> binding) {
+    boolean before = inOtherText;
+    inOtherText = true;
+    try {
+      return binding.get();
+    } finally {
+      inOtherText = before;
+    }
+  }
+}
