@@ -12,7 +12,9 @@ import io.halcyon.sql.context.ReplicationSlots.Reader;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Timeouts;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Lsn;
 import java.time.Duration;
@@ -132,7 +134,7 @@ record SlotTable(Storage storage, Timeouts timeouts, Duration lease) {
     });
   }
 
-  private static StoredSlot free(StorageTransaction transaction, String name, long token) {
+  private static StoredSlot free(StorageReads transaction, String name, long token) {
     StoredSlot slot = SlotStore.find(transaction, name);
     long now = transaction.readTimestamp();
     if (slot == null || !(slot.existsAt(now) || slot.isHeldBy(token))) {
@@ -150,7 +152,7 @@ record SlotTable(Storage storage, Timeouts timeouts, Duration lease) {
   }
 
   private StoredSlot hold(
-      StorageTransaction transaction, StoredSlot slot, long token, @Nullable Reader reader) {
+      ReadsAndWrites transaction, StoredSlot slot, long token, @Nullable Reader reader) {
     Duration length = slot.state() == State.PERSISTENT ? lease : TEMPORARY_LEASE;
     long until = transaction.readTimestamp() + HlcTimestamp.packMillis(length.toMillis());
     StoredSlot held =

@@ -8,7 +8,7 @@ import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageWrites;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ public final class NotificationStore {
   /// The write must be above that read, which puts the commit above everything acknowledged so far.
   static void write(
       Storage storage,
-      StorageTransaction transaction,
+      StorageWrites transaction,
       int database,
       Collection<Notification> notifications) {
     long id = Randomness.identity();

@@ -20,9 +20,9 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.GeneratedColumns;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.EntrySource;
@@ -202,7 +202,7 @@ final class OidRows {
   /// Replaces the rows that {@link #find} has found, and their index entries.
   ///
   /// @param restored the cluster's catalog with the restored objects
-  void rewrite(StorageTransaction transaction, CatalogSnapshot restored, Renumbering renumbering) {
+  void rewrite(ReadsAndWrites transaction, CatalogSnapshot restored, Renumbering renumbering) {
     if (keys.isEmpty()) {
       return;
     }
@@ -231,7 +231,7 @@ final class OidRows {
   }
 
   private static TableWriter writer(
-      StorageTransaction transaction, TableLayout layout, CatalogSnapshot catalog) {
+      ReadsAndWrites transaction, TableLayout layout, CatalogSnapshot catalog) {
     return new TableWriter(
         new DirectWrites(transaction),
         layout,
@@ -245,7 +245,7 @@ final class OidRows {
             catalog, layout.table(), () -> MemoryBudget.alone(FUNCTION_BYTES_MAX)));
   }
 
-  private Batch withStoredValues(Batch rows, StorageTransaction transaction) {
+  private Batch withStoredValues(Batch rows, StorageReads transaction) {
     VectorBuilder stored = new VectorBuilder(Types.BYTEA.physicalType(), rows.size());
     List<byte @Nullable []> values = transaction.get(loaded.primaryKeys(rows));
     for (int row = 0; row < rows.size(); row++) {

@@ -17,8 +17,8 @@ import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -166,7 +166,7 @@ public final class TableRestore {
   /// @return the ids of the restored tables; empty if an earlier call succeeded but its response
   ///   was lost
   /// @throws SqlError if the tables can no longer be restored into the cluster
-  public List<Integer> finish(StorageTransaction transaction, int level, Loaded loaded) {
+  public List<Integer> finish(LockingAccess transaction, int level, Loaded loaded) {
     Map<Integer, Integer> storageIds = loaded.storageIds;
     CatalogSnapshot current = CatalogStore.load(transaction);
     if (isFinished(current, storageIds)) {
@@ -295,7 +295,7 @@ public final class TableRestore {
   }
 
   /// Returns the new object ids. A whole catalog keeps its ids.
-  private Map<Integer, Integer> ids(StorageTransaction transaction, SelectedObjects selected) {
+  private Map<Integer, Integer> ids(LockingAccess transaction, SelectedObjects selected) {
     Map<Integer, Integer> ids = new HashMap<>(selected.existingIds());
     if (!scope.isAll()) {
       // Sorted, because the ids of a composite type must stay consecutive.

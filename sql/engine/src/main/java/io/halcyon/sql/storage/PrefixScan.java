@@ -18,7 +18,7 @@ public final class PrefixScan {
   ///
   /// @param prefix the prefix of keys without a distribution part, which are all on one shard
   public static void forEach(
-      StorageTransaction transaction, byte[] prefix, BiConsumer<byte[], byte[]> consumer) {
+      StorageReads transaction, byte[] prefix, BiConsumer<byte[], byte[]> consumer) {
     byte[] start = prefix;
     byte[] end = Objects.requireNonNull(StoredKey.prefixEnd(prefix));
     while (true) {

@@ -13,12 +13,12 @@ public final class SpillingMap implements AutoCloseable {
   private static final int ENTRY_BYTES = 64;
   private static final byte[] NOTHING = new byte[0];
 
-  private final StorageTransaction transaction;
+  private final SpillMaps transaction;
   private final NavigableMap<byte[], byte[]> recent = new TreeMap<>(Arrays::compareUnsigned);
   private long recentBytes;
   private @Nullable DiskMap spilled;
 
-  public SpillingMap(StorageTransaction transaction) {
+  public SpillingMap(SpillMaps transaction) {
     this.transaction = transaction;
   }
 

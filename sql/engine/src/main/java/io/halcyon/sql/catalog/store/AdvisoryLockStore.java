@@ -8,7 +8,9 @@ import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.storage.PrefixScan;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.RowLocks;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageWrites;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +59,7 @@ public final class AdvisoryLockStore {
   public record Wait(int space, long number, boolean exclusive, long sinceMillis) {}
 
   /// Returns the lock that a session waits for; null if the session has not published one.
-  public static @Nullable Wait waitOf(StorageTransaction transaction, int processId) {
+  public static @Nullable Wait waitOf(StorageReads transaction, int processId) {
     byte[] value = transaction.get(List.of(waitKey(processId))).getFirst();
     if (value == null) {
       return null;
@@ -66,14 +68,13 @@ public final class AdvisoryLockStore {
     return new Wait(buffer.getInt(), buffer.getLong(), buffer.get() != 0, buffer.getLong());
   }
 
-  public static void writeWait(
-      StorageTransaction transaction, int processId, Wait wait, Duration life) {
+  public static void writeWait(StorageWrites transaction, int processId, Wait wait, Duration life) {
     ByteBuffer buffer = ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES + 1);
     buffer.putInt(wait.space()).putLong(wait.number()).put((byte) (wait.exclusive() ? 1 : 0));
     transaction.putWithTtl(waitKey(processId), buffer.putLong(wait.sinceMillis()).array(), life);
   }
 
-  public static void removeWait(StorageTransaction transaction, int processId) {
+  public static void removeWait(StorageWrites transaction, int processId) {
     transaction.delete(waitKey(processId));
   }
 
@@ -94,7 +95,7 @@ public final class AdvisoryLockStore {
 
   /// Returns the holders of a lock at the transaction's snapshot. If they change before the commit,
   /// the transaction gets a serialization failure.
-  public static List<Holder> holders(StorageTransaction transaction, int space, long number) {
+  public static List<Holder> holders(StorageReads transaction, int space, long number) {
     return unexpired(transaction.getValidated(key(space, number)), transaction);
   }
 
@@ -104,7 +105,7 @@ public final class AdvisoryLockStore {
   /// Returns the holders and waiters of a lock, which are read together.
   ///
   /// @param transaction serializable, if it relies on them at its commit
-  public static State state(StorageTransaction transaction, int space, long number) {
+  public static State state(StorageReads transaction, int space, long number) {
     List<byte @Nullable []> values =
         transaction.get(List.of(key(space, number), queueKey(space, number)));
     return new State(
@@ -112,13 +113,13 @@ public final class AdvisoryLockStore {
   }
 
   /// Waits for the other transactions that have locked a queue in order to change it.
-  public static void lockQueue(StorageTransaction transaction, int space, long number) {
+  public static void lockQueue(RowLocks transaction, int space, long number) {
     var _ = transaction.lock(List.of(queueKey(space, number)), LockStrength.UPDATE, LockWait.WAIT);
   }
 
   /// @param life at least that of each entry
   public static void writeQueue(
-      StorageTransaction transaction, int space, long number, List<Holder> queue, Duration life) {
+      StorageWrites transaction, int space, long number, List<Holder> queue, Duration life) {
     if (queue.isEmpty()) {
       transaction.delete(queueKey(space, number));
     } else {
@@ -132,7 +133,7 @@ public final class AdvisoryLockStore {
   public record Granted(int database, int kind, long number, Holder holder) {}
 
   /// Returns the locks that are held at the transaction's snapshot and match a filter.
-  public static List<Granted> granted(StorageTransaction transaction, Predicate<Granted> wanted) {
+  public static List<Granted> granted(StorageReads transaction, Predicate<Granted> wanted) {
     List<Granted> all = new ArrayList<>();
     PrefixScan.forEach(
         transaction,
@@ -155,7 +156,7 @@ public final class AdvisoryLockStore {
     return all;
   }
 
-  private static List<Holder> unexpired(byte @Nullable [] value, StorageTransaction transaction) {
+  private static List<Holder> unexpired(byte @Nullable [] value, StorageReads transaction) {
     List<Holder> holders = new ArrayList<>();
     ByteBuffer buffer = ByteBuffer.wrap(value == null ? new byte[0] : value);
     while (buffer.remaining() >= HOLDER_BYTES) {
@@ -168,7 +169,7 @@ public final class AdvisoryLockStore {
   }
 
   public static void write(
-      StorageTransaction transaction, int space, long number, List<Holder> holders) {
+      StorageWrites transaction, int space, long number, List<Holder> holders) {
     if (holders.isEmpty()) {
       transaction.delete(key(space, number));
     } else {

@@ -9,8 +9,9 @@ import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Savepoints;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageWrites;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -263,7 +264,7 @@ public final class CatalogEdit {
   ///
   /// @param level the cluster version
   /// @param locked selects the tables that the transaction has locked against readers
-  public void write(StorageTransaction transaction, int level, IntPredicate locked) {
+  public void write(ReadsAndWrites transaction, int level, IntPredicate locked) {
     new CatalogWriter(transaction, level)
         .write(stored(base), stored(snapshot()), state.shared(), affected(level), locked);
   }
@@ -271,7 +272,7 @@ public final class CatalogEdit {
   /// Records why tables have new storage, if a publication may have to know.
   ///
   /// @param written selects the tables whose rows the transaction has written, except by a rewrite
-  public void writeReplacedStorage(StorageTransaction transaction, IntPredicate written) {
+  public void writeReplacedStorage(StorageWrites transaction, IntPredicate written) {
     CatalogSnapshot after = snapshot().whole();
     Map<Integer, ReplacedStorage.Cause> causes = new TreeMap<>();
     for (int id : state.shared()) {

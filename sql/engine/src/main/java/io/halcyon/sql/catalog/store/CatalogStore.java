@@ -9,9 +9,11 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.PrefixScan;
+import io.halcyon.sql.storage.RowLocks;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedSet;
@@ -36,17 +38,17 @@ public final class CatalogStore {
 
   /// Reads the version that a transaction sees; 0 before the first change. The transaction commits
   /// only if the version is unchanged.
-  public static long version(StorageTransaction transaction) {
+  public static long version(StorageReads transaction) {
     return version(transaction.getValidated(versionKey()));
   }
 
   /// As {@link #version}, but the commit does not validate the read.
-  public static long peekVersion(StorageTransaction transaction) {
+  public static long peekVersion(StorageReads transaction) {
     return version(transaction.peek(List.of(versionKey())).getFirst());
   }
 
   /// Locks the version key, which serializes DDL commits, and returns the latest version.
-  public static long lockVersion(StorageTransaction transaction) {
+  public static long lockVersion(RowLocks transaction) {
     return version(locked(transaction, versionKey()));
   }
 
@@ -55,7 +57,7 @@ public final class CatalogStore {
   }
 
   /// Reads the whole catalog as a transaction sees it.
-  public static CatalogSnapshot load(StorageTransaction transaction) {
+  public static CatalogSnapshot load(StorageReads transaction) {
     long version = version(transaction);
     CatalogRows rows = new CatalogRows(null);
     PrefixScan.forEach(
@@ -69,7 +71,7 @@ public final class CatalogStore {
   ///
   /// @param known the complete catalog of any committed version, older or newer
   public static CatalogSnapshot load(
-      Storage storage, StorageTransaction transaction, CatalogSnapshot known) {
+      Storage storage, StorageReads transaction, CatalogSnapshot known) {
     byte[] value = transaction.getValidated(versionKey());
     long version = version(value);
     if (version == known.version()) {
@@ -94,10 +96,7 @@ public final class CatalogStore {
   }
 
   private static CatalogSnapshot refresh(
-      StorageTransaction transaction,
-      CatalogSnapshot known,
-      long version,
-      SortedSet<Long> changed) {
+      StorageReads transaction, CatalogSnapshot known, long version, SortedSet<Long> changed) {
     // The first database's descriptor determines whether its schema `public` exists without being
     // stored.
     if (changed.contains(CatalogRows.rowId(DatabaseDescriptor.FIRST_ID, 0))) {
@@ -127,7 +126,7 @@ public final class CatalogStore {
   /// @return the first id
   /// @throws SqlError 54000 if the ids are exhausted; higher numbers are reserved for allocated
   ///   storage ids
-  public static int allocateIds(StorageTransaction transaction, int count) {
+  public static int allocateIds(LockingAccess transaction, int count) {
     int first = allocate(transaction, CatalogIndex.NEXT_ID, CatalogSnapshot.FIRST_USER_ID, count);
     if (StorageIdAllocator.isShadow(first + count - 1)) {
       throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "object IDs are exhausted")
@@ -137,11 +136,11 @@ public final class CatalogStore {
   }
 
   /// Allocates consecutive numbers from a counter, and returns the first.
-  static int allocate(StorageTransaction transaction, CatalogIndex counter, int start, int count) {
+  static int allocate(LockingAccess transaction, CatalogIndex counter, int start, int count) {
     return allocate(transaction, single(counter), start, count);
   }
 
-  static int allocate(StorageTransaction transaction, byte[] counter, int start, int count) {
+  static int allocate(LockingAccess transaction, byte[] counter, int start, int count) {
     byte[] value = locked(transaction, counter);
     int first = value == null ? start : ByteBuffer.wrap(value).getInt();
     byte[] next = ByteBuffer.allocate(Integer.BYTES).putInt(Math.addExact(first, count)).array();
@@ -149,7 +148,7 @@ public final class CatalogStore {
     return first;
   }
 
-  static byte @Nullable [] locked(StorageTransaction transaction, byte[] key) {
+  static byte @Nullable [] locked(RowLocks transaction, byte[] key) {
     return transaction.lock(List.of(key), LockStrength.UPDATE, LockWait.WAIT).values().getFirst();
   }
 

@@ -9,7 +9,7 @@ import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.Grant;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
@@ -25,13 +25,13 @@ final class CatalogWriter {
   /// Transactions without a catalog lease read the version, and these ids with it.
   private static final int INLINE_IDS_MAX = 64;
 
-  private final StorageTransaction transaction;
+  private final ReadsAndWrites transaction;
   private final int level;
   private final boolean incremental;
   private final SortedSet<Long> changedRows = new TreeSet<>();
 
   /// @param level the cluster version
-  CatalogWriter(StorageTransaction transaction, int level) {
+  CatalogWriter(ReadsAndWrites transaction, int level) {
     this.transaction = transaction;
     this.level = level;
     this.incremental = level >= CatalogVersionGate.INCREMENTAL;

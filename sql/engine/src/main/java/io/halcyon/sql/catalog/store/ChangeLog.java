@@ -1,7 +1,8 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.key.KeyOrder;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageWrites;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
@@ -22,7 +23,7 @@ public record ChangeLog(CatalogIndex index) {
 
   private static final int PAGE = 128;
 
-  public void append(StorageTransaction transaction, long version, Collection<Long> rows) {
+  public void append(StorageWrites transaction, long version, Collection<Long> rows) {
     if (rows.size() <= ROWS_MAX) {
       ByteBuffer entry = ByteBuffer.allocate(Long.BYTES * (1 + rows.size())).putLong(version);
       rows.forEach(entry::putLong);
@@ -32,7 +33,7 @@ public record ChangeLog(CatalogIndex index) {
 
   /// Returns the rows changed after one version and up to another; null if the log does not cover
   /// that range.
-  public @Nullable SortedSet<Long> between(StorageTransaction transaction, long after, long upTo) {
+  public @Nullable SortedSet<Long> between(StorageReads transaction, long after, long upTo) {
     if (upTo < after || upTo - after > SLOTS) {
       return null;
     }

@@ -2,8 +2,8 @@ package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.catalog.StorageLocation;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ public record CheckpointKeys(int shadowId) {
   /// Returns a checkpoint in the form that the transaction has to store; null if the shadow storage
   /// id has expired.
   public JobRun.@Nullable Checkpoint store(
-      StorageTransaction transaction, JobRun.Checkpoint checkpoint) {
+      ReadsAndWrites transaction, JobRun.Checkpoint checkpoint) {
     byte[] next = checkpoint.next();
     if (shadowId == 0 || next == null) {
       return checkpoint;

@@ -6,8 +6,8 @@ import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.storage.ClusterPlacement;
+import io.halcyon.sql.storage.RowLocks;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -49,7 +49,7 @@ public final class ColocationGroupChooser {
   ///
   /// @param known a committed catalog
   public static int chooseInTurn(
-      Storage storage, StorageTransaction transaction, CatalogSnapshot known, int database) {
+      Storage storage, RowLocks transaction, CatalogSnapshot known, int database) {
     var chooser = new ColocationGroupChooser(storage.placement());
     byte[] turn = CatalogIndex.SCRATCH.key().distributedBy(0, 0).toBytes();
     var _ = transaction.lock(List.of(turn), LockStrength.UPDATE, LockWait.WAIT);

@@ -7,8 +7,11 @@ import io.halcyon.core.key.KeyType.Scalar;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.PrefixScan;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.ReadsAndWrites;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageWrites;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,25 +36,25 @@ public final class JobStore {
   private JobStore() {}
 
   /// Allocates the id of a new job.
-  public static int allocateId(StorageTransaction transaction) {
+  public static int allocateId(LockingAccess transaction) {
     // The counter stores the last id, not the next.
     return CatalogStore.allocate(transaction, CatalogIndex.NEXT_JOB, 0, 1) + 1;
   }
 
   /// Returns a job; null if it does not exist or its retention has expired.
-  public static @Nullable Job job(StorageTransaction transaction, int id) {
+  public static @Nullable Job job(StorageReads transaction, int id) {
     byte[] value = transaction.getValidated(key(CatalogIndex.JOBS, id));
     return value == null ? null : parse(value, Job.class);
   }
 
   /// Returns a job's progress; null if that record has been removed.
-  public static @Nullable JobRun run(StorageTransaction transaction, int id) {
+  public static @Nullable JobRun run(StorageReads transaction, int id) {
     byte[] value = transaction.getValidated(key(CatalogIndex.JOB_RUNS, id));
     return value == null ? null : parse(value, JobRun.class);
   }
 
   /// Returns all jobs, the oldest first.
-  public static List<Job> jobs(StorageTransaction transaction) {
+  public static List<Job> jobs(StorageReads transaction) {
     List<Job> all = new ArrayList<>();
     PrefixScan.forEach(
         transaction,
@@ -61,14 +64,14 @@ public final class JobStore {
   }
 
   /// Returns whether a job has to wait for another one.
-  public static boolean mustWait(StorageTransaction transaction, Job job) {
+  public static boolean mustWait(StorageReads transaction, Job job) {
     return runs(transaction).keySet().stream()
         .flatMap(id -> Stream.ofNullable(job(transaction, id)))
         .anyMatch(job::mustWaitFor);
   }
 
   /// Returns all runs, by job id. A run may still exist after its job has ended.
-  public static Map<Integer, JobRun> runs(StorageTransaction transaction) {
+  public static Map<Integer, JobRun> runs(StorageReads transaction) {
     Map<Integer, JobRun> all = new TreeMap<>();
     PrefixScan.forEach(
         transaction,
@@ -87,15 +90,15 @@ public final class JobStore {
     return CatalogIndex.JOB_RUNS.key().toBytes();
   }
 
-  public static void put(StorageTransaction transaction, Job job) {
+  public static void put(StorageWrites transaction, Job job) {
     transaction.put(key(CatalogIndex.JOBS, job.id()), format(job));
   }
 
-  public static void putRun(StorageTransaction transaction, int id, JobRun run) {
+  public static void putRun(StorageWrites transaction, int id, JobRun run) {
     transaction.put(key(CatalogIndex.JOB_RUNS, id), format(run));
   }
 
-  public static void removeRun(StorageTransaction transaction, int id) {
+  public static void removeRun(StorageWrites transaction, int id) {
     transaction.delete(key(CatalogIndex.JOB_RUNS, id));
   }
 
@@ -103,13 +106,13 @@ public final class JobStore {
   ///
   /// @param problem null if the job succeeded
   public static void end(
-      StorageTransaction transaction, Job job, long rows, @Nullable SqlError problem) {
+      ReadsAndWrites transaction, Job job, long rows, @Nullable SqlError problem) {
     Job ended = job.ended(transaction.readTimestamp(), rows, problem);
     transaction.putWithTtl(key(CatalogIndex.JOBS, job.id()), format(ended), RETENTION);
   }
 
   /// Removes the text of a failed job's error, which may quote a row.
-  public static void eraseError(StorageTransaction transaction, Job job) {
+  public static void eraseError(StorageWrites transaction, Job job) {
     Job.End end = job.end();
     Job.StoredError problem = end == null ? null : end.problem();
     if (end != null && problem != null && !problem.message().equals(ERASED)) {

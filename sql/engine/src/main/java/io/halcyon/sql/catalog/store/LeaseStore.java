@@ -4,7 +4,8 @@ import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.KeyType;
 import io.halcyon.sql.storage.PrefixScan;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageWrites;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,18 +33,18 @@ public final class LeaseStore {
   public record ExpiringEntry(byte[] key, long until, long timedMillis) {}
 
   /// Returns all leases, including expired ones.
-  public static List<ExpiringEntry> leases(StorageTransaction transaction) {
+  public static List<ExpiringEntry> leases(StorageReads transaction) {
     return all(transaction, CatalogIndex.LEASES);
   }
 
   /// Returns all fences, including expired ones.
-  public static List<ExpiringEntry> fences(StorageTransaction transaction) {
+  public static List<ExpiringEntry> fences(StorageReads transaction) {
     return all(transaction, CatalogIndex.FENCES);
   }
 
   /// @param timedMillis see {@link ExpiringEntry}
   public static void putLease(
-      StorageTransaction transaction, long holder, long until, long timedMillis) {
+      StorageWrites transaction, long holder, long until, long timedMillis) {
     transaction.put(
         key(CatalogIndex.LEASES, holder),
         timedMillis == 0
@@ -51,15 +52,15 @@ public final class LeaseStore {
             : ByteBuffer.allocate(2 * Long.BYTES).putLong(until).putLong(timedMillis).array());
   }
 
-  public static void removeLease(StorageTransaction transaction, long holder) {
+  public static void removeLease(StorageWrites transaction, long holder) {
     transaction.delete(key(CatalogIndex.LEASES, holder));
   }
 
-  public static void putFence(StorageTransaction transaction, long change, long until) {
+  public static void putFence(StorageWrites transaction, long change, long until) {
     transaction.put(key(CatalogIndex.FENCES, change), value(until));
   }
 
-  public static void removeFence(StorageTransaction transaction, long change) {
+  public static void removeFence(StorageWrites transaction, long change) {
     transaction.delete(key(CatalogIndex.FENCES, change));
   }
 
@@ -89,7 +90,7 @@ public final class LeaseStore {
         Objects.requireNonNull(columns.next(KeyType.Scalar.INT4, KeyOrder.ASC_NULLS_LAST));
   }
 
-  private static List<ExpiringEntry> all(StorageTransaction transaction, CatalogIndex index) {
+  private static List<ExpiringEntry> all(StorageReads transaction, CatalogIndex index) {
     List<ExpiringEntry> all = new ArrayList<>();
     PrefixScan.forEach(
         transaction,

@@ -3,7 +3,8 @@ package io.halcyon.sql.catalog.store;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.storage.PrefixScan;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageWrites;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,12 +18,12 @@ public final class PendingMoves {
   /// @param heldBack why no job is started, or why the one before `job` has failed; else empty
   public record Entry(int table, TableMove move, int job, String heldBack) {
     /// Returns its job; null if it has none, or the job's retention has expired.
-    public @Nullable Job jobIn(StorageTransaction transaction) {
+    public @Nullable Job jobIn(StorageReads transaction) {
       return job == 0 ? null : JobStore.job(transaction, job);
     }
 
     /// Returns why its job has failed or was cancelled; otherwise null.
-    public @Nullable String problemIn(StorageTransaction transaction) {
+    public @Nullable String problemIn(StorageReads transaction) {
       Job started = jobIn(transaction);
       Job.End end = started == null ? null : started.end();
       Job.StoredError problem = end == null ? null : end.problem();
@@ -30,7 +31,7 @@ public final class PendingMoves {
     }
 
     /// A paused job does not count, or one table's owner could stop all moves of the cluster.
-    public boolean isRunning(StorageTransaction transaction) {
+    public boolean isRunning(StorageReads transaction) {
       Job started = jobIn(transaction);
       return started != null && started.end() == null && started.state() != Job.State.PAUSED;
     }
@@ -44,18 +45,18 @@ public final class PendingMoves {
   }
 
   /// Returns all entries, by table id.
-  public static List<Entry> all(StorageTransaction transaction) {
+  public static List<Entry> all(StorageReads transaction) {
     List<Entry> all = new ArrayList<>();
     PrefixScan.forEach(
         transaction, prefix(), (_, value) -> all.add(JobStore.parse(value, Entry.class)));
     return all;
   }
 
-  public static void put(StorageTransaction transaction, Entry entry) {
+  public static void put(StorageWrites transaction, Entry entry) {
     transaction.put(key(entry.table()), JobStore.format(entry));
   }
 
-  public static void remove(StorageTransaction transaction, int table) {
+  public static void remove(StorageWrites transaction, int table) {
     transaction.delete(key(table));
   }
 

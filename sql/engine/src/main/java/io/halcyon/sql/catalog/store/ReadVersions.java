@@ -13,7 +13,8 @@ import io.halcyon.sql.catalog.TableReplication;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageWrites;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -61,12 +62,12 @@ public final class ReadVersions {
             && storage.readSnapshot(now -> read(now, table)) <= earlier.version());
   }
 
-  private static long read(StorageTransaction transaction, int table) {
+  private static long read(StorageReads transaction, int table) {
     byte[] value = transaction.peek(List.of(key(table))).getFirst();
     return value == null ? 0 : ByteBuffer.wrap(value).getLong();
   }
 
-  static void write(StorageTransaction transaction, int table, long version, boolean expires) {
+  static void write(StorageWrites transaction, int table, long version, boolean expires) {
     byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(version).array();
     if (expires) {
       // Deleting a key that was never written would not be seen as a change.

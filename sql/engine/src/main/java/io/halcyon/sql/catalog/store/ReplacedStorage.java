@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog.store;
 
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageWrites;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,7 @@ public final class ReplacedStorage {
   private ReplacedStorage() {}
 
   /// @param causes by new storage id
-  static void write(StorageTransaction transaction, Map<Integer, Cause> causes) {
+  static void write(StorageWrites transaction, Map<Integer, Cause> causes) {
     ByteBuffer value = ByteBuffer.allocate(causes.size() * (Integer.BYTES + 1));
     causes.forEach((storage, cause) ->
         value.putInt(storage).put((byte) (cause == Cause.TRUNCATE ? 'T' : 'R')));
@@ -33,7 +34,7 @@ public final class ReplacedStorage {
   /// transaction also wrote rows of the table.
   ///
   /// @param atCommit reads at the timestamp of the commit
-  public static Map<Integer, Cause> read(StorageTransaction atCommit) {
+  public static Map<Integer, Cause> read(StorageReads atCommit) {
     byte[] value = atCommit.get(List.of(key())).getFirst();
     Map<Integer, Cause> causes = new HashMap<>();
     for (ByteBuffer in = ByteBuffer.wrap(value == null ? new byte[0] : value);

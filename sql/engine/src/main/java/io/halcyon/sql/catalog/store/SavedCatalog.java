@@ -6,7 +6,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.PlacementOptions;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.LockingAccess;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -88,7 +88,7 @@ public final class SavedCatalog {
 
   /// Advances the cluster's id counter past the backup's ids, for a restore in which objects keep
   /// their ids.
-  public void takeIds(StorageTransaction transaction) {
+  public void takeIds(LockingAccess transaction) {
     int next = CatalogStore.allocateIds(transaction, 0);
     var _ = CatalogStore.allocateIds(transaction, Math.max(0, nextId - next));
   }

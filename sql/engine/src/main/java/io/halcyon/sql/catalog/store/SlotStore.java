@@ -5,7 +5,8 @@ import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.context.ReplicationSlots.Progress;
 import io.halcyon.sql.context.ReplicationSlots.Reader;
 import io.halcyon.sql.storage.PrefixScan;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageWrites;
 import io.halcyon.sql.value.Lsn;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -27,24 +28,24 @@ public final class SlotStore {
 
   /// Returns a slot, even one that has expired; null if there is none. The commit validates the
   /// read.
-  public static @Nullable StoredSlot find(StorageTransaction transaction, String name) {
+  public static @Nullable StoredSlot find(StorageReads transaction, String name) {
     byte[] value = transaction.getValidated(key(name));
     return value == null ? null : decode(value);
   }
 
   /// Returns all slots by name, including those that have expired.
-  public static List<StoredSlot> all(StorageTransaction transaction) {
+  public static List<StoredSlot> all(StorageReads transaction) {
     List<StoredSlot> all = new ArrayList<>();
     PrefixScan.forEach(
         transaction, CatalogIndex.SLOTS.key().toBytes(), (_, value) -> all.add(decode(value)));
     return all;
   }
 
-  public static void put(StorageTransaction transaction, StoredSlot slot) {
+  public static void put(StorageWrites transaction, StoredSlot slot) {
     transaction.put(key(slot.name()), encode(slot));
   }
 
-  public static void remove(StorageTransaction transaction, String name) {
+  public static void remove(StorageWrites transaction, String name) {
     transaction.delete(key(name));
   }
 

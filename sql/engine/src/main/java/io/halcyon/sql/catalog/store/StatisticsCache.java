@@ -6,7 +6,7 @@ import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -129,7 +129,7 @@ public final class StatisticsCache implements KnownStatistics {
     filled = true;
   }
 
-  private long refresh(StorageTransaction transaction) {
+  private long refresh(StorageReads transaction) {
     long now = StatisticsStore.version(transaction);
     Set<Long> changed =
         version == 0 ? null : StatisticsStore.LOG.between(transaction, version, now);

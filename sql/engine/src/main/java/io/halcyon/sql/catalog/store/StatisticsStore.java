@@ -18,8 +18,11 @@ import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.PrefixScan;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.ReadsAndWrites;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageWrites;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
@@ -80,12 +83,12 @@ public final class StatisticsStore {
   record Loaded(TableStatistics statistics, int valuesAt) {}
 
   /// Returns the statistics of all tables, including dropped tables.
-  static Map<Long, Loaded> load(StorageTransaction transaction) {
+  static Map<Long, Loaded> load(StorageReads transaction) {
     return load(transaction, CatalogIndex.STATISTICS.key().toBytes());
   }
 
   /// Returns the statistics of one table; null if it has none.
-  static @Nullable Loaded load(StorageTransaction transaction, long table) {
+  static @Nullable Loaded load(StorageReads transaction, long table) {
     return load(
             transaction,
             CatalogIndex.STATISTICS
@@ -96,7 +99,7 @@ public final class StatisticsStore {
   }
 
   /// Returns how many changes have been logged; 0 while the cluster version allows no log.
-  static long version(StorageTransaction transaction) {
+  static long version(StorageReads transaction) {
     return version(transaction.peek(List.of(versionKey())).getFirst());
   }
 
@@ -106,13 +109,13 @@ public final class StatisticsStore {
 
   /// Rejects statistics from older snapshots from now on, because they may contain rows that are
   /// being erased.
-  public static void refuseSamplesBefore(StorageTransaction transaction, long timestamp) {
+  public static void refuseSamplesBefore(ReadsAndWrites transaction, long timestamp) {
     long floor = Math.max(timestamp, version(transaction.getValidated(floorKey())));
     transaction.put(floorKey(), ByteBuffer.allocate(Long.BYTES).putLong(floor).array());
   }
 
   /// @throws SqlError 40001 if statistics from that snapshot must not be written
-  public static void requireRecent(StorageTransaction transaction, long sampledAt) {
+  public static void requireRecent(StorageReads transaction, long sampledAt) {
     if (sampledAt < version(transaction.getValidated(floorKey()))) {
       throw new SqlError(SqlState.SERIALIZATION_FAILURE, "an erasure began during ANALYZE")
           .withHint("Run it again.");
@@ -135,7 +138,7 @@ public final class StatisticsStore {
   /// Logs that a transaction is about to write or remove the statistics of some tables.
   ///
   /// @param level the cluster version
-  public static void logChange(StorageTransaction transaction, int level, Collection<Long> tables) {
+  public static void logChange(LockingAccess transaction, int level, Collection<Long> tables) {
     long last =
         version(
             transaction
@@ -149,7 +152,7 @@ public final class StatisticsStore {
     }
   }
 
-  private static Map<Long, Loaded> load(StorageTransaction transaction, byte[] prefix) {
+  private static Map<Long, Loaded> load(StorageReads transaction, byte[] prefix) {
     Map<Long, StatisticsRow> tables = new HashMap<>();
     Map<Long, Map<Integer, ColumnStatistics>> columns = new HashMap<>();
     PrefixScan.forEach(
@@ -176,7 +179,7 @@ public final class StatisticsStore {
   }
 
   /// Returns the statistics of a pinned table with their values.
-  static TableStatistics loadPinned(StorageTransaction transaction, Loaded table) {
+  static TableStatistics loadPinned(StorageReads transaction, Loaded table) {
     Map<Integer, ColumnStatistics> columns = new HashMap<>(table.statistics().columns());
     for (byte[] value :
         transaction.peek(
@@ -191,7 +194,7 @@ public final class StatisticsStore {
 
   /// Writes the statistics of a table. Columns that `statistics` omits keep their old statistics.
   public static void write(
-      StorageTransaction transaction, TableDescriptor table, TableStatistics statistics) {
+      StorageWrites transaction, TableDescriptor table, TableStatistics statistics) {
     int valuesAt = table.group() == 0 ? 0 : table.storage();
     long rows = statistics.rows();
     transaction.put(
@@ -229,7 +232,7 @@ public final class StatisticsStore {
   /// Removes the statistics of the tables that a transaction moves to another placement group, and
   /// of their ancestors. Returns the ids of all these tables.
   public static Set<Integer> removeOfMoved(
-      StorageTransaction transaction, CatalogSnapshot before, CatalogSnapshot after) {
+      LockingAccess transaction, CatalogSnapshot before, CatalogSnapshot after) {
     Map<Integer, TableDescriptor> stale = new HashMap<>();
     for (int id :
         before.tablespaces().all().isEmpty() && after.tablespaces().all().isEmpty()
@@ -254,7 +257,7 @@ public final class StatisticsStore {
     return stale.keySet();
   }
 
-  public static void removeOfDroppedColumns(StorageTransaction transaction, TableDescriptor table) {
+  public static void removeOfDroppedColumns(StorageWrites transaction, TableDescriptor table) {
     Set<Integer> kept = Set.copyOf(Lists.map(table.columns(), ColumnDescriptor::id));
     delete(
         transaction,
@@ -262,8 +265,7 @@ public final class StatisticsStore {
         IntStream.range(1, table.nextColumn()).filter(id -> !kept.contains(id)));
   }
 
-  private static void delete(
-      StorageTransaction transaction, TableDescriptor table, IntStream columns) {
+  private static void delete(StorageWrites transaction, TableDescriptor table, IntStream columns) {
     columns.forEach(column -> {
       transaction.delete(key(table.id(), column));
       if (table.group() != 0) {
@@ -274,8 +276,7 @@ public final class StatisticsStore {
 
   /// Removes the statistics of a dropped table. The values of a pinned table are deleted with its
   /// rows.
-  public static void remove(
-      StorageTransaction transaction, long table, TableStatistics statistics) {
+  public static void remove(StorageWrites transaction, long table, TableStatistics statistics) {
     transaction.delete(key((int) table, OF_TABLE));
     statistics.columns().keySet().forEach(id -> transaction.delete(key((int) table, id)));
   }

@@ -15,9 +15,12 @@ import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.PrefixScan;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageWrites;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -114,7 +117,7 @@ public final class StorageIdAllocator {
   /// Allocates consecutive ids, and returns the first. A colocation group whose ids are used up
   /// passes the request to the next one, and the last of them to the spread ids. That costs only
   /// speed, because every key is routed by its own id.
-  static int allocate(StorageTransaction transaction, StorageLocation location, int count) {
+  static int allocate(LockingAccess transaction, StorageLocation location, int count) {
     for (int step = 0; location.colocated() && step < ColocationGroups.COUNT; step++) {
       int lowest =
           StoredKey.firstColocatedStorageId(
@@ -139,7 +142,7 @@ public final class StorageIdAllocator {
   }
 
   /// The first id of a group is reserved for {@link CatalogIndex#keyIn}.
-  private static int allocateSpread(StorageTransaction transaction, int group, int count) {
+  private static int allocateSpread(LockingAccess transaction, int group, int count) {
     byte[] key = counterKey(group);
     int first =
         group == 0
@@ -162,7 +165,7 @@ public final class StorageIdAllocator {
   /// Renews a shadow id for a full lifetime.
   ///
   /// @return false if it is no longer a shadow id, because it was abandoned or published
-  public static boolean renew(StorageTransaction transaction, int shadow) {
+  public static boolean renew(ReadsAndWrites transaction, int shadow) {
     byte[] key = key(shadow, 0);
     byte[] state = transaction.getValidated(key);
     if (state == null || state[0] != SHADOW) {
@@ -173,7 +176,7 @@ public final class StorageIdAllocator {
   }
 
   /// As {@link #renew} for many ids, with batched reads. The transaction must be serializable.
-  public static boolean renewAll(StorageTransaction transaction, Collection<Integer> shadows) {
+  public static boolean renewAll(ReadsAndWrites transaction, Collection<Integer> shadows) {
     List<byte[]> keys = shadows.stream().map(shadow -> key(shadow, 0)).toList();
     for (int from = 0; from < keys.size(); from += PAGE) {
       for (byte[] state : transaction.get(keys.subList(from, Math.min(keys.size(), from + PAGE)))) {
@@ -190,7 +193,7 @@ public final class StorageIdAllocator {
   /// after they were allocated.
   ///
   /// @return false if one of them is no longer a shadow id
-  public static boolean publishAll(StorageTransaction transaction, Collection<Integer> shadows) {
+  public static boolean publishAll(ReadsAndWrites transaction, Collection<Integer> shadows) {
     boolean renewed = renewAll(transaction, shadows);
     if (renewed) {
       shadows.forEach(shadow -> transaction.delete(key(shadow, 0)));
@@ -210,13 +213,13 @@ public final class StorageIdAllocator {
 
   /// Records that the transaction's catalog references a shadow id. If the id has been abandoned,
   /// the transaction fails, now or at commit.
-  public static void publish(StorageTransaction transaction, int storageId) {
+  public static void publish(ReadsAndWrites transaction, int storageId) {
     requireKept(transaction, storageId);
     transaction.delete(key(storageId, 0));
   }
 
   /// Makes the transaction fail, now or at commit, if a shadow id has been abandoned.
-  public static void requireKept(StorageTransaction transaction, int storageId) {
+  public static void requireKept(StorageReads transaction, int storageId) {
     // Checks the abandonment marker, because the shadow id's own record may be newer than the
     // transaction's snapshot.
     if (isAbandoned(transaction, storageId)) {
@@ -231,7 +234,7 @@ public final class StorageIdAllocator {
 
   /// Records that the transaction's catalog no longer references the keys of a table and its
   /// indexes.
-  public static void drop(StorageTransaction transaction, TableDescriptor table) {
+  public static void drop(ReadsAndWrites transaction, TableDescriptor table) {
     if (table.temporary()) {
       delete(transaction, table.storage(), 0);
       return;
@@ -246,7 +249,7 @@ public final class StorageIdAllocator {
 
   /// Records that the transaction's catalog no longer references the keys of an index.
   public static void drop(
-      StorageTransaction transaction, TableDescriptor table, IndexDescriptor index) {
+      ReadsAndWrites transaction, TableDescriptor table, IndexDescriptor index) {
     if (table.temporary()) {
       delete(transaction, table.storage(), index.number());
       return;
@@ -259,22 +262,22 @@ public final class StorageIdAllocator {
   }
 
   /// The keys of {@link CatalogIndex#keyIn} are dropped with their tablespace.
-  static void dropGroup(StorageTransaction transaction, int group) {
+  static void dropGroup(StorageWrites transaction, int group) {
     put(transaction, StoredKey.firstStorageId(group), 0);
   }
 
   /// Cancels the pending drop when a new tablespace reuses the number of a group whose shards were
   /// deleted.
-  static void reuseGroup(StorageTransaction transaction, int group) {
+  static void reuseGroup(StorageWrites transaction, int group) {
     transaction.delete(key(StoredKey.firstStorageId(group), 0));
   }
 
-  private static void delete(StorageTransaction transaction, int storageId, int index) {
+  private static void delete(ReadsAndWrites transaction, int storageId, int index) {
     byte[] start = new UnreferencedStorage(storageId, index, false, 0).start();
     PrefixScan.forEach(transaction, start, (key, _) -> transaction.delete(key));
   }
 
-  private static void put(StorageTransaction transaction, int storageId, int index) {
+  private static void put(StorageWrites transaction, int storageId, int index) {
     transaction.put(key(storageId, index), value(DROPPED, UNDATED));
   }
 
@@ -302,7 +305,7 @@ public final class StorageIdAllocator {
   }
 
   /// Returns all unreferenced storage.
-  public static List<UnreferencedStorage> listUnreferenced(StorageTransaction transaction) {
+  public static List<UnreferencedStorage> listUnreferenced(StorageReads transaction) {
     List<UnreferencedStorage> all = new ArrayList<>();
     PrefixScan.forEach(
         transaction,
@@ -318,7 +321,7 @@ public final class StorageIdAllocator {
   /// commit afterwards.
   ///
   /// @return whether the id's keys may be deleted
-  public static boolean abandon(StorageTransaction transaction, UnreferencedStorage shadow) {
+  public static boolean abandon(ReadsAndWrites transaction, UnreferencedStorage shadow) {
     byte[] key = key(shadow.storageId(), shadow.index());
     if (transaction.getValidated(key) == null) {
       return false;
@@ -336,17 +339,17 @@ public final class StorageIdAllocator {
             transaction -> abandon(transaction, new UnreferencedStorage(shadow, 0, true, 0)));
   }
 
-  static void markAbandoned(StorageTransaction transaction, int shadow) {
+  static void markAbandoned(StorageWrites transaction, int shadow) {
     transaction.put(abandonedKey(shadow), new byte[] {DROPPED});
   }
 
   /// The commit validates this read.
-  static boolean isAbandoned(StorageTransaction transaction, int shadow) {
+  static boolean isAbandoned(StorageReads transaction, int shadow) {
     return transaction.getValidated(abandonedKey(shadow)) != null;
   }
 
   /// Records that the keys have been deleted.
-  public static void recordRemoved(StorageTransaction transaction, UnreferencedStorage unused) {
+  public static void recordRemoved(StorageWrites transaction, UnreferencedStorage unused) {
     transaction.delete(key(unused.storageId(), unused.index()));
   }
 

@@ -6,7 +6,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.value.Lsn;
 import java.util.List;
@@ -55,7 +55,7 @@ public record SubscriptionReport(
   }
 
   private static SubscriptionReport read(
-      StorageTransaction snapshot,
+      StorageReads snapshot,
       CatalogSnapshot catalog,
       SubscriptionDescriptor definition,
       boolean withValues) {

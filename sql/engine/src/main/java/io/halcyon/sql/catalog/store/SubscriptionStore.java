@@ -7,9 +7,12 @@ import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
+import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.PrefixScan;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.StorageWrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -29,29 +32,27 @@ public final class SubscriptionStore {
   private SubscriptionStore() {}
 
   /// Returns a subscription's definition, or null. The transaction commits only if it is unchanged.
-  public static @Nullable SubscriptionDescriptor definition(
-      StorageTransaction transaction, int id) {
+  public static @Nullable SubscriptionDescriptor definition(StorageReads transaction, int id) {
     byte[] value = transaction.getValidated(CatalogStore.objectKey(id));
     return value != null && DescriptorCodec.parse(value) instanceof SubscriptionDescriptor found
         ? found
         : null;
   }
 
-  public static SubscriptionProgress progress(StorageTransaction transaction, int id) {
+  public static SubscriptionProgress progress(StorageReads transaction, int id) {
     byte[] value = transaction.getValidated(key(CatalogIndex.SUBSCRIPTION_PROGRESS, id));
     return value == null
         ? SubscriptionProgress.NONE
         : DescriptorCodec.parse(value, 0, SubscriptionProgress.class);
   }
 
-  public static void putProgress(
-      StorageTransaction transaction, int id, SubscriptionProgress progress) {
+  public static void putProgress(StorageWrites transaction, int id, SubscriptionProgress progress) {
     transaction.put(key(CatalogIndex.SUBSCRIPTION_PROGRESS, id), JobStore.format(progress));
   }
 
   /// Changes the errors of a subscription from outside its job, which waits or retries.
   private static void changeErrors(
-      StorageTransaction transaction, int id, UnaryOperator<SubscriptionProgress> change) {
+      LockingAccess transaction, int id, UnaryOperator<SubscriptionProgress> change) {
     List<byte[]> key = List.of(key(CatalogIndex.SUBSCRIPTION_PROGRESS, id));
     byte[] value = transaction.lock(key, LockStrength.UPDATE, LockWait.WAIT).values().getFirst();
     if (value != null) {
@@ -79,7 +80,7 @@ public final class SubscriptionStore {
   }
 
   /// Removes the values of rows from a subscription's error.
-  public static void eraseError(StorageTransaction transaction, int id) {
+  public static void eraseError(LockingAccess transaction, int id) {
     changeErrors(
         transaction,
         id,
@@ -90,7 +91,7 @@ public final class SubscriptionStore {
   }
 
   /// Returns a subscription's tables by id, including any that have been dropped.
-  public static List<SubscribedTable> tables(StorageTransaction transaction, int id) {
+  public static List<SubscribedTable> tables(StorageReads transaction, int id) {
     List<SubscribedTable> tables = new ArrayList<>();
     PrefixScan.forEach(
         transaction,
@@ -100,21 +101,21 @@ public final class SubscriptionStore {
   }
 
   /// Returns one table of a subscription, or null.
-  public static @Nullable SubscribedTable table(StorageTransaction transaction, int id, int table) {
+  public static @Nullable SubscribedTable table(StorageReads transaction, int id, int table) {
     byte[] value = transaction.getValidated(tableKey(id, table));
     return value == null ? null : DescriptorCodec.parse(value, 0, SubscribedTable.class);
   }
 
-  public static void putTable(StorageTransaction transaction, int id, SubscribedTable table) {
+  public static void putTable(StorageWrites transaction, int id, SubscribedTable table) {
     transaction.put(tableKey(id, table.table()), JobStore.format(table));
   }
 
-  public static void removeTable(StorageTransaction transaction, int id, int table) {
+  public static void removeTable(StorageWrites transaction, int id, int table) {
     transaction.delete(tableKey(id, table));
   }
 
   /// Returns a subscription's latest job, which may have ended; null if there is none.
-  public static @Nullable Job job(StorageTransaction transaction, int id) {
+  public static @Nullable Job job(StorageReads transaction, int id) {
     byte[] value = transaction.getValidated(key(CatalogIndex.SUBSCRIPTION_JOBS, id));
     return value == null
         ? null
@@ -124,9 +125,7 @@ public final class SubscriptionStore {
   /// Stores a job for a subscription, unless it has one that has not ended. No process owns a new
   /// job, so the first to find it takes it over.
   public static void ensureJob(
-      StorageTransaction transaction,
-      SubscriptionDescriptor subscription,
-      Job.Submitter submitter) {
+      LockingAccess transaction, SubscriptionDescriptor subscription, Job.Submitter submitter) {
     Job latest = job(transaction, subscription.id());
     if (latest == null || latest.end() != null) {
       Job job = Job.ofSubscription(JobStore.allocateId(transaction), subscription, submitter);
@@ -138,7 +137,7 @@ public final class SubscriptionStore {
   }
 
   /// Ends a subscription's job, and removes its state.
-  public static void remove(StorageTransaction transaction, int id) {
+  public static void remove(ReadsAndWrites transaction, int id) {
     Job job = job(transaction, id);
     if (job != null && job.end() == null) {
       JobStore.end(transaction, job, 0, null);

@@ -12,7 +12,9 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.ClusterPlacement;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageWrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -48,14 +50,14 @@ public record TablespaceRules(Storage storage) {
   }
 
   /// Lets a transaction that adds a tablespace commit only while its group is reserved.
-  public static void requireReserved(StorageTransaction transaction, TablespaceDescriptor created) {
+  public static void requireReserved(StorageReads transaction, TablespaceDescriptor created) {
     if (StorageIdAllocator.isAbandoned(transaction, created.reservation())) {
       throw SchemaConflicts.changedMeanwhile();
     }
   }
 
   /// Ends the reservation of a tablespace that a transaction drops.
-  public static void release(StorageTransaction transaction, TablespaceDescriptor dropped) {
+  public static void release(StorageWrites transaction, TablespaceDescriptor dropped) {
     StorageIdAllocator.markAbandoned(transaction, dropped.reservation());
     StorageIdAllocator.dropGroup(transaction, dropped.group());
   }

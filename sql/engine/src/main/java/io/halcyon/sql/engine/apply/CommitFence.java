@@ -4,7 +4,9 @@ import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.store.SubscriptionProgress;
 import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.engine.schemachange.JobLease;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -25,14 +27,14 @@ record CommitFence(Storage storage, JobLease lease, SubscriptionDescriptor subsc
   ///
   /// @throws JobLease.Lost if the job has another owner
   /// @throws Outdated if the definition has changed
-  void require(StorageTransaction transaction) {
+  void require(StorageReads transaction) {
     var _ = lease.readOwnedJob(transaction);
     if (!isCurrent(transaction)) {
       throw new Outdated();
     }
   }
 
-  boolean isCurrent(StorageTransaction transaction) {
+  boolean isCurrent(StorageReads transaction) {
     return subscription.equals(SubscriptionStore.definition(transaction, subscription.id()));
   }
 
@@ -48,7 +50,7 @@ record CommitFence(Storage storage, JobLease lease, SubscriptionDescriptor subsc
   }
 
   /// Adds the fence and a change of the progress to a transaction.
-  void changeProgress(StorageTransaction transaction, UnaryOperator<SubscriptionProgress> change) {
+  void changeProgress(ReadsAndWrites transaction, UnaryOperator<SubscriptionProgress> change) {
     require(transaction);
     SubscriptionProgress stored = SubscriptionStore.progress(transaction, subscription.id());
     SubscriptionStore.putProgress(transaction, subscription.id(), change.apply(stored));

@@ -13,7 +13,7 @@ import io.halcyon.sql.engine.session.DistributedEngineSession;
 import io.halcyon.sql.engine.subscription.Sources;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.subscription.ChangeStream;
 import io.halcyon.sql.subscription.Source;
 import io.halcyon.sql.subscription.StreamReader;
@@ -104,7 +104,7 @@ public final class SubscriptionWorker {
     lease.release();
   }
 
-  private @Nullable SubscriptionDescriptor definitionIfEnabled(StorageTransaction transaction) {
+  private @Nullable SubscriptionDescriptor definitionIfEnabled(StorageReads transaction) {
     SubscriptionDescriptor subscription = SubscriptionStore.definition(transaction, id);
     return subscription != null && subscription.enabled() ? subscription : null;
   }

@@ -15,7 +15,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.statement.RowSink;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.ReadsAndWrites;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.subscription.Source;
 import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.value.Batch;
@@ -185,14 +186,14 @@ final class TableCopy {
     reportedNanos = clock.monotonicNanos();
   }
 
-  private void markCopied(StorageTransaction storage, int table) {
+  private void markCopied(ReadsAndWrites storage, int table) {
     fence.require(storage);
     requireUncopied(storage, table);
     SubscriptionStore.putTable(storage, fence.subscription().id(), state(table, true));
   }
 
   /// An earlier attempt whose outcome was unknown may have committed after all.
-  private void requireUncopied(StorageTransaction storage, int table) {
+  private void requireUncopied(StorageReads storage, int table) {
     SubscribedTable stored = SubscriptionStore.table(storage, fence.subscription().id(), table);
     if (stored == null || stored.copied()) {
       throw new CommitFence.Outdated();

@@ -4,7 +4,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
 import java.util.List;
 
 /// Reads the catalog, and keeps the newest version that this process has read, so that a later read
@@ -62,12 +62,12 @@ public final class CatalogCache {
   }
 
   /// Returns the catalog that a transaction sees.
-  public CatalogSnapshot snapshot(StorageTransaction transaction) {
+  public CatalogSnapshot snapshot(StorageReads transaction) {
     return layouts(transaction).snapshot();
   }
 
   /// Returns the catalog that a transaction sees, without adding to its validated reads.
-  public LayoutCache layoutsUnvalidated(StorageTransaction transaction) {
+  public LayoutCache layoutsUnvalidated(StorageReads transaction) {
     LayoutCache known = newest;
     if (known.snapshot().version() == CatalogStore.peekVersion(transaction)) {
       return known;
@@ -79,11 +79,11 @@ public final class CatalogCache {
     return storage.readSnapshotAt(timestamp, this::layouts);
   }
 
-  public LayoutCache layouts(StorageTransaction transaction) {
+  public LayoutCache layouts(StorageReads transaction) {
     return layouts(transaction, newest);
   }
 
-  private LayoutCache layouts(StorageTransaction transaction, LayoutCache known) {
+  private LayoutCache layouts(StorageReads transaction, LayoutCache known) {
     CatalogSnapshot seen = CatalogStore.load(storage, transaction, known.snapshot());
     long version = seen.version();
     if (known.snapshot().version() == version) {

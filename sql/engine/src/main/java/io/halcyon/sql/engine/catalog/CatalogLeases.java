@@ -7,6 +7,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.store.LeaseStore;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
@@ -347,7 +348,7 @@ public final class CatalogLeases {
     }
   }
 
-  private void removeStoredLease(StorageTransaction transaction) {
+  private void removeStoredLease(ReadsAndWrites transaction) {
     // Every read and commit under the lease is below the snapshot taken here, and therefore below
     // the removal.
     var _ = LeaseStore.leases(transaction);

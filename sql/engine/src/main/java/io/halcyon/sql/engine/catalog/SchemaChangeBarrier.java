@@ -13,8 +13,8 @@ import io.halcyon.sql.engine.lock.DeadlockWatch;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TableUses;
+import io.halcyon.sql.storage.TransactionLifecycle;
 import io.halcyon.sql.storage.WaitTimer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -300,7 +300,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   /// the fence is left to expire, because a lease acquired in the meantime would miss the DDL.
   ///
   /// @param bound a further upper bound for the commit timestamp
-  public long commit(StorageTransaction change, long bound) {
+  public long commit(TransactionLifecycle change, long bound) {
     try {
       return change.commit(Math.min(notAfter, bound));
     } catch (HalcyonException e) {

@@ -11,9 +11,9 @@ import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.OutOfLineValues;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageReads.ScanPage;
 import io.halcyon.sql.storage.StorageReads.ScanRequest;
-import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -129,7 +129,7 @@ public final class TableCache {
 
   /// Returns whether the table fits, and is now loaded.
   private boolean read(
-      TableDescriptor table, StorageTransaction snapshot, MemoryReservation reservation) {
+      TableDescriptor table, StorageReads snapshot, MemoryReservation reservation) {
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
     long bytes = 0;

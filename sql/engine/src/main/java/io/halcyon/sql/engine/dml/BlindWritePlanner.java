@@ -17,7 +17,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.statement.StatementOptions;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.write.PrimaryKeyLookup;
 import io.halcyon.sql.table.write.UniqueCheck;
@@ -181,7 +181,7 @@ public final class BlindWritePlanner {
   }
 
   private static @Nullable SqlError findUniqueViolation(
-      StorageTransaction snapshot, EngineTransaction transaction) {
+      StorageReads snapshot, EngineTransaction transaction) {
     SqlError violation = transaction.tableModifier().blindWrites().checkAbsentKeys(snapshot);
     if (violation != null) {
       // The key may come from rows that have changed since, as in `SELECT max(id) + 1`.

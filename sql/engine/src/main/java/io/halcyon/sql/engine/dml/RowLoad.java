@@ -20,7 +20,6 @@ import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.backfill.IndexLoad;
@@ -150,7 +149,7 @@ public final class RowLoad implements AutoCloseable {
   }
 
   /// Returns whether a table that is not partitioned has no rows.
-  public static boolean isEmpty(TableDescriptor table, StorageTransaction reader) {
+  public static boolean isEmpty(TableDescriptor table, StorageReads reader) {
     byte[] start = new KeyEncoder().tablePrefix(table.storage(), IndexDescriptor.PRIMARY).toBytes();
     byte[] end = Objects.requireNonNull(StoredKey.prefixEnd(start));
     StorageReads.ScanPage page =

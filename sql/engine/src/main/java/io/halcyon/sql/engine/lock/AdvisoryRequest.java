@@ -4,7 +4,8 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.store.AdvisoryLockStore;
 import io.halcyon.sql.catalog.store.AdvisoryLockStore.Holder;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.ReadsAndWrites;
+import io.halcyon.sql.storage.StorageWrites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ final class AdvisoryRequest {
   ///
   /// @param leaseTicks for how long the lock is then held
   /// @return the expiry of the lock's lease; 0 if the lock was not taken
-  long attempt(StorageTransaction transaction, long leaseTicks) {
+  long attempt(ReadsAndWrites transaction, long leaseTicks) {
     AdvisoryLockStore.State state = AdvisoryLockStore.state(transaction, space, number);
     long now = transaction.readTimestamp();
     List<Holder> holders = others(state.holders());
@@ -106,7 +107,7 @@ final class AdvisoryRequest {
   }
 
   /// Gives up the place in the queue.
-  void leaveQueue(StorageTransaction transaction) {
+  void leaveQueue(ReadsAndWrites transaction) {
     List<Holder> queue = AdvisoryLockStore.state(transaction, space, number).queue();
     List<Holder> rest = others(queue);
     if (rest.size() < queue.size()) {
@@ -114,7 +115,7 @@ final class AdvisoryRequest {
     }
   }
 
-  private void writeQueue(StorageTransaction transaction, List<Holder> queue) {
+  private void writeQueue(StorageWrites transaction, List<Holder> queue) {
     AdvisoryLockStore.writeQueue(transaction, space, number, queue, PLACE_LIFE.multipliedBy(2));
   }
 

@@ -9,7 +9,7 @@ import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -105,7 +105,7 @@ final class AdvisoryWait implements AutoCloseable {
   }
 
   private SortedSet<Integer> blockersOf(
-      int waiter, Map<Integer, SortedSet<Integer>> ofRowsAndTables, StorageTransaction snapshot) {
+      int waiter, Map<Integer, SortedSet<Integer>> ofRowsAndTables, StorageReads snapshot) {
     Wait wait = AdvisoryLockStore.waitOf(snapshot, waiter);
     if (wait == null) {
       return ofRowsAndTables.getOrDefault(waiter, Collections.emptySortedSet());

@@ -6,6 +6,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.store.LeaseStore;
+import io.halcyon.sql.storage.RowLocks;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TableUses;
@@ -129,7 +130,7 @@ public final class MetadataLocks implements AutoCloseable {
   }
 
   /// Waits for a lock until the holder's timeout, and returns whether it was acquired.
-  static boolean await(StorageTransaction lockHolder, byte[] key, LockStrength strength) {
+  static boolean await(RowLocks lockHolder, byte[] key, LockStrength strength) {
     try {
       var _ = lockHolder.lock(List.of(key), strength, LockWait.WAIT);
       return true;

@@ -7,6 +7,7 @@ import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.store.CatalogItem;
 import io.halcyon.sql.catalog.store.Footprint;
+import io.halcyon.sql.storage.RowLocks;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -125,7 +126,7 @@ public final class ObjectLocks implements AutoCloseable {
   }
 
   /// Returns a lock that another transaction holds; null if all were acquired.
-  private static @Nullable Lock tryLock(StorageTransaction transaction, List<Batch> batches) {
+  private static @Nullable Lock tryLock(RowLocks transaction, List<Batch> batches) {
     for (boolean exclusive : List.of(true, false)) {
       List<Lock> locks =
           batches.stream()
@@ -150,7 +151,7 @@ public final class ObjectLocks implements AutoCloseable {
     return null;
   }
 
-  private void await(StorageTransaction transaction, Lock lock, Runnable waiting) {
+  private void await(RowLocks transaction, Lock lock, Runnable waiting) {
     TableUses.Kind kind =
         lock.exclusive() ? TableUses.Kind.AWAITS_CHANGE : TableUses.Kind.AWAITS_USE;
     CatalogItem item = lock.item();

@@ -7,8 +7,10 @@ import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.DroppedFields;
 import io.halcyon.sql.encoding.EntryLayout;
+import io.halcyon.sql.storage.LockingAccess;
+import io.halcyon.sql.storage.ReadsAndWrites;
+import io.halcyon.sql.storage.RowLocks;
 import io.halcyon.sql.storage.StorageReads.ScanPage;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,7 +50,7 @@ final class DroppedValueRemover {
   }
 
   /// Rewrites one of the {@link #batches} in a serializable transaction.
-  void strip(StorageTransaction transaction, List<byte[]> keys) {
+  void strip(LockingAccess transaction, List<byte[]> keys) {
     transaction.lockTimeout(() -> LOCK_MILLIS);
     if (index.index().primary()) {
       stripRows(transaction, keys);
@@ -57,7 +59,7 @@ final class DroppedValueRemover {
     }
   }
 
-  private void stripRows(StorageTransaction transaction, List<byte[]> keys) {
+  private void stripRows(LockingAccess transaction, List<byte[]> keys) {
     List<byte @Nullable []> values = lock(transaction, keys);
     for (int i = 0; i < keys.size(); i++) {
       byte[] row = values.get(i);
@@ -71,7 +73,7 @@ final class DroppedValueRemover {
   }
 
   /// Other writers of an entry detect conflicts only at its row, so the row is written too.
-  private void stripEntries(StorageTransaction transaction, List<byte[]> keys) {
+  private void stripEntries(LockingAccess transaction, List<byte[]> keys) {
     List<byte @Nullable []> entries = transaction.get(keys);
     List<byte[]> rowKeys = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
@@ -95,13 +97,13 @@ final class DroppedValueRemover {
     }
   }
 
-  private static List<byte @Nullable []> lock(StorageTransaction transaction, List<byte[]> keys) {
+  private static List<byte @Nullable []> lock(RowLocks transaction, List<byte[]> keys) {
     return keys.isEmpty()
         ? List.of()
         : transaction.lock(keys, LockStrength.NO_KEY_UPDATE, LockWait.WAIT).values();
   }
 
-  private byte[] stripped(StorageTransaction transaction, byte[] key, byte[] value) {
+  private byte[] stripped(ReadsAndWrites transaction, byte[] key, byte[] value) {
     return fields.stripped(key, value, transaction::peek, transaction::putDerived);
   }
 

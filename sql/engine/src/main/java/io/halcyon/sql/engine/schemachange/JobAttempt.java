@@ -22,8 +22,8 @@ import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.WaitTimer;
 import io.halcyon.sql.table.backfill.BackfillPlan;
 import java.time.Duration;
@@ -305,7 +305,7 @@ public final class JobAttempt implements AutoCloseable {
   }
 
   private JobRun storeCheckpoint(
-      StorageTransaction transaction, DryRun dryRun, JobRun.Checkpoint checkpoint) {
+      ReadsAndWrites transaction, DryRun dryRun, JobRun.Checkpoint checkpoint) {
     for (int draft : checkpoint.drafts()) {
       if (!StorageIdAllocator.renew(transaction, draft)) {
         throw new Outdated("its backfill was abandoned");

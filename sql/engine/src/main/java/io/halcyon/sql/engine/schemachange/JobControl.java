@@ -8,8 +8,9 @@ import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +67,7 @@ public final class JobControl {
 
   /// Leaves the run record to the process that finds its lease expired, because removing it here
   /// could conflict with a renewal.
-  private void cancel(StorageTransaction transaction, Job job, String message) {
+  private void cancel(ReadsAndWrites transaction, Job job, String message) {
     if (job.end() == null) {
       long rows =
           storage
@@ -92,7 +93,7 @@ public final class JobControl {
     return user.isSuperuser() || job.asker().user().equals(name);
   }
 
-  private static Job required(StorageTransaction transaction, int id) {
+  private static Job required(StorageReads transaction, int id) {
     Job job = JobStore.job(transaction, id);
     if (job == null) {
       throw noJob(id);

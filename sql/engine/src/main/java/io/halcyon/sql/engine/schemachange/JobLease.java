@@ -13,7 +13,9 @@ import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.catalog.store.PendingMoves;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
 import java.util.List;
@@ -149,8 +151,7 @@ public final class JobLease implements AutoCloseable {
         .orElse(null);
   }
 
-  private static Optional<LeasedJob> takeOver(
-      StorageTransaction transaction, Duration length, int id) {
+  private static Optional<LeasedJob> takeOver(ReadsAndWrites transaction, Duration length, int id) {
     Job job = JobStore.job(transaction, id);
     JobRun run = JobStore.run(transaction, id);
     if (run == null || run.until() >= transaction.readTimestamp()) {
@@ -192,8 +193,7 @@ public final class JobLease implements AutoCloseable {
         .orElse(null);
   }
 
-  private static JobRun leased(
-      StorageTransaction transaction, Job job, JobRun run, Duration length) {
+  private static JobRun leased(ReadsAndWrites transaction, Job job, JobRun run, Duration length) {
     JobRun leased =
         run.leasedUntil(transaction.readTimestamp() + HlcTimestamp.packMillis(length.toMillis()));
     JobStore.putRun(transaction, job.id(), leased);
@@ -248,7 +248,7 @@ public final class JobLease implements AutoCloseable {
   /// Reads the job in a transaction, which then commits only if the job is unchanged.
   ///
   /// @throws Lost if the stored job has another owner or has ended
-  public Job readOwnedJob(StorageTransaction transaction) {
+  public Job readOwnedJob(StorageReads transaction) {
     Job stored = JobStore.job(transaction, job.id());
     if (stored == null || stored.owner() != owner || stored.end() != null) {
       lost = true;

@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.storage.CommitConditions;
 import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -318,7 +319,7 @@ final class OnlineBackfill implements AutoCloseable {
 
   /// Returns the table with the shadow data, and makes a transaction fail if a write has followed
   /// the last round.
-  TableDescriptor completedIn(StorageTransaction transaction, BackfillPlan finalPlan) {
+  TableDescriptor completedIn(CommitConditions transaction, BackfillPlan finalPlan) {
     shadow.watchedRanges().forEach(range -> transaction.assumeUnchanged(range, at));
     return finalPlan.storedUnder(shadowIds);
   }

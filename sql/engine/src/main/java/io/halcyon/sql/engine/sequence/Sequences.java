@@ -14,6 +14,7 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.context.SessionServices.SequencePosition;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.RowLocks;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
@@ -249,8 +250,7 @@ public final class Sequences {
 
   /// Reads a sequence's state under a lock, so that routers queue instead of aborting each other
   /// repeatedly.
-  private static byte @Nullable [] lockAndRead(
-      SequenceDescriptor sequence, StorageTransaction transaction) {
+  private static byte @Nullable [] lockAndRead(SequenceDescriptor sequence, RowLocks transaction) {
     List<byte[]> key = List.of(key(sequence.positionKey()));
     return transaction.lock(key, LockStrength.UPDATE, LockWait.WAIT).values().getFirst();
   }

@@ -7,7 +7,7 @@ import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.PendingMoves;
 import io.halcyon.sql.lexer.QuotedName;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -34,7 +34,7 @@ public record MoveReport(
   /// Returns the pending moves, then the latest complete ones.
   ///
   /// @param catalog the whole catalog at the snapshot
-  public static List<MoveReport> all(StorageTransaction snapshot, CatalogSnapshot catalog) {
+  public static List<MoveReport> all(StorageReads snapshot, CatalogSnapshot catalog) {
     List<MoveReport> reports = new ArrayList<>();
     for (PendingMoves.Entry entry : PendingMoves.all(snapshot)) {
       MoveReport report = reports.size() < PENDING_MAX ? pending(entry, snapshot, catalog) : null;
@@ -69,7 +69,7 @@ public record MoveReport(
 
   /// Returns null if a statement has made the entry obsolete.
   private static @Nullable MoveReport pending(
-      PendingMoves.Entry entry, StorageTransaction snapshot, CatalogSnapshot catalog) {
+      PendingMoves.Entry entry, StorageReads snapshot, CatalogSnapshot catalog) {
     if (!(catalog.find(entry.table()) instanceof TableDescriptor table)
         || !table.colocated()
         || (table.placement().mode() == Placement.Mode.AUTO) != (entry.job() != 0)) {

@@ -16,8 +16,9 @@ import io.halcyon.sql.engine.transaction.ModificationCounts;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.LocalStatistics;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageReads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -228,7 +229,7 @@ public final class Spreader implements AutoCloseable {
 
   /// Stores the decisions that are held back, removes obsolete entries, and returns the decisions
   /// for which a job may start now.
-  private List<Decision> record(StorageTransaction transaction, List<Decision> decisions) {
+  private List<Decision> record(ReadsAndWrites transaction, List<Decision> decisions) {
     Map<Integer, PendingMoves.Entry> entries = new HashMap<>();
     PendingMoves.all(transaction).forEach(entry -> entries.put(entry.table(), entry));
     mayHaveEntries = !entries.isEmpty() || !decisions.isEmpty();
@@ -259,7 +260,7 @@ public final class Spreader implements AutoCloseable {
   }
 
   /// Returns whether an entry's job is running, or must not be repeated yet.
-  private boolean isRecent(PendingMoves.Entry entry, StorageTransaction transaction) {
+  private boolean isRecent(PendingMoves.Entry entry, StorageReads transaction) {
     Job job = entry.jobIn(transaction);
     if (job == null) {
       return false;

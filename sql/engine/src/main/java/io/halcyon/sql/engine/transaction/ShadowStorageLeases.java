@@ -6,8 +6,8 @@ import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -91,7 +91,7 @@ public final class ShadowStorageLeases implements AutoCloseable {
 
   /// Publishes the ids that a catalog references. They stop being shadow storage when the
   /// transaction commits.
-  void publish(CatalogSnapshot catalog, StorageTransaction transaction) {
+  void publish(CatalogSnapshot catalog, ReadsAndWrites transaction) {
     for (int storageId : storageIds) {
       if (catalog.usesStorageId(storageId)) {
         StorageIdAllocator.publish(transaction, storageId);

@@ -15,6 +15,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.statistics.KnownStatistics;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.GeneratedColumns;
 import io.halcyon.sql.table.RowConstraints;
@@ -162,7 +163,7 @@ public final class BackfillRowProcessor {
 
   /// Passes the source rows to a consumer, in no particular order. Columns that are not needed are
   /// NULL.
-  public void read(StorageTransaction snapshot, List<KeyRange> ranges, Consumer<Batch> consumer) {
+  public void read(ScanAccess snapshot, List<KeyRange> ranges, Consumer<Batch> consumer) {
     TableAccess access = new TableAccess(relation, needed, List.of(), Long.MAX_VALUE, null);
     EntrySource entries = new EntrySource(snapshot, ranges, EntrySource.RangeReadOptions.ALL, null);
     try (RowSource rows =

@@ -1,7 +1,5 @@
 package io.halcyon.sql.table.backfill;
 
-import io.halcyon.sql.storage.TransactionOptions.Scope;
-import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -12,8 +10,11 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.statistics.KnownStatistics;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.TransactionOptions;
+import io.halcyon.sql.storage.TransactionOptions.Scope;
 import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.dml.ForeignKeyTypes;
@@ -83,7 +84,7 @@ record ForeignKeyValidator(
   /// @param changed the keys of the rows that changed in between, in any table
   void requireNoOrphans(
       List<byte[]> changed,
-      StorageTransaction before,
+      ScanAccess before,
       StorageTransaction after,
       TableDescriptor child,
       ForeignKeyDescriptor key) {

@@ -7,6 +7,7 @@ import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.EntrySource;
@@ -90,7 +91,7 @@ public record IndexEntries(
         });
   }
 
-  private void requireStored(List<Entry> entries, StorageTransaction snapshot) {
+  private void requireStored(List<Entry> entries, StorageReads snapshot) {
     UnaryOperator<byte[]> compared = comparedPart();
     List<byte @Nullable []> found =
         snapshot.get(entries.stream().map(entry -> entry.key().array()).toList());

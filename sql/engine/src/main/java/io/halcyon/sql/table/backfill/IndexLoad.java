@@ -10,6 +10,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.KeyLoad;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.TableLayout;
@@ -127,7 +128,7 @@ public final class IndexLoad implements AutoCloseable {
 
   /// Checks and writes the sorted entries of a run.
   private final class Run {
-    private final StorageTransaction source;
+    private final ScanAccess source;
     private final @Nullable StorageTransaction earlier;
     private byte[] previous = {};
 
@@ -136,7 +137,7 @@ public final class IndexLoad implements AutoCloseable {
     private final List<byte[]> values = new ArrayList<>();
     private int bytes;
 
-    Run(StorageTransaction source, @Nullable StorageTransaction earlier) {
+    Run(ScanAccess source, @Nullable StorageTransaction earlier) {
       this.source = source;
       this.earlier = earlier;
     }
@@ -186,7 +187,7 @@ public final class IndexLoad implements AutoCloseable {
 
   /// Returns the error for an entry whose key is taken. The message needs the entry's row, because
   /// a key does not keep the values of expressions and collated texts.
-  private SqlError duplicate(byte[] key, byte[] value, StorageTransaction source) {
+  private SqlError duplicate(byte[] key, byte[] value, ScanAccess source) {
     EntryLayout index = layout.indexNumbered(StoredKey.indexNumber(key)).entries();
     if (!all.contains(IndexDescriptor.PRIMARY)) {
       return duplicate(index, key, value, source);
@@ -196,7 +197,7 @@ public final class IndexLoad implements AutoCloseable {
     return storage.readSnapshot(loaded -> duplicate(index, key, value, loaded));
   }
 
-  private SqlError duplicate(EntryLayout index, byte[] key, byte[] value, StorageTransaction rows) {
+  private SqlError duplicate(EntryLayout index, byte[] key, byte[] value, ScanAccess rows) {
     List<byte[]> rowKey = List.of(key);
     if (!index.index().primary()) {
       int width = layout.table().columns().size();

@@ -12,6 +12,8 @@ import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyWatch;
+import io.halcyon.sql.storage.ReadsAndWrites;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -271,7 +273,7 @@ public final class ShadowStorageBuilder implements ShadowBuilder {
     }
   }
 
-  private void add(List<byte[]> keys, StorageTransaction snapshot, StorageTransaction to) {
+  private void add(List<byte[]> keys, StorageTransaction snapshot, ReadsAndWrites to) {
     EntryWrites writes = new DirectWrites(to);
     TableWriter writer =
         new TableWriter(
@@ -288,8 +290,7 @@ public final class ShadowStorageBuilder implements ShadowBuilder {
 
   /// Deletes the entries of the rows whose entries have changed, and returns the rows that need new
   /// entries.
-  private List<byte[]> removeStale(
-      List<byte[]> rows, StorageTransaction before, StorageTransaction after) {
+  private List<byte[]> removeStale(List<byte[]> rows, ScanAccess before, StorageTransaction after) {
     Map<Bytes, List<Entry>> old = new HashMap<>();
     Map<Bytes, List<Entry>> current = new HashMap<>();
     if (!built.isEmpty()) {

@@ -3,8 +3,8 @@ package io.halcyon.sql.table.backfill;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.fragment.FragmentOutput;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.ShardScan;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,7 +27,7 @@ public record SourceScan(BackfillRowProcessor processor, int pageRows) {
   ///   follows
   /// @return the key below which all rows were read, and no others; null at the end of the table
   public byte @Nullable [] read(
-      StorageTransaction snapshot, byte[] from, BooleanSupplier enough, Consumer<Batch> consumer) {
+      ScanAccess snapshot, byte[] from, BooleanSupplier enough, Consumer<Batch> consumer) {
     byte[] tableEnd = processor.rows().toBefore();
     Fragment fragment = processor.projection(pageRows);
     byte[] end = null;

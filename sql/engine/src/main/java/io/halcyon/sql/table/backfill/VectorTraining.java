@@ -7,8 +7,8 @@ import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.KeyLoad;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.Centroids;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.VectorIndex;
@@ -136,7 +136,7 @@ public final class VectorTraining {
       TableLayout table,
       int number,
       long tableRows,
-      StorageTransaction snapshot,
+      ScanAccess snapshot,
       EvaluationContext context) {
     VectorIndex index = table.vectorIndex(number);
     long limit =

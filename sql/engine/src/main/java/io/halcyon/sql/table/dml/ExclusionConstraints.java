@@ -12,6 +12,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.IndexLayout;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.KeyText;
@@ -242,10 +243,7 @@ public final class ExclusionConstraints {
 
   /// Formats conflicting entries as PostgreSQL's error messages do.
   private record ConflictFormatter(
-      StorageTransaction transaction,
-      TableLayout table,
-      IndexDescriptor index,
-      EvaluationContext context) {
+      ScanAccess transaction, TableLayout table, IndexDescriptor index, EvaluationContext context) {
 
     SqlError error(String schema, String message, String detail) {
       return new SqlError(SqlState.EXCLUSION_VIOLATION, message)

@@ -8,13 +8,14 @@ import io.halcyon.sql.encoding.BlockLayout;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.LockingReads;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageReads.RangePart;
 import io.halcyon.sql.storage.StorageReads.RangesRequest;
 import io.halcyon.sql.storage.StorageReads.RowHint;
 import io.halcyon.sql.storage.StorageReads.ScanPage;
 import io.halcyon.sql.storage.StorageReads.ScanRequest;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ public final class EntrySource {
         new RangeReadOptions(false, Long.MAX_VALUE, Integer.MAX_VALUE);
   }
 
-  private final StorageTransaction transaction;
+  private final ScanAccess transaction;
   private final Deque<KeyRange> remaining;
   private final RangeReadOptions options;
   private final @Nullable RowLock lock;
@@ -90,7 +91,7 @@ public final class EntrySource {
   /// @param lock the lock to take on points as they are read, which returns their newest versions;
   ///   null for none
   public EntrySource(
-      StorageTransaction transaction,
+      ScanAccess transaction,
       List<KeyRange> ranges,
       RangeReadOptions options,
       @Nullable RowLock lock) {
@@ -104,7 +105,7 @@ public final class EntrySource {
   }
 
   /// Returns a source of the rows that an inverted index search finds, in primary key order.
-  static EntrySource of(StorageTransaction transaction, Postings postings, long rowsMax) {
+  static EntrySource of(ScanAccess transaction, Postings postings, long rowsMax) {
     EntrySource rows =
         new EntrySource(
             transaction, List.of(), new RangeReadOptions(false, rowsMax, Integer.MAX_VALUE), null);
@@ -247,7 +248,7 @@ public final class EntrySource {
   /// Returns the values of keys, with null for an absent key. A locking read returns the newest
   /// versions.
   public static List<byte @Nullable []> read(
-      StorageTransaction transaction, List<byte[]> keys, @Nullable RowLock lock) {
+      LockingReads transaction, List<byte[]> keys, @Nullable RowLock lock) {
     return lock == null
         ? transaction.get(keys)
         : transaction.lock(keys, lock.strength(), lock.policy()).values();

@@ -15,8 +15,8 @@ import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.fragment.FragmentJoin;
 import io.halcyon.sql.fragment.JoinStep;
 import io.halcyon.sql.index.IndexMatch;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.ShardScan;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds the fragment for a {@link JoinAccess} and starts it.
 record JoinFragments(
-    StorageTransaction transaction,
+    ScanAccess transaction,
     LongFunction<TableLayout> layouts,
     TableCounts counts,
     EvaluationContext context) {

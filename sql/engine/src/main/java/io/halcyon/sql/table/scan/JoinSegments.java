@@ -3,7 +3,7 @@ package io.halcyon.sql.table.scan;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.encoding.KeyRange;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.BufferedWrites;
 import io.halcyon.sql.storage.WritePage;
 import io.halcyon.sql.storage.WritePage.Write;
 import java.util.ArrayList;
@@ -21,8 +21,7 @@ final class JoinSegments {
 
   /// Returns the ranges of each segment, of which all but the first may be empty. Returns null if
   /// the writes of one row or one shard key do not fit.
-  static @Nullable List<List<KeyRange>> split(
-      StorageTransaction transaction, List<KeyRange> ranges) {
+  static @Nullable List<List<KeyRange>> split(BufferedWrites transaction, List<KeyRange> ranges) {
     long bytesMax = PushdownScan.SEGMENT_BYTES_MAX / ranges.size();
     List<List<KeyRange>> segments = new ArrayList<>();
     byte[] previous = new byte[0];
@@ -58,7 +57,7 @@ final class JoinSegments {
   }
 
   /// Returns the writes in a segment, in key order. The ranges of a self-join overlap.
-  static List<Write> writes(StorageTransaction transaction, List<KeyRange> segment) {
+  static List<Write> writes(BufferedWrites transaction, List<KeyRange> segment) {
     Map<byte[], Write> all = new TreeMap<>(Arrays::compareUnsigned);
     for (KeyRange range : segment) {
       transaction

@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.SnapshotControl;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -96,7 +97,7 @@ public final class MovedRows {
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001 if rows have moved without individual records
   static List<@Nullable Move> sinceSnapshot(
-      StorageTransaction transaction, TableDescriptor table, List<byte[]> rows) {
+      SnapshotControl transaction, TableDescriptor table, List<byte[]> rows) {
     List<byte[]> keys = new ArrayList<>(Lists.map(rows, row -> key(table, row)));
     keys.add(keyOfTable(table));
     List<byte @Nullable []> latest = transaction.peekLatest(keys);

@@ -4,7 +4,7 @@ import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.SnapshotControl;
 import io.halcyon.sql.table.ColumnMapping;
 import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.RowOrderRestorer;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// session's thread.
 final class PartitionedRowLocker implements RowLocker {
   private final TableReader tables;
-  private final StorageTransaction transaction;
+  private final SnapshotControl transaction;
   private final TableDescriptor table;
   private final TableAccess access;
   private final EvaluationContext context;
@@ -29,7 +29,7 @@ final class PartitionedRowLocker implements RowLocker {
 
   PartitionedRowLocker(
       TableReader tables,
-      StorageTransaction transaction,
+      SnapshotControl transaction,
       TableDescriptor table,
       TableAccess access,
       EvaluationContext context) {

@@ -44,7 +44,7 @@ final class Postings {
   private static final int TERM_END = StoredKey.SQL_PREFIX_BYTES + 1 + Long.BYTES;
   private static final int TRAILER_BYTES = 2 * Short.BYTES;
 
-  private final StorageTransaction transaction;
+  private final StorageReads transaction;
   private final KeyRange within;
   private final double costLimit;
 
@@ -75,7 +75,7 @@ final class Postings {
   /// @param within the range of primary keys to search
   /// @param costLimit the cost after which the search falls back to scanning all remaining rows
   Postings(
-      StorageTransaction transaction,
+      StorageReads transaction,
       EntryLayout index,
       TermSearch search,
       KeyRange within,

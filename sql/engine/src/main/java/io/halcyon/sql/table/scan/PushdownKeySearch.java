@@ -5,7 +5,7 @@ import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,7 +30,7 @@ final class PushdownKeySearch {
   /// @param rows the table's primary index
   /// @param keysOf builds the keys of rows from their primary key columns
   static @Nullable PushdownKeySearch begin(
-      StorageTransaction transaction,
+      ScanAccess transaction,
       EntryLayout rows,
       TableAccess access,
       KeyRange range,

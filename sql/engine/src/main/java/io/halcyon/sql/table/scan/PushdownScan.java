@@ -22,8 +22,8 @@ import io.halcyon.sql.fragment.Partials;
 import io.halcyon.sql.fragment.StateCodec;
 import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.plan.logical.Fallibility;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.ShardScan;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.WritePage;
 import io.halcyon.sql.storage.WritePage.Write;
 import io.halcyon.sql.type.Types;
@@ -54,7 +54,7 @@ final class PushdownScan implements BatchSource {
 
   static final int SEGMENT_BYTES_MAX = 1 << 20;
 
-  private final StorageTransaction transaction;
+  private final ScanAccess transaction;
   private final ExpressionMemory expressionMemory;
   private final RelationDescriptor relation;
   private final Fragment fragment;
@@ -73,7 +73,7 @@ final class PushdownScan implements BatchSource {
   private EntrySource.@Nullable Page ownRows;
 
   private PushdownScan(
-      StorageTransaction transaction,
+      ScanAccess transaction,
       ExpressionMemory expressionMemory,
       RelationDescriptor relation,
       Fragment fragment,
@@ -90,7 +90,7 @@ final class PushdownScan implements BatchSource {
 
   /// @param index must cover all columns that the access uses
   static PushdownScan of(
-      StorageTransaction transaction,
+      ScanAccess transaction,
       EntryLayout index,
       TableAccess access,
       PushdownSpec pushdown,
@@ -104,7 +104,7 @@ final class PushdownScan implements BatchSource {
 
   /// @param pushesPredicates whether any predicates are pushed down
   private static PushdownScan of(
-      StorageTransaction transaction,
+      ScanAccess transaction,
       EntryLayout index,
       TableAccess access,
       PushdownSpec pushdown,

@@ -9,7 +9,7 @@ import io.halcyon.sql.encoding.OutOfLineValues;
 import io.halcyon.sql.encoding.OutOfLineValues.Pointer;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.LockingReads;
 import io.halcyon.sql.table.scan.EntrySource.Page;
 import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.Types;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// {@linkplain OutOfLineValues out-of-line values}. Batches have all columns of the relation;
 /// columns that are not needed are NULL. Owned by one thread.
 public final class RowDecoder {
-  private final StorageTransaction transaction;
+  private final LockingReads transaction;
   private final EntryLayout rows;
   private final int width;
   private final EvaluationContext context;
@@ -54,7 +54,7 @@ public final class RowDecoder {
   /// @param needed the ordinals to decode; the ordinal after the table's last column selects the
   ///   row's stored value
   public RowDecoder(
-      StorageTransaction transaction,
+      LockingReads transaction,
       EntryLayout rows,
       Set<Integer> needed,
       int width,
@@ -63,7 +63,7 @@ public final class RowDecoder {
   }
 
   RowDecoder(
-      StorageTransaction transaction,
+      LockingReads transaction,
       EntryLayout rows,
       Selection selection,
       int width,

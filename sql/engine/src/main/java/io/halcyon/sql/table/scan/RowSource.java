@@ -15,8 +15,8 @@ import io.halcyon.sql.evaluate.RowByRowRetry;
 import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.plan.logical.Fallibility;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.StorageReads.RowHint;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -46,7 +46,7 @@ public final class RowSource implements BatchSource {
 
   private static final long HELD_BYTES_MAX = 8 << 20;
 
-  private final StorageTransaction transaction;
+  private final ScanAccess transaction;
   private final TableLayout layout;
   private final EntryLayout index;
   private final EntrySource entries;
@@ -88,7 +88,7 @@ public final class RowSource implements BatchSource {
   private EntrySource.@Nullable Page undecoded;
 
   public RowSource(
-      StorageTransaction transaction,
+      ScanAccess transaction,
       TableLayout layout,
       EntryLayout index,
       EntrySource entries,
@@ -117,7 +117,7 @@ public final class RowSource implements BatchSource {
 
   /// Passes the table's rows, with all columns, to a consumer in the order of the ranges.
   public static void forEach(
-      StorageTransaction transaction,
+      ScanAccess transaction,
       TableLayout layout,
       List<KeyRange> ranges,
       EvaluationContext context,

@@ -14,7 +14,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.operator.BatchSources;
 import io.halcyon.sql.fragment.RankedPage;
 import io.halcyon.sql.index.NearestNeighbours;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.VectorIndex;
 import io.halcyon.sql.value.Batch;
@@ -39,7 +39,7 @@ final class VectorScan implements BatchSource {
   private static final int CANDIDATE_GROWTH = 4;
   private static final int PROBE_GROWTH = 3;
 
-  private final StorageTransaction transaction;
+  private final ScanAccess transaction;
   private final TableLayout table;
   private final NearestNeighbours search;
   private final VectorIndex index;
@@ -51,7 +51,7 @@ final class VectorScan implements BatchSource {
 
   /// @param exact opens the same access without the index
   VectorScan(
-      StorageTransaction transaction,
+      ScanAccess transaction,
       TableLayout table,
       NearestNeighbours search,
       TableAccess access,

@@ -3,7 +3,8 @@ package io.halcyon.sql.table.write;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.encoding.EntryWrites.KeyClaim;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.CommitConditions;
+import io.halcyon.sql.storage.StorageReads;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -13,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// session's thread.
 public final class BlindWrites {
 
-  private final StorageTransaction transaction;
+  private final CommitConditions transaction;
   private UniqueCheck nextCheck = UniqueCheck.IMMEDIATE;
   private boolean patched;
 
   private List<KeyClaim> assumedAbsent = List.of();
 
-  BlindWrites(StorageTransaction transaction) {
+  BlindWrites(CommitConditions transaction) {
     this.transaction = transaction;
   }
 
@@ -67,7 +68,7 @@ public final class BlindWrites {
   ///
   /// @param snapshot another transaction to read in
   /// @return the unique violation for the first key that exists; null if none exists
-  public @Nullable SqlError checkAbsentKeys(StorageTransaction snapshot) {
+  public @Nullable SqlError checkAbsentKeys(StorageReads snapshot) {
     List<KeyClaim> keys = assumedAbsent;
     assumedAbsent = List.of();
     return firstDuplicate(keys, snapshot::get);

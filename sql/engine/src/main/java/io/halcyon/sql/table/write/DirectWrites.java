@@ -1,12 +1,12 @@
 package io.halcyon.sql.table.write;
 
 import io.halcyon.sql.encoding.EntryWrites;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.ReadsAndWrites;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Writes index entries directly to a transaction, without buffering.
-public record DirectWrites(StorageTransaction transaction) implements EntryWrites {
+public record DirectWrites(ReadsAndWrites transaction) implements EntryWrites {
   @Override
   public void put(byte[] key, byte[] value) {
     transaction.put(key, value);

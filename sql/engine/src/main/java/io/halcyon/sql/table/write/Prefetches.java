@@ -6,8 +6,8 @@ import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.IndexMatch;
+import io.halcyon.sql.storage.LockHints;
 import io.halcyon.sql.storage.LockHints.KeyLock;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.DmlLockPolicy;
@@ -23,14 +23,14 @@ public final class Prefetches {
   /// Round trips are negligible for a statement with more rows than this.
   public static final int ROWS_MAX = 256;
 
-  private final StorageTransaction transaction;
+  private final LockHints transaction;
   private final DmlLockPolicy locks;
   private final Isolation isolation;
   private @Nullable Supplier<List<byte[]>> parents;
   private int batchedStatements;
   private boolean locked;
 
-  public Prefetches(StorageTransaction transaction, DmlLockPolicy locks, Isolation isolation) {
+  public Prefetches(LockHints transaction, DmlLockPolicy locks, Isolation isolation) {
     this.transaction = transaction;
     this.locks = locks;
     this.isolation = isolation;

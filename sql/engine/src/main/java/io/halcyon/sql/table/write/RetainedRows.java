@@ -5,8 +5,8 @@ import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.RowsCodec;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.memory.SizeEstimator;
+import io.halcyon.sql.storage.SpillMaps;
 import io.halcyon.sql.storage.SpillingMap;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import java.nio.ByteBuffer;
@@ -20,14 +20,14 @@ public final class RetainedRows implements AutoCloseable {
   /// The memory overhead of the pending work for a spilled batch.
   private static final int HANDLE_BYTES = 128;
 
-  private final StorageTransaction transaction;
+  private final SpillMaps transaction;
   private final DeferredConstraints deferredConstraints;
   private final SpillingMap encoded;
   private long batches;
   private long memoryBytes;
   private long reservedBytes;
 
-  public RetainedRows(StorageTransaction transaction, DeferredConstraints deferredConstraints) {
+  public RetainedRows(SpillMaps transaction, DeferredConstraints deferredConstraints) {
     this.transaction = transaction;
     this.deferredConstraints = deferredConstraints;
     this.encoded = new SpillingMap(transaction);
