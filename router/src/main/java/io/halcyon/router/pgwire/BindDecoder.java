@@ -1,6 +1,6 @@
 package io.halcyon.router.pgwire;
 
-import io.halcyon.sql.context.SessionServices.NamedStatement;
+import io.halcyon.sql.context.SessionResources.NamedStatement;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.ClientParameters;

@@ -3,7 +3,7 @@ package io.halcyon.router.pgwire;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
-import io.halcyon.sql.context.SessionServices.NamedStatement;
+import io.halcyon.sql.context.SessionResources.NamedStatement;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;

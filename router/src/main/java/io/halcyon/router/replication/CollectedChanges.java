@@ -50,7 +50,7 @@ final class CollectedChanges implements DecoderOutput {
 
   /// Collects the messages, and returns the position below which they are complete.
   Lsn collect(SlotDecoder.Sources sources, HeldSlot slot) {
-    String encoding = Objects.requireNonNull(session.services().setting("client_encoding"));
+    String encoding = Objects.requireNonNull(session.services().settings().find("client_encoding"));
     ValueFormat format =
         new ValueFormat(session, Objects.requireNonNull(Encoding.find(encoding)), options.binary());
     SlotDecoder.Request request =
@@ -110,7 +110,7 @@ final class CollectedChanges implements DecoderOutput {
 
   @Override
   public void warn(SqlError warning) {
-    session.services().notice(warning);
+    session.services().notices().send(warning);
   }
 
   @Override

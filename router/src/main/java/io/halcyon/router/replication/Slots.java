@@ -250,7 +250,7 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
 
   @Override
   public List<Message> read(Read read, SessionContext session) {
-    int processId = session.services().processId();
+    int processId = session.services().identity().processId();
     HeldSlot held = acquire(read.name(), Reader.of(processId));
     try {
       held.requireDatabase(read.databaseId());

@@ -24,8 +24,9 @@ import io.halcyon.sql.engine.schemachange.JobSession;
 import io.halcyon.sql.engine.schemachange.Jobs;
 import io.halcyon.sql.engine.schemachange.MoveCutover;
 import io.halcyon.sql.engine.sequence.Sequences;
+import io.halcyon.sql.engine.services.DistributedSessionServices;
 import io.halcyon.sql.engine.session.DistributedEngineSession;
-import io.halcyon.sql.engine.session.DistributedSessionServices;
+import io.halcyon.sql.engine.session.SandboxedFunctionCalls;
 import io.halcyon.sql.engine.spread.MoveReport;
 import io.halcyon.sql.engine.spread.Spreader;
 import io.halcyon.sql.engine.subscription.Sources;
@@ -215,6 +216,7 @@ public final class DistributedSqlEngine implements SqlEngine {
         memory,
         clock,
         new SessionNotifications(storage, notifications, database, config.statementBytesMax()),
+        SandboxedFunctionCalls::of,
         database,
         cancelled);
   }

@@ -2,6 +2,7 @@ package io.halcyon.sql.notify;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.sql.context.NotificationChannels;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Savepoints;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// | has only `UNLISTEN` | is not written |
 ///
 /// Owned by the session's thread.
-public final class SessionNotifications implements AutoCloseable {
+public final class SessionNotifications implements NotificationChannels, AutoCloseable {
   private static final int CHANNEL_BYTES_MAX = 63;
   private static final int PAYLOAD_BYTES_MAX = 7_999;
   private static final int TRIES = 10;
@@ -74,6 +75,7 @@ public final class SessionNotifications implements AutoCloseable {
   /// Queues a notification, which is sent when the transaction commits.
   ///
   /// @throws SqlError 22023 if the channel or the payload is too long
+  @Override
   public void addNotification(int processId, String channel, String payload) {
     int length = channel.getBytes(StandardCharsets.UTF_8).length;
     if (length == 0) {
@@ -119,11 +121,13 @@ public final class SessionNotifications implements AutoCloseable {
   }
 
   /// Returns the channels that the session listens to.
+  @Override
   public List<String> channels() {
     return List.copyOf(channels);
   }
 
   /// Returns how full the queue to the client is, from 0 to 1.
+  @Override
   public double usage() {
     return listener == null ? 0 : listener.usage();
   }

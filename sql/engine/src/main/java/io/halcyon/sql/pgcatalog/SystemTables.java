@@ -12,8 +12,8 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.PartitionScheme;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SequenceAccess.SequencePosition;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.SessionServices.SequencePosition;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -186,7 +186,7 @@ public final class SystemTables implements Tables {
     if (table != null) {
       return table.rows(catalog.get(), session);
     }
-    SequencePosition position = session.services().sequencePosition(id);
+    SequencePosition position = session.services().sequences().position(id);
     return List.<@Nullable Object[]>of(new Object[] {position.last(), 0L, position.called()});
   }
 

@@ -28,7 +28,7 @@ final class AlterSystem {
     String name = statement.name() == null ? null : statement.name().toLowerCase(Locale.ROOT);
     String value = null;
     try {
-      if (!executor.lookUp(context -> context.services().superuser())) {
+      if (!executor.lookUp(context -> context.services().privileges().superuser())) {
         throw new SqlError(
             SqlState.INSUFFICIENT_PRIVILEGE, "must be a superuser to run ALTER SYSTEM");
       }

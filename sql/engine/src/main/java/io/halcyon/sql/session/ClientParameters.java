@@ -36,7 +36,7 @@ public final class ClientParameters {
   }
 
   private static SqlType own(int oid, SessionContext context) {
-    SqlType type = context.services().findType(oid);
+    SqlType type = context.services().nameLookup().findType(oid);
     if (type == null) {
       throw new SqlError(
           SqlState.UNDEFINED_OBJECT,

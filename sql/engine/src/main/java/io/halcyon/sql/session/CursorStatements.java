@@ -4,7 +4,7 @@ import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.RecordedInputs;
-import io.halcyon.sql.context.SessionServices.NamedCursor;
+import io.halcyon.sql.context.SessionResources.NamedCursor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;

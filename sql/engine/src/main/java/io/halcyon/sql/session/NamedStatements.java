@@ -10,7 +10,7 @@ import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.coercion.TypeModifierCoercion;
 import io.halcyon.sql.context.RecordedInputs;
-import io.halcyon.sql.context.SessionServices.NamedStatement;
+import io.halcyon.sql.context.SessionResources.NamedStatement;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;

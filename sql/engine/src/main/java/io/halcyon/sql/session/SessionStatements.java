@@ -175,7 +175,7 @@ final class SessionStatements {
         settings.reset(SetRole.AUTHORIZATION);
         settings.reset(SetRole.SETTING);
       }
-      case "SEQUENCES" -> engine.names().forgetSequenceValues();
+      case "SEQUENCES" -> engine.lastStatementServices().sequences().forgetValues();
       case "PLANS" -> {
         // Nothing to do: cached plans are dropped when they become invalid.
       }
@@ -194,8 +194,8 @@ final class SessionStatements {
   void discardObjects() {
     named.deallocate(null);
     cursors.close(null);
-    engine.names().unlockAll();
-    engine.names().forgetSequenceValues();
+    engine.lastStatementServices().advisoryLocks().unlockAll();
+    engine.lastStatementServices().sequences().forgetValues();
     engine.dropTemporary();
     engine.notifications().unlistenAll();
   }

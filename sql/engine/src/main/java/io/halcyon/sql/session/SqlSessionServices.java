@@ -6,23 +6,35 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.context.AuditAndQuotaHook;
+import io.halcyon.sql.context.ClusterActivity;
 import io.halcyon.sql.context.ClusterLocks;
+import io.halcyon.sql.context.ClusterVersionCheck;
+import io.halcyon.sql.context.DisplayNames;
+import io.halcyon.sql.context.NoticeSink;
+import io.halcyon.sql.context.ObjectAccess;
+import io.halcyon.sql.context.PartialServices;
 import io.halcyon.sql.context.RecordedInputs;
+import io.halcyon.sql.context.RoleSwitch;
+import io.halcyon.sql.context.RoutineScope;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionIdentity;
+import io.halcyon.sql.context.SessionResources;
+import io.halcyon.sql.context.SessionSettings;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.context.TransactionId;
 import io.halcyon.sql.context.TriggerContext;
+import io.halcyon.sql.context.UserPrivileges;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.pgcatalog.deparse.DeparsingServices;
 import io.halcyon.sql.plpgsql.interpreter.FunctionRunner;
 import io.halcyon.sql.plpgsql.interpreter.PlpgsqlEnvironment;
 import io.halcyon.sql.plpgsql.interpreter.Variables;
 import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.StatementExecutor;
+import io.halcyon.sql.value.Lsn;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +44,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The services that the SQL session, as opposed to the engine, provides to the functions of one
-/// statement. Owned by the session's thread.
-final class SqlSessionServices implements DeparsingServices {
+/// statement. It implements them in one object, because every statement creates one. Owned by the
+/// session's thread.
+final class SqlSessionServices
+    implements PartialServices,
+        SessionIdentity,
+        RoleSwitch,
+        SessionSettings,
+        NoticeSink,
+        ClusterActivity,
+        SessionResources,
+        RoutineScope {
   private final RoutineSession session;
   private final StatementExecutor engine;
   private final Settings settings;
@@ -68,81 +89,119 @@ final class SqlSessionServices implements DeparsingServices {
   }
 
   @Override
-  public BoundQuery.@Nullable TransitionTable transitionTable(String name) {
-    return variables == null ? null : variables.table(name);
+  public SessionIdentity identity() {
+    return this;
+  }
+
+  /// Only the engine knows a user's privileges, once it is attached to the statement.
+  @Override
+  public UserPrivileges privileges() {
+    return UserPrivileges.NONE;
   }
 
   @Override
-  public @Nullable FunctionDescriptor runningFunction() {
-    return session.callStack().runningFunction();
+  public ObjectAccess objectAccess() {
+    return ObjectAccess.WITHOUT_LOOKUPS;
   }
 
   @Override
-  public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
-    return variables == null ? null : variables.value(name, required, at);
+  public RoleSwitch roleSwitch() {
+    return this;
   }
 
   @Override
-  public boolean variablesHideColumns() {
-    return variables != null && variables.hideColumns();
+  public ClusterVersionCheck clusterVersion() {
+    return engine.lastStatementServices().clusterVersion();
   }
 
   @Override
-  public @Nullable Object run(
-      Routine routine, @Nullable Object[] arguments, @Nullable TriggerContext triggerContext) {
-    Supplier<@Nullable Object> body =
-        () ->
-            FunctionRunner.run(
-                PlpgsqlEnvironment.ofFunction(session, notices::add),
-                routine,
-                arguments,
-                triggerContext);
-    String role = triggerContext == null ? null : triggerContext.role();
-    SecurityContext wanted = role == null ? calling : definer(role);
-    // A cursor's statement may resume inside a later statement that has other privileges.
-    return wanted.equals(settings.parsed().securityContext())
-        ? this.<@Nullable Object>followingRole(body)
-        : settings.<@Nullable Object>runAs(wanted, body);
+  public SessionSettings settings() {
+    return this;
+  }
+
+  @Override
+  public NoticeSink notices() {
+    return this;
+  }
+
+  @Override
+  public DisplayNames displayNames() {
+    return engine.lastStatementServices().displayNames();
+  }
+
+  @Override
+  public ClusterActivity activity() {
+    return this;
+  }
+
+  @Override
+  public SessionResources resources() {
+    return this;
+  }
+
+  @Override
+  public RoutineScope routineScope() {
+    return this;
+  }
+
+  @Override
+  public RecordedInputs inputs() {
+    return session.inputs();
   }
 
   @Override
   public @Nullable CatalogView lastCatalogView() {
-    return engine.names().lastCatalogView();
+    return engine.lastStatementServices().lastCatalogView();
   }
 
   @Override
-  public List<NamedCursor> cursors() {
-    return session.cursors().list();
+  public boolean authenticated() {
+    return identity.authenticated();
   }
 
   @Override
-  public List<NamedStatement> preparedStatements() {
-    return session.named().list();
+  public SecurityContext securityContext() {
+    return securityContext;
   }
 
   @Override
-  public @Nullable String roleName(long oid, SessionContext context) {
-    return engine.names().roleName(oid, context);
+  public AuditAndQuotaHook auditHook() {
+    return identity.auditHook();
   }
 
   @Override
-  public @Nullable String setting(String name) {
+  public int processId() {
+    return identity.processId();
+  }
+
+  @Override
+  public <R> R runAs(String role, SessionContext own, Function<SessionContext, R> work) {
+    return settings.runAs(definer(role), () -> work.apply(session.context(null)));
+  }
+
+  @Override
+  public <R> R confinedTo(String role, SessionContext own, Function<SessionContext, R> work) {
+    return settings.runAs(
+        definer(role), () -> settings.runAndRestore(() -> work.apply(session.context(null))));
+  }
+
+  private SecurityContext definer(String role) {
+    return new SecurityContext(role, identity.user(), SecurityContext.Reason.DEFINER);
+  }
+
+  @Override
+  public @Nullable String find(String name) {
     return settings.find(name);
   }
 
   @Override
-  public @Nullable String relationName(long oid) {
-    return engine.names().relationName(oid);
+  public String formatForShow(String name, String value) {
+    return SettingValues.formatForShow(name, value);
   }
 
   @Override
-  public @Nullable String typeName(long oid, int modifier) {
-    return engine.names().typeName(oid, modifier);
-  }
-
-  @Override
-  public @Nullable String schemaName(long oid) {
-    return engine.names().schemaName(oid);
+  public List<Setting> list() {
+    return settings.list();
   }
 
   @Override
@@ -173,51 +232,21 @@ final class SqlSessionServices implements DeparsingServices {
   }
 
   @Override
-  public boolean reloadSettings() {
+  public boolean reload() {
     List<String> missing = settings.system().awaitRouters();
-    missing.forEach(server ->
-        notice(new SqlError(SqlState.WARNING, server + " has not confirmed the settings")));
+    missing.forEach(
+        server -> send(new SqlError(SqlState.WARNING, server + " has not confirmed the settings")));
     return missing.isEmpty();
   }
 
   @Override
-  public List<Setting> settings() {
-    return settings.list();
-  }
-
-  @Override
-  public SecurityContext securityContext() {
-    return securityContext;
-  }
-
-  @Override
-  public boolean authenticated() {
-    return identity.authenticated();
-  }
-
-  @Override
-  public AuditAndQuotaHook auditHook() {
-    return identity.auditHook();
-  }
-
-  @Override
-  public RecordedInputs inputs() {
-    return session.inputs();
-  }
-
-  @Override
-  public void notice(SqlError notice) {
+  public void send(SqlError notice) {
     notices.add(notice);
   }
 
   @Override
-  public void info(String message) {
+  public void sendInfo(String message) {
     notices.add("INFO", new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
-  }
-
-  @Override
-  public TransactionId transactionIdHolder() {
-    return session.transaction().id();
   }
 
   @Override
@@ -242,22 +271,60 @@ final class SqlSessionServices implements DeparsingServices {
   }
 
   @Override
-  public int processId() {
-    return identity.processId();
+  public Lsn currentLsn() {
+    return sessions().replicationSlots().current();
   }
 
   @Override
-  public <R> R runAs(String role, SessionContext own, Function<SessionContext, R> work) {
-    return settings.runAs(definer(role), () -> work.apply(session.context(null)));
+  public List<NamedCursor> cursors() {
+    return session.cursors().list();
   }
 
   @Override
-  public <R> R confinedTo(String role, SessionContext own, Function<SessionContext, R> work) {
-    return settings.runAs(
-        definer(role), () -> settings.runAndRestore(() -> work.apply(session.context(null))));
+  public List<NamedStatement> preparedStatements() {
+    return session.named().list();
   }
 
-  private SecurityContext definer(String role) {
-    return new SecurityContext(role, identity.user(), SecurityContext.Reason.DEFINER);
+  @Override
+  public TransactionId transactionIdHolder() {
+    return session.transaction().id();
+  }
+
+  @Override
+  public @Nullable FunctionDescriptor runningFunction() {
+    return session.callStack().runningFunction();
+  }
+
+  @Override
+  public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
+    return variables == null ? null : variables.value(name, required, at);
+  }
+
+  @Override
+  public boolean variablesHideColumns() {
+    return variables != null && variables.hideColumns();
+  }
+
+  @Override
+  public BoundQuery.@Nullable TransitionTable transitionTable(String name) {
+    return variables == null ? null : variables.table(name);
+  }
+
+  @Override
+  public @Nullable Object runBody(
+      Routine routine, @Nullable Object[] arguments, @Nullable TriggerContext triggerContext) {
+    Supplier<@Nullable Object> body =
+        () ->
+            FunctionRunner.run(
+                PlpgsqlEnvironment.ofFunction(session, notices::add),
+                routine,
+                arguments,
+                triggerContext);
+    String role = triggerContext == null ? null : triggerContext.role();
+    SecurityContext wanted = role == null ? calling : definer(role);
+    // A cursor's statement may resume inside a later statement that has other privileges.
+    return wanted.equals(settings.parsed().securityContext())
+        ? this.<@Nullable Object>followingRole(body)
+        : settings.<@Nullable Object>runAs(wanted, body);
   }
 }

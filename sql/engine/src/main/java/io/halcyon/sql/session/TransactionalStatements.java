@@ -69,9 +69,10 @@ final class TransactionalStatements {
                 SearchObjects.of(context.services().lastCatalogView()).settingValue(written))
             : written;
     PlpgsqlSettings.requirePrivilege(
-        name, value, () -> executor.lookUp(context -> context.services().superuser()));
+        name, value, () -> executor.lookUp(context -> context.services().privileges().superuser()));
     if (ReplicationRole.isReplica(name, value)) {
-      ReplicationRole.require(executor.lookUp(context -> context.services().superuser()));
+      ReplicationRole.require(
+          executor.lookUp(context -> context.services().privileges().superuser()));
     }
     if (value != null && SetRole.namesRole(name, value)) {
       executor.lookUp(context -> {
@@ -93,7 +94,7 @@ final class TransactionalStatements {
     endRole(name, value == null, set.scope() == SessionStatement.Scope.LOCAL);
     if (value != null && SettingValues.needsNotice(name)) {
       if (client == null) {
-        executor.context().services().notice(SettingValues.noEffect(name));
+        executor.context().services().notices().send(SettingValues.noEffect(name));
       } else {
         settings.notice(client, "NOTICE", SettingValues.noEffect(name));
       }
@@ -144,7 +145,7 @@ final class TransactionalStatements {
   }
 
   void notifyChannel(SessionStatement.Notify notify) {
-    int processId = executor.context().services().processId();
+    int processId = executor.context().services().identity().processId();
     String payload = notify.payload() == null ? "" : notify.payload();
     notifications().addNotification(processId, notify.channel(), payload);
   }

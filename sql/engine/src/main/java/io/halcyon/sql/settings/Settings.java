@@ -3,7 +3,7 @@ package io.halcyon.sql.settings;
 import io.halcyon.sql.auth.privilege.SetRole;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.SecurityContext;
-import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.SessionSettings;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Savepoints;
@@ -312,14 +312,14 @@ public final class Settings {
   }
 
   /// Returns all settings with their metadata.
-  public List<SessionServices.Setting> list() {
-    List<SessionServices.Setting> list = new ArrayList<>();
+  public List<SessionSettings.Setting> list() {
+    List<SessionSettings.Setting> list = new ArrayList<>();
     all()
         .forEach((name, value) -> {
           boolean fixed = SettingValues.isFixed(name);
           String reset = applied.ofRouter().getOrDefault(name, valueIn(initial, name));
           list.add(
-              new SessionServices.Setting(
+              new SessionSettings.Setting(
                   name, value, reset, fixed, source(name.toLowerCase(Locale.ROOT))));
         });
     return list;

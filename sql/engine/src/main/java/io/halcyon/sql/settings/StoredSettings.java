@@ -92,7 +92,7 @@ public final class StoredSettings {
           put(
               after,
               name,
-              Objects.requireNonNullElse(session.services().setting(name), ""),
+              Objects.requireNonNullElse(session.services().settings().find(name), ""),
               session);
       default -> throw SqlError.unsupported("storing this kind of setting", change.at());
     }
@@ -120,9 +120,9 @@ public final class StoredSettings {
       throw SqlError.unsupported("storing the parameter \"%s\"".formatted(name));
     }
     if (ReplicationRole.isReplica(name, value)) {
-      ReplicationRole.require(session.services().superuser());
+      ReplicationRole.require(session.services().privileges().superuser());
     }
-    PlpgsqlSettings.requirePrivilege(name, value, session.services()::superuser);
+    PlpgsqlSettings.requirePrivilege(name, value, session.services().privileges()::superuser);
     Settings checked = new Settings(session.user(), Map.of());
     checked.set(name, value);
     // A dump would write an empty list, which is a syntax error.
@@ -137,7 +137,7 @@ public final class StoredSettings {
           "the stored settings of one object may have %d characters".formatted(CHARS_MAX));
     }
     if (SettingValues.needsNotice(name)) {
-      session.services().notice(SettingValues.noEffect(name));
+      session.services().notices().send(SettingValues.noEffect(name));
     }
   }
 }

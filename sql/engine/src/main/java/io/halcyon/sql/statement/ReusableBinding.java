@@ -35,7 +35,7 @@ public final class ReusableBinding {
       return new BindingSettings(
           context.zone(),
           context.dateOrder(),
-          context.services().setting("IntervalStyle"),
+          context.services().settings().find("IntervalStyle"),
           SecurityContext.of(context));
     }
   }

@@ -44,9 +44,9 @@ public interface StatementExecutor {
   /// cancellation, and the caller closes it.
   MemoryBudget memory();
 
-  /// Returns services that resolve object names as the last statement saw them, for values of types
-  /// such as `regclass`.
-  SessionServices names();
+  /// Returns the engine's services as the last statement left them. They outlive its transaction,
+  /// for example to write the names in values of type `regclass`.
+  SessionServices lastStatementServices();
 
   /// Prepares a statement for given parameter values.
   ///

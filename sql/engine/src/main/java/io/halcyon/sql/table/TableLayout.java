@@ -113,12 +113,12 @@ public final class TableLayout {
   /// Returns the context in which a statement evaluates the {@link #invariants}.
   public EvaluationContext invariantContext(EvaluationContext statement) {
     if (needsCatalog) {
-      return statement.in(statement.session().services().sealed(table));
+      return statement.in(statement.session().services().functions().sandboxFor(table));
     }
     SessionServices services = statement.session().services();
     return formatsBySettings
-            && ("escape".equals(services.setting(BytesText.SETTING))
-                || "on".equals(services.setting(QuotedName.QUOTE_ALL)))
+            && ("escape".equals(services.settings().find(BytesText.SETTING))
+                || "on".equals(services.settings().find(QuotedName.QUOTE_ALL)))
         ? statement.in(statement.session().with(SessionServices.NONE))
         : statement;
   }

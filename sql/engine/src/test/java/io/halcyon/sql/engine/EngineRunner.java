@@ -6,14 +6,17 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.context.AuditAndQuotaHook;
+import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.SessionSettings;
 import io.halcyon.sql.engine.maintenance.BackgroundMaintenance;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.notify.NotificationFeed;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.plan.logical.RuleName;
+import io.halcyon.sql.settings.ReadOnlySettings;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
@@ -39,7 +42,8 @@ public final class EngineRunner {
           // Like the default search path: the first schema is named after the user and does not
           // exist.
           List.of("test", "public"),
-          Randomness.seeded(1));
+          Randomness.seeded(1),
+          RunnerServices.ANONYMOUS);
 
   public final InMemoryStorage storage;
   private final SessionContext context;
@@ -87,14 +91,9 @@ public final class EngineRunner {
 
   /// Returns another session of the same engine, in which some rules of the optimizer are off.
   public EngineRunner without(String rules) {
-    SessionServices settings =
-        new SessionServices() {
-          @Override
-          public @Nullable String setting(String name) {
-            return name.equals(RuleName.SETTING) ? rules : null;
-          }
-        };
-    return new EngineRunner(storage, context.with(settings), engine);
+    ReadOnlySettings settings = name -> name.equals(RuleName.SETTING) ? rules : null;
+    return new EngineRunner(
+        storage, context.with(new RunnerServices(FixedIdentity.UNAUTHENTICATED, settings)), engine);
   }
 
   /// Returns another session of the same user, connected to the given database.
@@ -121,18 +120,7 @@ public final class EngineRunner {
 
   /// @param log receives the user's table accesses
   public EngineRunner as(String user, AuditAndQuotaHook log) {
-    SessionServices proved =
-        new SessionServices() {
-          @Override
-          public boolean authenticated() {
-            return true;
-          }
-
-          @Override
-          public AuditAndQuotaHook auditHook() {
-            return log;
-          }
-        };
+    SessionServices proved = new RunnerServices(new FixedIdentity(true, log), SessionSettings.NONE);
     return new EngineRunner(
         storage,
         new SessionContext(

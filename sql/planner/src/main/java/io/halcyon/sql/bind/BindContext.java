@@ -83,16 +83,18 @@ final class BindContext {
     this.types = new TypeBinder(catalog);
   }
 
-  /// See {@link io.halcyon.sql.context.SessionServices#variable}. Variables are visible only in a
+  /// See {@link io.halcyon.sql.context.RoutineScope#variable}. Variables are visible only in a
   /// statement's own text, not in a view, a default or a check.
   @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
-    return targets == null || view != 0 ? null : session.services().variable(name, required, at);
+    return targets == null || view != 0
+        ? null
+        : session.services().routineScope().variable(name, required, at);
   }
 
   /// Records the function that a call or an operator resolves to.
   void resolved(io.halcyon.sql.function.Function function, Position at) {
     if (Extension.needsVersion17(function) && !at.stored()) {
-      session.services().requireClusterVersion(CatalogVersionGate.LOGICAL_REPLICATION);
+      session.services().clusterVersion().requireAtLeast(CatalogVersionGate.LOGICAL_REPLICATION);
     }
     if (resolutions != null && view == 0) {
       resolutions.add(function, at);
@@ -108,7 +110,7 @@ final class BindContext {
   BoundQuery.@Nullable TransitionTable transitionTable(List<String> name) {
     return targets == null || view != 0 || name.size() > 1
         ? null
-        : session.services().transitionTable(name.getFirst());
+        : session.services().routineScope().transitionTable(name.getFirst());
   }
 
   /// Binds `$number`, which in a function body refers to the function's argument.

@@ -99,7 +99,7 @@ final class Coercion {
   @Nullable BoundExpression toDeclared(
       BoundExpression operand, SqlType target, int modifier, Cast.Context context, Position at) {
     if (Extension.needsVersion17(target.oid()) && !at.stored()) {
-      session.services().requireClusterVersion(CatalogVersionGate.LOGICAL_REPLICATION);
+      session.services().clusterVersion().requireAtLeast(CatalogVersionGate.LOGICAL_REPLICATION);
     }
     BoundExpression value = toTarget(operand, target.declaredAs(null), modifier, context, at);
     if (value == null || (value.type().domain() == null && target.domain() == null)) {
@@ -207,7 +207,7 @@ final class Coercion {
   /// Returns whether the constant is in a view or an SQL function body, so that its author wrote
   /// it.
   private boolean isOfDefinition(BoundExpression.Constant constant) {
-    FunctionDescriptor function = session.services().runningFunction();
+    FunctionDescriptor function = session.services().routineScope().runningFunction();
     return constant.at().stored()
         || (function != null && function.language() == FunctionDescriptor.Language.SQL);
   }

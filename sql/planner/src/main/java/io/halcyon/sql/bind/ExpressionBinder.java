@@ -351,7 +351,7 @@ final class ExpressionBinder {
           SqlState.SYNTAX_ERROR, "row expansion via \"*\" is not supported here", at);
     }
     boolean hidden =
-        context.session.services().variablesHideColumns()
+        context.session.services().routineScope().variablesHideColumns()
             && context.variable(parts, false, at) != null;
     @Nullable BoundExpression column = reference.star() || hidden ? null : scope.find(parts, at);
     boolean ofSource = reference.star() && scope.hasSource(parts.getFirst());

@@ -46,7 +46,11 @@ record SampleBinder(BindContext context, QueryBinder queries, Scope scope) {
     requireMethod(sample);
     Position at = sample.at();
     if (!at.stored()) {
-      context.session.services().requireClusterVersion(CatalogVersionGate.LOGICAL_REPLICATION);
+      context
+          .session
+          .services()
+          .clusterVersion()
+          .requireAtLeast(CatalogVersionGate.LOGICAL_REPLICATION);
     }
     BoundExpression percent = argument(sample.arguments().getFirst(), Types.FLOAT4, "TABLESAMPLE");
     Expression repeatable = sample.seed();

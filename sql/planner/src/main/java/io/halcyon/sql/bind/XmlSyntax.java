@@ -43,7 +43,11 @@ record XmlSyntax(BindContext context, ExpressionBinder expressions) {
       String kernel, BoundExpression operand, SqlType result, Position at) {
     // Earlier routers could not parse a view or a default with this syntax.
     if (!at.stored()) {
-      context.session.services().requireClusterVersion(CatalogVersionGate.LOGICAL_REPLICATION);
+      context
+          .session
+          .services()
+          .clusterVersion()
+          .requireAtLeast(CatalogVersionGate.LOGICAL_REPLICATION);
     }
     Function function =
         Function.internal(

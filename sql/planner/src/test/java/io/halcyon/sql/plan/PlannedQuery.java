@@ -6,8 +6,10 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.context.ClusterVersionCheck;
+import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.SessionlessServices;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.ExpressionMemory;
 import io.halcyon.sql.parser.Parser;
@@ -21,7 +23,6 @@ import io.halcyon.sql.plan.physical.PhysicalPlan;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// A query that is bound and planned against a {@link CatalogFixture}, and never executed.
 ///
@@ -33,12 +34,10 @@ public record PlannedQuery(PhysicalPlan plan, PlanNode root) {
     String setting = String.join(",", Lists.map(List.of(disabled), RuleName::name));
     SessionContext session =
         SessionContext.FOR_TEXTS.with(
-            new SessionServices() {
-              @Override
-              public @Nullable String setting(String name) {
-                return name.equals(RuleName.SETTING) ? setting : null;
-              }
-            });
+            new SessionlessServices(
+                FixedIdentity.UNAUTHENTICATED,
+                new OneSetting(RuleName.SETTING, setting),
+                ClusterVersionCheck.ALREADY_CHECKED));
     EvaluationContext context =
         new EvaluationContext(
             session,

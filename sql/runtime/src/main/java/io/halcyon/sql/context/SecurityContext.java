@@ -21,7 +21,7 @@ public record SecurityContext(String user, String sessionUser, Reason reason, St
 
   /// Returns the identities of a statement. Without a session, all are the context's user.
   public static SecurityContext of(SessionContext context) {
-    SecurityContext securityContext = context.services().securityContext();
+    SecurityContext securityContext = context.services().identity().securityContext();
     return securityContext == null
         ? new SecurityContext(context.user(), context.user(), Reason.LOGIN)
         : securityContext;

@@ -13,7 +13,8 @@ public final class SkipNotices {
     boolean there = problem.message().endsWith("already exists");
     session
         .services()
-        .notice(
+        .notices()
+        .send(
             new SqlError(
                 there ? problem.sqlState() : SqlState.SUCCESSFUL_COMPLETION,
                 problem.message() + ", skipping"));

@@ -12,7 +12,7 @@ public final class VectorSettings {
   /// A positive integer setting.
   public record Count(String name, int usual, int max) {
     public int in(SessionContext session) {
-      String text = session.services().setting(name);
+      String text = session.services().settings().find(name);
       // Earlier releases stored any text under these names, for roles and databases.
       return text != null && allows(text) ? Integer.parseInt(text) : usual;
     }
@@ -36,7 +36,7 @@ public final class VectorSettings {
 
   /// Returns false if the session requests exact searches.
   public static boolean usesIndexes(SessionContext session) {
-    return !"off".equals(session.services().setting("enable_indexscan"));
+    return !"off".equals(session.services().settings().find("enable_indexscan"));
   }
 
   public static Map<String, String> defaults() {

@@ -45,7 +45,7 @@ public final class TemplateLocales {
       Pattern localized,
       String template,
       SessionContext session) {
-    String locale = session.services().setting(setting);
+    String locale = session.services().settings().find(setting);
     if (locale == null || locale.equals("C") || supported.matcher(locale).matches()) {
       return;
     }

@@ -58,6 +58,6 @@ final class AclFunctions {
 
   private static String role(long oid, SessionContext session) {
     return Objects.requireNonNullElse(
-        session.services().roleName(oid, session), Long.toString(oid));
+        session.services().displayNames().roleName(oid, session), Long.toString(oid));
   }
 }

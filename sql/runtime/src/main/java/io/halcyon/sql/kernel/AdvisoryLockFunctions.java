@@ -17,23 +17,25 @@ final class AdvisoryLockFunctions {
           table.any(
               "pg_advisory_" + kind + ending + key,
               (a, session) -> {
-                var _ = session.services().lock(lock(a, shared, ofTransaction), true);
+                var _ =
+                    session.services().advisoryLocks().lock(lock(a, shared, ofTransaction), true);
                 // A void result is represented as an empty string.
                 return "";
               });
           table.any(
               "pg_try_advisory_" + kind + ending + key,
-              (a, session) -> session.services().lock(lock(a, shared, ofTransaction), false));
+              (a, session) ->
+                  session.services().advisoryLocks().lock(lock(a, shared, ofTransaction), false));
         }
         table.any(
             "pg_advisory_unlock" + ending + key,
-            (a, session) -> session.services().unlock(lock(a, shared, false)));
+            (a, session) -> session.services().advisoryLocks().unlock(lock(a, shared, false)));
       }
     }
     table.any(
         "pg_advisory_unlock_all",
         (_, session) -> {
-          session.services().unlockAll();
+          session.services().advisoryLocks().unlockAll();
           return "";
         });
   }

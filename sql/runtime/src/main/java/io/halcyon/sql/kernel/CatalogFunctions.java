@@ -8,7 +8,7 @@ import io.halcyon.sql.catalog.OperatorDescriptor;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.RoutineText;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.SessionServices.Measured;
+import io.halcyon.sql.context.StorageInspection.Measured;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.CatalogFunction;
@@ -42,11 +42,12 @@ final class CatalogFunctions {
     comments(table);
     names(table);
     table.any(
-        "pg_type_is_visible", (a, session) -> session.services().typeVisible((Long) of(a[0])));
+        "pg_type_is_visible",
+        (a, session) -> session.services().nameLookup().typeVisible((Long) of(a[0])));
     table.oneIn(
         "pg_function_is_visible",
         (Long oid, SessionContext session) -> {
-          RoutineText own = session.services().routineText(oid);
+          RoutineText own = session.services().displayNames().routineText(oid);
           return own == null || own.isVisible();
         });
     // All objects of these kinds are in pg_catalog.
@@ -61,7 +62,7 @@ final class CatalogFunctions {
     table.any(
         "bt_index_check",
         (a, session) -> {
-          session.services().checkIndex((Long) of(a[0]));
+          session.services().inspection().checkIndex((Long) of(a[0]));
           // A void result is represented as an empty string.
           return "";
         });
@@ -84,13 +85,14 @@ final class CatalogFunctions {
     ofFunction(table, "pg_get_functiondef", RoutineText::definition, _ -> null);
     // All function bodies are stored as strings.
     table.any("pg_get_function_sqlbody", (_, _) -> null);
-    table.any("pg_trigger_depth", (_, session) -> session.services().triggerDepth());
+    table.any("pg_trigger_depth", (_, session) -> session.services().functions().triggerDepth());
     table.any("oidvectortypes", (a, session) -> typeNames((SqlArray) of(a[0]), session));
     table.any(
         "pg_index_column_has_property",
         (a, session) ->
             session
                 .services()
+                .definitions()
                 .indexProperty((Long) of(a[0]), (Integer) of(a[1]), (String) of(a[2])));
     for (String name : List.of("pg_get_triggerdef", "pg_get_triggerdef_ext")) {
       table.any(
@@ -98,6 +100,7 @@ final class CatalogFunctions {
           (a, session) ->
               session
                   .services()
+                  .definitions()
                   .triggerDefinition((Long) of(a[0]), a.length > 1 && (Boolean) of(a[1])));
     }
     // A session's catalog has no other session's temporary schema, and no extended statistics.
@@ -132,6 +135,7 @@ final class CatalogFunctions {
             (a, session) ->
                 session
                     .services()
+                    .definitions()
                     .callCatalogFunction(
                         catalogFunction,
                         Arrays.stream(a).map(CatalogFunctions::of).toList(),
@@ -153,7 +157,7 @@ final class CatalogFunctions {
   }
 
   private static String roleName(Long oid, SessionContext session) {
-    String name = session.services().roleName(oid, session);
+    String name = session.services().displayNames().roleName(oid, session);
     return name == null ? "unknown (OID=" + oid + ")" : name;
   }
 
@@ -183,10 +187,12 @@ final class CatalogFunctions {
             "pg_indexes_size", Measured.INDEXES,
             "pg_total_relation_size", Measured.BOTH)
         .forEach((name, what) ->
-            table.any(name, (a, session) -> session.services().bytesOf((Long) of(a[0]), what)));
+            table.any(
+                name,
+                (a, session) -> session.services().inspection().bytesOf((Long) of(a[0]), what)));
     table.twoIn("pg_relation_size", CatalogFunctions::forkBytes);
     for (String name : List.of("pg_database_size_name", "pg_database_size_oid")) {
-      table.any(name, (a, session) -> session.services().databaseBytes(of(a[0])));
+      table.any(name, (a, session) -> session.services().inspection().databaseBytes(of(a[0])));
     }
   }
 
@@ -195,14 +201,16 @@ final class CatalogFunctions {
       throw new SqlError(SqlState.INVALID_PARAMETER_VALUE, "invalid fork name")
           .withHint("Valid fork names are \"main\", \"fsm\", \"vm\", and \"init\".");
     }
-    Long bytes = session.services().bytesOf(relation, Measured.ITSELF);
+    Long bytes = session.services().inspection().bytesOf(relation, Measured.ITSELF);
     return bytes == null || fork.equals("main") ? bytes : Long.valueOf(0);
   }
 
   private static void comments(KernelTable table) {
     for (String name : List.of("obj_description(oid, name)", "shobj_description(oid, name)")) {
       table.any(
-          name, (a, session) -> session.services().comment((Long) of(a[0]), (String) of(a[1]), 0));
+          name,
+          (a, session) ->
+              session.services().definitions().comment((Long) of(a[0]), (String) of(a[1]), 0));
     }
     table.any(
         "obj_description(oid)",
@@ -222,12 +230,14 @@ final class CatalogFunctions {
                     "pg_publication",
                     "pg_extension")
                 .flatMap(catalog ->
-                    Stream.ofNullable(session.services().comment((Long) of(a[0]), catalog, 0)))
+                    Stream.ofNullable(
+                        session.services().definitions().comment((Long) of(a[0]), catalog, 0)))
                 .findFirst()
                 .orElse(null));
     table.any(
         "col_description(oid, integer)",
-        (a, session) -> session.services().comment((Long) of(a[0]), CLASSES, (Integer) of(a[1])));
+        (a, session) ->
+            session.services().definitions().comment((Long) of(a[0]), CLASSES, (Integer) of(a[1])));
   }
 
   private static void names(KernelTable table) {
@@ -270,7 +280,7 @@ final class CatalogFunctions {
   /// Returns the extension of a type or a view; null for any other object.
   private static @Nullable Extension extensionOf(SqlType alias, long oid, SessionContext session) {
     if (alias.equals(Types.REGCLASS)) {
-      String name = session.services().relationName(oid);
+      String name = session.services().displayNames().relationName(oid);
       return oid < CatalogSnapshot.FIRST_USER_ID
               && name != null
               && Extension.hasView(QuotedName.parts(name).getLast())
@@ -294,7 +304,7 @@ final class CatalogFunctions {
     table.oneIn(
         name,
         (Long oid, SessionContext session) -> {
-          RoutineText text = session.services().routineText(oid);
+          RoutineText text = session.services().displayNames().routineText(oid);
           return text == null ? builtIn.apply(oid) : own.apply(text);
         });
   }
@@ -324,7 +334,7 @@ final class CatalogFunctions {
   private static String typeNames(SqlArray types, SessionContext session) {
     List<String> names = new ArrayList<>();
     for (@Nullable Object oid : types.elements()) {
-      names.add(String.valueOf(session.services().typeName((Long) of(oid), -1)));
+      names.add(String.valueOf(session.services().displayNames().typeName((Long) of(oid), -1)));
     }
     return String.join(", ", names);
   }

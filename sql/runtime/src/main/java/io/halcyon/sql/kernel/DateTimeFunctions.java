@@ -25,7 +25,7 @@ final class DateTimeFunctions {
     making(table);
     table.any("now", (_, session) -> session.transactionMicros());
     table.any("statement_timestamp", (_, session) -> session.statementMicros());
-    table.any("clock_timestamp", (_, session) -> session.services().clockTimestamp());
+    table.any("clock_timestamp", (_, session) -> session.services().clock().clockTimestamp());
   }
 
   private static int checkedDate(long days) {

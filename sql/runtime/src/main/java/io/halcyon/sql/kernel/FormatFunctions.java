@@ -137,7 +137,7 @@ final class FormatFunctions {
   }
 
   static String quoteIdentifier(String name, SessionContext session) {
-    return "on".equals(session.services().setting(QuotedName.QUOTE_ALL))
+    return "on".equals(session.services().settings().find(QuotedName.QUOTE_ALL))
         ? QuotedName.always(name)
         : QuotedName.of(name);
   }

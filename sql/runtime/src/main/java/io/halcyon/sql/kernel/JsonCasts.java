@@ -32,7 +32,7 @@ final class JsonCasts {
         view == null ? null : view.snapshot().customObjects().find(type, Types.JSON);
     return cast != null
             && cast.pathway() instanceof Casts.Pathway.Call(Function function)
-            && session.services().appliesCast(cast.id(), session)
+            && session.services().objectAccess().appliesCast(cast.id(), session)
         ? function
         : null;
   }

@@ -100,7 +100,10 @@ public final class Kernels {
       RowFunction call =
           (arguments, session) ->
               declared(
-                  session.services().call(function.id(), types.arguments(), arguments, null),
+                  session
+                      .services()
+                      .functions()
+                      .call(function.id(), types.arguments(), arguments, null),
                   function,
                   types,
                   session);
@@ -132,7 +135,10 @@ public final class Kernels {
         List<?> all =
             (List<?>)
                 Objects.requireNonNull(
-                    session.services().call(function.id(), types.arguments(), arguments, null));
+                    session
+                        .services()
+                        .functions()
+                        .call(function.id(), types.arguments(), arguments, null));
         return () ->
             all.stream()
                 .<@Nullable Object>map(each -> declared(each, function, types, session))

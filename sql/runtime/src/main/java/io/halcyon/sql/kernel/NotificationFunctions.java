@@ -10,13 +10,17 @@ final class NotificationFunctions {
     table.any(
         "pg_notify",
         (a, session) -> {
-          session.services().notifyChannel(text(a[0]), text(a[1]));
+          session
+              .services()
+              .notifications()
+              .addNotification(session.services().identity().processId(), text(a[0]), text(a[1]));
           // A void result is represented as an empty string.
           return "";
         });
-    table.rows("pg_listening_channels", (_, session) -> session.services().listeningChannels());
+    table.rows(
+        "pg_listening_channels", (_, session) -> session.services().notifications().channels());
     table.any(
-        "pg_notification_queue_usage", (_, session) -> session.services().notificationQueueUsage());
+        "pg_notification_queue_usage", (_, session) -> session.services().notifications().usage());
   }
 
   /// The function is not strict: a NULL channel is rejected as an empty name.

@@ -17,10 +17,12 @@ final class PartitionFunctions {
   static void define(KernelTable table) {
     table.oneIn(
         "pg_get_partkeydef",
-        (Long oid, SessionContext session) -> session.services().partitionKey(oid, session));
+        (Long oid, SessionContext session) ->
+            session.services().definitions().partitionKey(oid, session));
     table.oneIn(
         "pg_get_partition_constraintdef",
-        (Long oid, SessionContext session) -> session.services().partitionConstraint(oid, session));
+        (Long oid, SessionContext session) ->
+            session.services().definitions().partitionConstraint(oid, session));
     table.any(
         "pg_partition_root",
         (a, session) -> {

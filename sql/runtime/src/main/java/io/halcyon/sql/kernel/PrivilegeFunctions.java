@@ -13,12 +13,13 @@ final class PrivilegeFunctions {
   static void define(KernelTable table) {
     table.any(
         "row_security_active",
-        (a, session) -> session.services().isRowSecurityActive((Long) of(a[0]), session));
+        (a, session) ->
+            session.services().objectAccess().isRowSecurityActive((Long) of(a[0]), session));
     table.any(
         "row_security_active_name",
         (a, session) -> {
           Object oid = CheckedNames.read(Types.byOid(REGCLASS), -1, (String) of(a[0]), session);
-          return session.services().isRowSecurityActive((Long) oid, session);
+          return session.services().objectAccess().isRowSecurityActive((Long) oid, session);
         });
   }
 

@@ -38,7 +38,7 @@ final class ReplicationFunctions {
     table.two("pg_lsn_mii", (Lsn lsn, Numeric count) -> lsn.plus(count.negate()));
     for (String name :
         List.of("pg_current_wal_lsn", "pg_current_wal_insert_lsn", "pg_current_wal_flush_lsn")) {
-      table.any(name, (_, session) -> session.services().currentLsn());
+      table.any(name, (_, session) -> session.services().activity().currentLsn());
     }
 
     table.any("pg_logical_emit_message_text", ReplicationFunctions::emit);
@@ -57,6 +57,7 @@ final class ReplicationFunctions {
             : (Bytes) requireNonNull(arguments[2]);
     return session
         .services()
+        .transaction()
         .emitMessage(
             Boolean.TRUE.equals(arguments[0]), (String) requireNonNull(arguments[1]), content);
   }
@@ -71,16 +72,19 @@ final class ReplicationFunctions {
             Boolean.TRUE.equals(arguments[2]),
             Boolean.TRUE.equals(arguments[3]));
     return row(
-        name, "lsn", changing(name, session).create(request, session.services().processId()));
+        name,
+        "lsn",
+        changing(name, session).create(request, session.services().identity().processId()));
   }
 
   private static String drop(String name, SessionContext session) {
-    changing(name, session).drop(name, session.services().processId());
+    changing(name, session).drop(name, session.services().identity().processId());
     return VOID;
   }
 
   private static Row advance(String name, Lsn target, SessionContext session) {
-    Lsn reached = changing(name, session).advance(name, target, session.services().processId());
+    Lsn reached =
+        changing(name, session).advance(name, target, session.services().identity().processId());
     return row(name, "end_lsn", reached);
   }
 
@@ -154,13 +158,14 @@ final class ReplicationFunctions {
     RoleDescriptor role =
         Objects.requireNonNullElse(catalog.present(), catalog).role(session.user());
     boolean allowed =
-        services.superuser() || (role != null && role.is(RoleDescriptor.Attribute.REPLICATION));
-    services.auditHook().onAccess("REPLICATION", "slot " + name, allowed);
+        services.privileges().superuser()
+            || (role != null && role.is(RoleDescriptor.Attribute.REPLICATION));
+    services.identity().auditHook().onAccess("REPLICATION", "slot " + name, allowed);
     if (!allowed) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "must be superuser or replication role to use replication slots");
     }
-    return services.sessions().replicationSlots();
+    return services.activity().sessions().replicationSlots();
   }
 }

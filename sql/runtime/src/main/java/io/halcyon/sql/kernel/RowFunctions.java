@@ -21,11 +21,11 @@ final class RowFunctions {
     table.twoIn(
         "row_xmin",
         (Long oid, Bytes row, SessionContext session) ->
-            session.services().rowVersion(oid, row, false));
+            session.services().transaction().rowVersion(oid, row, false));
     table.twoIn(
         "row_xmax",
         (Long oid, Bytes row, SessionContext session) ->
-            session.services().rowVersion(oid, row, true));
+            session.services().transaction().rowVersion(oid, row, true));
     table.typed(
         "record_field",
         types ->

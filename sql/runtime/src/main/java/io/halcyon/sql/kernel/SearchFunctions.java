@@ -77,7 +77,8 @@ final class SearchFunctions {
 
   static long usualOid(SessionContext session) {
     String name =
-        Objects.requireNonNullElse(session.services().setting(Configuration.SETTING), "english");
+        Objects.requireNonNullElse(
+            session.services().settings().find(Configuration.SETTING), "english");
     SearchObjects objects =
         name.startsWith("pg_catalog.")
             ? SearchObjects.BUILT_IN

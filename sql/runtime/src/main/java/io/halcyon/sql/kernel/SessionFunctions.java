@@ -44,32 +44,41 @@ final class SessionFunctions {
                 Objects.requireNonNull(Types.find("regclass")), -1, (String) of(a[0]), session));
     table.any("pgsql_version", (_, _) -> "PostgreSQL 15.0 (Halcyon)");
     table.vectors("nextval_oid", SessionFunctions::nextValues);
-    table.any("currval_oid", (a, session) -> session.services().currentValue((Long) of(a[0])));
-    table.any("lastval", (_, session) -> session.services().lastValue());
+    table.any(
+        "currval_oid",
+        (a, session) -> session.services().sequences().currentValue((Long) of(a[0])));
+    table.any("lastval", (_, session) -> session.services().sequences().lastValue());
     table.any("setval_oid", (a, session) -> set(session, a[0], a[1], true));
     table.any("setval3_oid", (a, session) -> set(session, a[0], a[1], (Boolean) of(a[2])));
-    table.any("pg_export_snapshot", (_, session) -> SnapshotName.of(session.services().snapshot()));
-    table.any("pg_current_xact_id", (_, session) -> session.services().transactionId(true));
     table.any(
-        "pg_current_xact_id_if_assigned", (_, session) -> session.services().transactionId(false));
+        "pg_export_snapshot",
+        (_, session) -> SnapshotName.of(session.services().transaction().pinSnapshot()));
+    table.any("pg_current_xact_id", (_, session) -> session.services().transaction().id(true));
+    table.any(
+        "pg_current_xact_id_if_assigned",
+        (_, session) -> session.services().transaction().id(false));
     table.one("xid8toxid", (Long id) -> id & 0xFFFF_FFFFL);
     table.oneIn("setseed", SessionFunctions::seed);
-    table.any("pg_backend_pid", (_, session) -> session.services().processId());
-    table.any("pg_table_is_visible", (a, session) -> session.services().visible((Long) of(a[0])));
+    table.any("pg_backend_pid", (_, session) -> session.services().identity().processId());
+    table.any(
+        "pg_table_is_visible",
+        (a, session) -> session.services().nameLookup().relationVisible((Long) of(a[0])));
     table.any("pg_get_expr", (a, _) -> a[0]);
     table.any("pg_get_expr_ext", (a, _) -> a[0]);
     table.any(
-        "pg_get_indexdef", (a, session) -> session.services().indexDefinition((Long) of(a[0]), 0));
+        "pg_get_indexdef",
+        (a, session) -> session.services().definitions().indexDefinition((Long) of(a[0]), 0));
     table.any(
         "pg_get_indexdef_ext",
-        (a, session) -> session.services().indexDefinition((Long) of(a[0]), (Integer) of(a[1])));
+        (a, session) ->
+            session.services().definitions().indexDefinition((Long) of(a[0]), (Integer) of(a[1])));
     table.any(
         "pg_get_constraintdef",
-        (a, session) -> session.services().constraintDefinition((Long) of(a[0])));
+        (a, session) -> session.services().definitions().constraintDefinition((Long) of(a[0])));
     table.any(
         "pg_get_constraintdef_ext",
         (a, session) -> {
-          String text = session.services().constraintDefinition((Long) of(a[0]));
+          String text = session.services().definitions().constraintDefinition((Long) of(a[0]));
           boolean pretty = Boolean.TRUE.equals(a[1]);
           // The pretty form omits redundant parentheses.
           return pretty && text != null
@@ -77,7 +86,10 @@ final class SessionFunctions {
               : text;
         });
     for (String name : List.of("pg_get_viewdef", "pg_get_viewdef_ext", "pg_get_viewdef_wrap")) {
-      table.any(name, (a, session) -> session.services().viewDefinition((Long) of(a[0]), session));
+      table.any(
+          name,
+          (a, session) ->
+              session.services().definitions().viewDefinition((Long) of(a[0]), session));
     }
     for (String name : List.of("pg_get_viewdef_name", "pg_get_viewdef_name_ext")) {
       table.any(
@@ -85,31 +97,38 @@ final class SessionFunctions {
           (a, session) ->
               session
                   .services()
+                  .definitions()
                   .viewDefinition(
                       (Long) CheckedNames.read(Types.REGCLASS, -1, (String) of(a[0]), session),
                       session));
     }
     table.any(
         "pg_relation_is_updatable",
-        (a, session) -> session.services().updatable((Long) of(a[0]), (Boolean) of(a[1]), session));
+        (a, session) ->
+            session
+                .services()
+                .definitions()
+                .updatable((Long) of(a[0]), (Boolean) of(a[1]), session));
     table.any(
         "pg_column_is_updatable",
         (a, session) ->
             session
                 .services()
+                .definitions()
                 .updatable((Long) of(a[0]), (Integer) of(a[1]), (Boolean) of(a[2]), session));
     table.oneIn("pg_sleep", (Double seconds, SessionContext session) -> sleep(seconds, session));
     table.oneIn(
         "pg_sleep_for(interval)",
         (Interval time, SessionContext session) ->
             sleepUntil(
-                Timestamps.addZoned(session.services().nowMicros(), time, session.zone()),
+                Timestamps.addZoned(session.services().clock().nowMicros(), time, session.zone()),
                 session));
     table.oneIn("pg_sleep_until(timestamp with time zone)", SessionFunctions::sleepUntil);
     table.any(
         "pg_client_encoding",
         (_, session) ->
-            Objects.requireNonNullElse(session.services().setting("client_encoding"), "UTF8"));
+            Objects.requireNonNullElse(
+                session.services().settings().find("client_encoding"), "UTF8"));
     table.any("getdatabaseencoding", (_, _) -> "UTF8");
     table.any("pg_is_in_recovery", (_, _) -> false);
     // There are no objects of these kinds.
@@ -141,7 +160,7 @@ final class SessionFunctions {
           if (!(a[0] instanceof String name)) {
             throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "SET requires parameter name");
           }
-          return session.services().set(name, (String) a[1], Boolean.TRUE.equals(a[2]));
+          return session.services().settings().set(name, (String) a[1], Boolean.TRUE.equals(a[2]));
         });
     table.any(
         "format_type",
@@ -154,18 +173,18 @@ final class SessionFunctions {
             return type.displayName();
           }
           int modifier = a[1] instanceof Integer given ? given : -1;
-          @Nullable String name = session.services().typeName(oid, modifier);
+          @Nullable String name = session.services().displayNames().typeName(oid, modifier);
           return name != null ? name : oid == 0 ? "-" : "???";
         });
   }
 
   private static @Nullable String setting(String name, Boolean missingOk, SessionContext session) {
-    String value = session.services().setting(name);
+    String value = session.services().settings().find(name);
     if (value == null && !missingOk) {
       throw new SqlError(
           SqlState.UNDEFINED_OBJECT, "unrecognized configuration parameter \"" + name + "\"");
     }
-    return value == null ? null : session.services().shownSetting(name, value);
+    return value == null ? null : session.services().settings().formatForShow(name, value);
   }
 
   private static String seed(Double seed, SessionContext session) {
@@ -183,20 +202,23 @@ final class SessionFunctions {
   }
 
   private static String sleep(double seconds, SessionContext session) {
-    session.services().sleep(seconds);
+    session.services().clock().sleep(seconds);
     // A void result is represented as an empty string.
     return "";
   }
 
   private static String sleepUntil(Long micros, SessionContext session) {
     // Uses doubles, because infinity is the largest long and integer subtraction could overflow.
-    return sleep((micros.doubleValue() - (double) session.services().nowMicros()) / 1e6, session);
+    return sleep(
+        (micros.doubleValue() - (double) session.services().clock().nowMicros()) / 1e6, session);
   }
 
   /// Returns the schemas of the search path that exist.
   private static List<String> existing(SessionContext session) {
     return new ArrayList<>(
-        session.searchPath().stream().filter(session.services()::searches).toList());
+        session.searchPath().stream()
+            .filter(session.services().nameLookup()::isSearchable)
+            .toList());
   }
 
   /// The functions are strict: none of their arguments is NULL.
@@ -206,7 +228,7 @@ final class SessionFunctions {
 
   private static Object set(
       SessionContext session, @Nullable Object sequence, @Nullable Object value, boolean called) {
-    session.services().setValue((Long) of(sequence), (Long) of(value), called);
+    session.services().sequences().setValue((Long) of(sequence), (Long) of(value), called);
     return of(value);
   }
 
@@ -220,7 +242,9 @@ final class SessionFunctions {
         to++;
       }
       long[] taken =
-          sequence == null ? null : session.services().nextValues((Long) sequence, to - from);
+          sequence == null
+              ? null
+              : session.services().sequences().nextValues((Long) sequence, to - from);
       for (int i = 0; i < to - from; i++) {
         values.add(taken == null ? null : taken[i]);
       }

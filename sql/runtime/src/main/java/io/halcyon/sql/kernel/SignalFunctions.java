@@ -17,7 +17,7 @@ final class SignalFunctions {
   private SignalFunctions() {}
 
   static void define(KernelTable table) {
-    table.any("pg_reload_conf", (_, session) -> session.services().reloadSettings());
+    table.any("pg_reload_conf", (_, session) -> session.services().settings().reload());
     table.any(
         "pg_cancel_backend",
         (a, session) -> signal((Integer) requireNonNull(a[0]), Sessions.Signal.CANCEL, session));
@@ -28,18 +28,20 @@ final class SignalFunctions {
     table.any(
         "pg_blocking_pids",
         (a, session) ->
-            SqlArray.of(Types.INT4, session.services().blockers((Integer) requireNonNull(a[0]))));
+            SqlArray.of(
+                Types.INT4,
+                session.services().activity().blockers((Integer) requireNonNull(a[0]))));
   }
 
   private static boolean signal(int processId, Sessions.Signal signal, SessionContext session) {
     SessionServices services = session.services();
-    Sessions.Report found = services.sessions().find(processId);
+    Sessions.Report found = services.activity().sessions().find(processId);
     if (found == null) {
       return false;
     }
-    services.requireSignal(processId, found.peer().user(), session);
-    boolean signalled = services.sessions().signal(processId, signal);
-    if (processId == services.processId()) {
+    services.privileges().requireSignal(processId, found.peer().user(), session);
+    boolean signalled = services.activity().sessions().signal(processId, signal);
+    if (processId == services.identity().processId()) {
       throw SqlError.cancelled();
     }
     return signalled;
@@ -55,12 +57,12 @@ final class SignalFunctions {
       return signalled;
     }
     for (long left = millis;
-        session.services().sessions().find(processId) != null;
+        session.services().activity().sessions().find(processId) != null;
         left -= LOOK_MILLIS) {
       if (left <= 0) {
         return false;
       }
-      session.services().sleep(Math.min(left, LOOK_MILLIS) / 1e3);
+      session.services().clock().sleep(Math.min(left, LOOK_MILLIS) / 1e3);
     }
     return true;
   }

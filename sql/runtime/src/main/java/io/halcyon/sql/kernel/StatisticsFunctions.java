@@ -35,7 +35,7 @@ final class StatisticsFunctions {
         "pg_stat_reset_subscription_stats",
         (a, session) -> {
           var _ = forReset("pg_stat_reset_subscription_stats", session);
-          session.services().resetSubscriptionStatistics((Long) a[0]);
+          session.services().inspection().resetSubscriptionStatistics((Long) a[0]);
           return VOID;
         });
     // Counts are neither buffered by sessions nor cached by transactions.
@@ -44,7 +44,8 @@ final class StatisticsFunctions {
     table.any(
         "pg_postmaster_start_time",
         (_, session) ->
-            Calendar.ofUnixMillis(session.services().sessions().statistics().startedMillis()));
+            Calendar.ofUnixMillis(
+                session.services().activity().sessions().statistics().startedMillis()));
     // These return NULL, as on a PostgreSQL primary.
     for (String name :
         List.of(
@@ -56,7 +57,7 @@ final class StatisticsFunctions {
   private static String resetStatements(
       long user, long database, long fingerprint, SessionContext session) {
     StatisticsSource source = forReset("pg_stat_statements_reset", session);
-    String name = user == 0 ? "" : session.services().roleName(user, session);
+    String name = user == 0 ? "" : session.services().displayNames().roleName(user, session);
     return name == null
         ? VOID
         : warnOfMissed(
@@ -75,21 +76,22 @@ final class StatisticsFunctions {
   }
 
   private static StatisticsSource forReset(String function, SessionContext session) {
-    boolean allowed = session.services().mayExecute(function);
-    session.services().auditHook().onAccess("EXECUTE", function, allowed);
+    boolean allowed = session.services().privileges().mayExecute(function);
+    session.services().identity().auditHook().onAccess("EXECUTE", function, allowed);
     if (!allowed) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + function);
     }
     session.services().inputs().preventReplay("it has reset statistics");
-    return session.services().sessions().statistics();
+    return session.services().activity().sessions().statistics();
   }
 
   private static String warnOfMissed(List<String> missed, SessionContext session) {
     if (!missed.isEmpty()) {
       session
           .services()
-          .notice(
+          .notices()
+          .send(
               new SqlError(
                   SqlState.WARNING, "statistics were not reset at " + String.join(", ", missed)));
     }

@@ -44,7 +44,7 @@ final class TidFunctions {
     if (!(arguments[0] instanceof Long oid && arguments[1] instanceof Bytes stored)) {
       return null;
     }
-    long digest = session.services().rowDigest(oid, stored);
+    long digest = session.services().transaction().rowDigest(oid, stored);
     TableDescriptor table =
         Objects.requireNonNull(session.services().lastCatalogView())
             .snapshot()

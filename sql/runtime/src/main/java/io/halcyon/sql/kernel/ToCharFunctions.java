@@ -29,7 +29,10 @@ final class ToCharFunctions {
     table.any(
         "timeofday",
         (_, session) ->
-            zoned(session.services().clockTimestamp(), "Dy Mon DD HH24:MI:SS.US YYYY TZ", session));
+            zoned(
+                session.services().clock().clockTimestamp(),
+                "Dy Mon DD HH24:MI:SS.US YYYY TZ",
+                session));
     table.two(
         "interval_to_char", (Interval a, String format) -> DateTimeWriter.interval(a, format));
     ofTime(table, "to_date", (String text, String format, SessionContext _) -> date(text, format));

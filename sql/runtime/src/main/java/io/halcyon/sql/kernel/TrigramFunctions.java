@@ -27,7 +27,10 @@ final class TrigramFunctions {
         "set_limit",
         (Double limit, SessionContext session) -> {
           var _ =
-              session.services().set(Trigrams.THRESHOLD, Float.toString(limit.floatValue()), false);
+              session
+                  .services()
+                  .settings()
+                  .set(Trigrams.THRESHOLD, Float.toString(limit.floatValue()), false);
           return limit;
         });
   }

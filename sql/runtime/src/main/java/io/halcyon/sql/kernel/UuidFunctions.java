@@ -48,7 +48,7 @@ final class UuidFunctions {
 
   private static UUID ofTime(SessionContext session) {
     long begins = (GREGORIAN_SECONDS + Calendar.EPOCH_SECONDS) * Calendar.MICROS_PER_SECOND;
-    long ticks = (begins + session.services().nowMicros()) * 10;
+    long ticks = (begins + session.services().clock().nowMicros()) * 10;
     long high = (ticks << 32) | ((ticks >>> 16) & 0xffff_0000L) | (ticks >>> 48);
     long node = ByteBuffer.wrap(session.services().inputs().secret(Long.BYTES)).getLong();
     return versioned(1, high, node | MULTICAST);

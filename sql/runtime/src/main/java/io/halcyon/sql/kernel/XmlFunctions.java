@@ -35,6 +35,6 @@ final class XmlFunctions {
   }
 
   private static boolean wantsDocument(SessionContext session) {
-    return XmlText.wantsDocument(session.services().setting(XmlText.SETTING));
+    return XmlText.wantsDocument(session.services().settings().find(XmlText.SETTING));
   }
 }

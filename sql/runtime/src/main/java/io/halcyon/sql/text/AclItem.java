@@ -84,7 +84,9 @@ public record AclItem(String grantee, int privileges, int grantable, String gran
   /// @throws SqlError 42704 if there is no such role
   public static long roleId(String name, SessionContext session) {
     Long id =
-        name.isEmpty() ? Long.valueOf(0) : session.services().role(QuotedName.of(name), session);
+        name.isEmpty()
+            ? Long.valueOf(0)
+            : session.services().nameLookup().roleOid(QuotedName.of(name), session);
     if (id == null) {
       throw new SqlError(SqlState.UNDEFINED_OBJECT, "role \"%s\" does not exist".formatted(name));
     }

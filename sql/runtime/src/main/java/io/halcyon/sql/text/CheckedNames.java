@@ -28,7 +28,10 @@ public final class CheckedNames {
     if (IN_SCHEMAS.contains(type.name())) {
       Matcher qualified = QUALIFIED.matcher(text);
       if (qualified.lookingAt()) {
-        session.services().requireUsage(QuotedName.parts(qualified.group(1)).getFirst(), session);
+        session
+            .services()
+            .objectAccess()
+            .requireUsage(QuotedName.parts(qualified.group(1)).getFirst(), session);
       }
     }
     return TextFormats.read(type, modifier, text, session);
@@ -41,6 +44,6 @@ public final class CheckedNames {
     return qualified.lookingAt()
         && !QuotedName.parts(qualified.group(1))
             .getFirst()
-            .equals(session.services().extensionSchema(extension));
+            .equals(session.services().displayNames().extensionSchema(extension));
   }
 }

@@ -111,7 +111,7 @@ final class FunctionNames {
     Extension extension = Extension.of(function);
     return schema.equals(
         extension != null
-            ? session.services().extensionSchema(extension)
+            ? session.services().displayNames().extensionSchema(extension)
             : function.name().startsWith("_pg_") ? "information_schema" : "pg_catalog");
   }
 }

@@ -15,7 +15,7 @@ enum IntervalStyle {
   ISO_8601;
 
   static IntervalStyle of(SessionContext session) {
-    String setting = session.services().setting("IntervalStyle");
+    String setting = session.services().settings().find("IntervalStyle");
     return setting == null ? POSTGRES : valueOf(setting.toUpperCase(Locale.ROOT));
   }
 }

@@ -35,12 +35,24 @@ final class ObjectNames {
     }
     return switch (type.name()) {
       case "regclass" ->
-          found(session.services().relation(text), SqlState.UNDEFINED_TABLE, "relation", text);
+          found(
+              session.services().nameLookup().relationOid(text),
+              SqlState.UNDEFINED_TABLE,
+              "relation",
+              text);
       case "regtype" -> found(typeNamed(text, session), SqlState.UNDEFINED_OBJECT, "type", text);
       case "regnamespace" ->
-          found(session.services().schema(text), SqlState.INVALID_SCHEMA_NAME, "schema", text);
+          found(
+              session.services().nameLookup().schemaOid(text),
+              SqlState.INVALID_SCHEMA_NAME,
+              "schema",
+              text);
       case "regrole" ->
-          found(session.services().role(text, session), SqlState.UNDEFINED_OBJECT, "role", text);
+          found(
+              session.services().nameLookup().roleOid(text, session),
+              SqlState.UNDEFINED_OBJECT,
+              "role",
+              text);
       case "regconfig", "regdictionary" ->
           (long)
               SearchObjects.of(session.services().lastCatalogView())
@@ -73,7 +85,7 @@ final class ObjectNames {
         return (long) type.oid();
       }
     }
-    return session.services().type(name);
+    return session.services().nameLookup().typeOid(name);
   }
 
   private static @Nullable String signature(long oid, SessionContext session) {
@@ -92,19 +104,19 @@ final class ObjectNames {
   static String write(SqlType type, long oid, SessionContext session) {
     @Nullable String name =
         switch (type.name()) {
-          case "regclass" -> session.services().relationName(oid);
+          case "regclass" -> session.services().displayNames().relationName(oid);
           case "regtype" -> typeName(oid, session);
-          case "regnamespace" -> session.services().schemaName(oid);
+          case "regnamespace" -> session.services().displayNames().schemaName(oid);
           case "regrole" -> roleName(oid, session);
           case "regoper" -> OperatorNames.symbol(oid, session);
           case "regoperator" -> OperatorNames.signature(oid, session);
           case "regconfig", "regdictionary" -> searchObjectName(type, oid, session);
           case "regproc" -> {
-            RoutineText own = session.services().routineText(oid);
+            RoutineText own = session.services().displayNames().routineText(oid);
             yield own == null ? functionName(oid, session) : own.name();
           }
           case "regprocedure" -> {
-            RoutineText own = session.services().routineText(oid);
+            RoutineText own = session.services().displayNames().routineText(oid);
             yield own == null ? signature(oid, session) : own.signature();
           }
           default -> Long.toString(oid);
@@ -122,7 +134,10 @@ final class ObjectNames {
     }
     String ofExtension =
         found.id() == SearchObjects.UNACCENT.id()
-            ? session.services().extensionObjectName(Extension.UNACCENT, found.name())
+            ? session
+                .services()
+                .displayNames()
+                .extensionObjectName(Extension.UNACCENT, found.name())
             : null;
     if (ofExtension != null) {
       return ofExtension;
@@ -131,14 +146,14 @@ final class ObjectNames {
   }
 
   private static @Nullable String roleName(long oid, SessionContext session) {
-    String name = session.services().roleName(oid, session);
+    String name = session.services().displayNames().roleName(oid, session);
     return name == null ? null : QuotedName.of(name);
   }
 
   private static @Nullable String typeName(long oid, SessionContext session) {
     @Nullable SqlType builtIn = Types.find((int) oid);
     return builtIn == null || Extension.has(builtIn)
-        ? session.services().typeName(oid, -1)
+        ? session.services().displayNames().typeName(oid, -1)
         : builtIn.displayName();
   }
 
@@ -158,7 +173,7 @@ final class ObjectNames {
     String name =
         extension == null
             ? null
-            : session.services().extensionObjectName(extension, function.name());
+            : session.services().displayNames().extensionObjectName(extension, function.name());
     return name == null ? plain : name;
   }
 }

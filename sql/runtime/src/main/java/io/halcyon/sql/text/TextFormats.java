@@ -104,12 +104,12 @@ public final class TextFormats {
       case "inet", "cidr" -> NetworkText.read(type, text);
       case "bit", "varbit" -> BitText.read(text);
       case "point" -> PointText.read(text);
-      case "money" -> MoneyText.read(text, session.services().setting(MoneyText.SETTING));
+      case "money" -> MoneyText.read(text, session.services().settings().find(MoneyText.SETTING));
       case "macaddr" -> MacAddressText.readShort(text);
       case "macaddr8" -> MacAddressText.readLong(text);
       case "xml" ->
           XmlText.validated(
-              text, XmlText.wantsDocument(session.services().setting(XmlText.SETTING)));
+              text, XmlText.wantsDocument(session.services().settings().find(XmlText.SETTING)));
       case "json" -> JsonText.validated(text);
       case "hstore" -> HstoreFormats.read(text);
       case "ltree" -> LabelPathText.readPath(text);
@@ -186,7 +186,8 @@ public final class TextFormats {
       case Bytes bytes when Types.isNetwork(type) ->
           NetworkText.write(Network.of(bytes), type.equals(Types.CIDR));
       case Bytes bytes when Types.isMacAddress(type) -> MacAddressText.write(bytes);
-      case Bytes bytes -> BytesText.write(bytes, session.services().setting(BytesText.SETTING));
+      case Bytes bytes ->
+          BytesText.write(bytes, session.services().settings().find(BytesText.SETTING));
       case UUID uuid -> uuid.toString();
       case DenseVector vector -> DenseVectorText.write(vector);
       case BitString bits -> bits.digits();
@@ -220,7 +221,8 @@ public final class TextFormats {
 
   private static String writeLong(SqlType type, long value, SessionContext session) {
     return switch (type.oid()) {
-      case Types.MONEY_OID -> MoneyText.write(value, session.services().setting(MoneyText.SETTING));
+      case Types.MONEY_OID ->
+          MoneyText.write(value, session.services().settings().find(MoneyText.SETTING));
       case Types.TIME_OID -> DateTimeOutput.time(value);
       case Types.TIMESTAMP_OID -> DateTimeOutput.timestamp(value);
       case Types.TIMESTAMPTZ_OID -> DateTimeOutput.timestampWithZone(value, session.zone());

@@ -99,7 +99,7 @@ public final class Trigrams {
   /// Returns a session's {@link #THRESHOLD}.
   public static double threshold(SessionContext session) {
     return Double.parseDouble(
-        Objects.requireNonNullElse(session.services().setting(THRESHOLD), USUAL_THRESHOLD));
+        Objects.requireNonNullElse(session.services().settings().find(THRESHOLD), USUAL_THRESHOLD));
   }
 
   /// Returns the three characters of a trigram.

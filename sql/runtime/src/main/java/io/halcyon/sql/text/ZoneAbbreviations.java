@@ -33,7 +33,7 @@ public final class ZoneAbbreviations {
   /// Returns the abbreviation of the session's zone. A zone set as `EST5` or `<+03>-03` contains
   /// its own abbreviation.
   public static String ofSession(SessionContext session, long utcMicros) {
-    String setting = session.services().setting("TimeZone");
+    String setting = session.services().settings().find("TimeZone");
     if (setting != null && session.zone() instanceof ZoneOffset) {
       Matcher name = POSIX_NAME.matcher(setting);
       if (name.lookingAt()) {

@@ -17,7 +17,7 @@ public final class CastTrust {
 
   /// Requires that the running function, if any, may use a user-defined cast.
   public static void require(int id, CatalogSnapshot snapshot, SessionContext session) {
-    FunctionDescriptor running = session.services().runningFunction();
+    FunctionDescriptor running = session.services().routineScope().runningFunction();
     if (running == null
         || SecurityContext.of(session).reason() != SecurityContext.Reason.DEFINER
         || !snapshot.routines().of(running.id()).takesAnyType()) {

@@ -87,7 +87,7 @@ public final class DmlPrivilegeChecker implements Catalog {
     this.privilegeChecker = PrivilegeChecker.of(catalog.snapshot(), session);
     this.policyRole = privilegeChecker;
     this.session = session;
-    this.log = session.services().auditHook();
+    this.log = session.services().identity().auditHook();
   }
 
   /// Disables policies, for a statement that will not be executed as it is bound here.
@@ -493,7 +493,7 @@ public final class DmlPrivilegeChecker implements Catalog {
   @Override
   public List<io.halcyon.sql.function.Function> overloads(List<String> name) {
     requireSchemaOf(name);
-    return catalog.overloads(name, session.services().runningFunction());
+    return catalog.overloads(name, session.services().routineScope().runningFunction());
   }
 
   @Override
@@ -528,7 +528,10 @@ public final class DmlPrivilegeChecker implements Catalog {
   @Override
   public CustomNames customNames() {
     return CustomResolver.of(
-        catalog, session.services().runningFunction(), privilegeChecker::trusts, this::recordUse);
+        catalog,
+        session.services().routineScope().runningFunction(),
+        privilegeChecker::trusts,
+        this::recordUse);
   }
 
   /// The reader of stored SQL needs no privileges on the schemas that it names.

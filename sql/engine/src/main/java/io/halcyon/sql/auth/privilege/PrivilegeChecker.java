@@ -72,7 +72,7 @@ public final class PrivilegeChecker {
     return of(
         catalog,
         session.user(),
-        reason != SecurityContext.Reason.LOGIN || session.services().authenticated());
+        reason != SecurityContext.Reason.LOGIN || session.services().identity().authenticated());
   }
 
   public static PrivilegeChecker of(CatalogSnapshot catalog, String user, boolean authenticated) {
@@ -214,7 +214,7 @@ public final class PrivilegeChecker {
   /// Returns false if `row_security` is off, so that a statement must fail instead of being
   /// filtered by policies.
   public static boolean isRowSecurityOn(SessionContext session) {
-    return !"off".equals(session.services().setting("row_security"));
+    return !"off".equals(session.services().settings().find("row_security"));
   }
 
   /// Returns whether a policy for the given roles applies to the user.
@@ -436,7 +436,8 @@ public final class PrivilegeChecker {
 
   /// Returns a session's search path without the schemas on which its user lacks `USAGE`.
   public static List<String> searchPath(CatalogSnapshot catalog, SessionContext session) {
-    PrivilegeChecker user = of(catalog, session.user(), session.services().authenticated());
+    PrivilegeChecker user =
+        of(catalog, session.user(), session.services().identity().authenticated());
     return Lists.filter(
         session.searchPath(),
         name -> {

@@ -23,9 +23,9 @@ public final class ReplicationRole {
   ///
   /// @throws SqlError 42501 if the value is `replica` and the user is not a superuser
   public static boolean isReplica(SessionContext session) {
-    boolean replica = isReplica(SETTING, session.services().setting(SETTING));
+    boolean replica = isReplica(SETTING, session.services().settings().find(SETTING));
     if (replica) {
-      require(session.services().superuser());
+      require(session.services().privileges().superuser());
     }
     return replica;
   }

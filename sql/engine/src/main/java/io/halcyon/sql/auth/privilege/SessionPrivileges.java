@@ -33,11 +33,11 @@ public final class SessionPrivileges {
   public void requireSignal(int processId, String owner) {
     boolean superuserOnly =
         !user.isSuperuser()
-            && PrivilegeChecker.of(catalog, owner, session.services().authenticated())
+            && PrivilegeChecker.of(catalog, owner, session.services().identity().authenticated())
                 .isSuperuser();
     boolean allowed =
         !superuserOnly && (user.hasPrivilegesOf(PredefinedRole.SIGNAL_BACKEND) || actsAs(owner));
-    session.services().auditHook().onAccess("SIGNAL", "session " + processId, allowed);
+    session.services().identity().auditHook().onAccess("SIGNAL", "session " + processId, allowed);
     if (!allowed) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,

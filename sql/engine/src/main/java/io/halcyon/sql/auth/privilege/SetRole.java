@@ -48,7 +48,8 @@ public final class SetRole {
       return;
     }
     var _ = role(catalog, name);
-    if (!PrivilegeChecker.of(catalog, login, session.services().authenticated()).isSuperuser()) {
+    if (!PrivilegeChecker.of(catalog, login, session.services().identity().authenticated())
+        .isSuperuser()) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "permission denied to set session authorization \"%s\"".formatted(name));
@@ -67,7 +68,8 @@ public final class SetRole {
       return;
     }
     RoleDescriptor role = role(catalog, name);
-    if (!PrivilegeChecker.of(catalog, user, session.services().authenticated()).isMemberOf(role)) {
+    if (!PrivilegeChecker.of(catalog, user, session.services().identity().authenticated())
+        .isMemberOf(role)) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to set role \"%s\"".formatted(name));
     }

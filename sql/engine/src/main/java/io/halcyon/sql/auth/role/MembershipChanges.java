@@ -115,7 +115,7 @@ record MembershipChanges(
     if (held != null && (held.admin() || !admin)) {
       String message =
           "role \"%s\" is already a member of role \"%s\"".formatted(member.name(), group.name());
-      session.services().notice(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
+      session.services().notices().send(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
       return;
     }
     // Earlier cluster versions have memberships, but cannot store their grantors.
@@ -129,7 +129,7 @@ record MembershipChanges(
     if (held == null) {
       String message =
           "role \"%s\" is not a member of role \"%s\"".formatted(member.name(), group.name());
-      session.services().notice(new SqlError(SqlState.WARNING, message));
+      session.services().notices().send(new SqlError(SqlState.WARNING, message));
       return;
     }
     transaction

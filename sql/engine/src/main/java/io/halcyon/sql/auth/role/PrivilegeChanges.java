@@ -156,7 +156,8 @@ final class PrivilegeChanges {
     if (all || !change.grant().privileges().isEmpty()) {
       session
           .services()
-          .notice(
+          .notices()
+          .send(
               new SqlError(
                   grants ? NOT_GRANTED : NOT_REVOKED,
                   "%s privileges %s for %s"

@@ -266,7 +266,8 @@ public final class RoleChanges {
               .formatted(role.name(), PasswordHashes.describeUnsupported(text));
       session
           .services()
-          .notice(
+          .notices()
+          .send(
               new SqlError(SqlState.WARNING, message)
                   .withHint(
                       "Set the password itself with ALTER ROLE %s PASSWORD '...', or with \\password in psql."

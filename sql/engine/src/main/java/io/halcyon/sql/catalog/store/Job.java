@@ -7,12 +7,16 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableMove;
+import io.halcyon.sql.context.AuditAndQuotaHook;
+import io.halcyon.sql.context.ClusterVersionCheck;
+import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.SessionlessServices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
-import io.halcyon.sql.settings.SettingValues;
+import io.halcyon.sql.settings.ReadOnlySettings;
 import io.halcyon.sql.text.PosixZone;
 import io.halcyon.sql.text.scalar.Calendar;
 import java.util.HashMap;
@@ -98,10 +102,11 @@ public record Job(
       session
           .services()
           .settings()
+          .list()
           .forEach(each -> settings.put(each.name().toLowerCase(Locale.ROOT), each.value()));
       return new Submitter(
           session.user(),
-          session.services().authenticated(),
+          session.services().identity().authenticated(),
           session.database(),
           databaseId,
           session.searchPath(),
@@ -132,23 +137,13 @@ public record Job(
 
     /// Returns an equivalent session context.
     public SessionContext session() {
+      ReadOnlySettings submitted = name -> settings.get(name.toLowerCase(Locale.ROOT));
+      // The job's SQL passed the version check when it was submitted.
       SessionServices services =
-          new SessionServices() {
-            @Override
-            public boolean authenticated() {
-              return authenticated;
-            }
-
-            @Override
-            public @Nullable String setting(String name) {
-              return settings.get(name.toLowerCase(Locale.ROOT));
-            }
-
-            @Override
-            public String shownSetting(String name, String value) {
-              return SettingValues.formatForShow(name, value);
-            }
-          };
+          new SessionlessServices(
+              new FixedIdentity(authenticated, AuditAndQuotaHook.NONE),
+              submitted,
+              ClusterVersionCheck.ALREADY_CHECKED);
       return new SessionContext(
           PosixZone.ofId(zone),
           micros,

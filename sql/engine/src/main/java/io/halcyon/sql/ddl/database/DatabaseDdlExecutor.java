@@ -157,7 +157,7 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
     SessionServices services = editor.session().services();
     for (int polls = 1; ; polls++) {
       long active =
-          services.sessions().replicationSlots().list().stream()
+          services.activity().sessions().replicationSlots().list().stream()
               .filter(slot -> slot.databaseId() == database.id() && slot.reader() != null)
               .count();
       if (active == 0) {
@@ -173,7 +173,7 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
                     ? "There is 1 active slot."
                     : "There are %d active slots.".formatted(active));
       }
-      services.sleep(PAUSE_SECONDS);
+      services.clock().sleep(PAUSE_SECONDS);
     }
   }
 
@@ -184,12 +184,12 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
   private void awaitUnused(DatabaseDescriptor database, boolean force) {
     SessionServices services = editor.session().services();
     for (int polls = 1; ; polls++) {
-      Sessions.Listing listing = services.sessions().list();
+      Sessions.Listing listing = services.activity().sessions().list();
       List<Sessions.Report> others =
           listing.sessions().stream()
               .filter(each ->
                   each.peer().databaseId() == database.id()
-                      && each.processId() != services.processId())
+                      && each.processId() != services.identity().processId())
               .toList();
       if (!force && !listing.silent().isEmpty()) {
         throw inUse(database)
@@ -210,7 +210,7 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
       if (force) {
         terminate(others);
       }
-      services.sleep(PAUSE_SECONDS);
+      services.clock().sleep(PAUSE_SECONDS);
     }
   }
 
@@ -228,6 +228,7 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
           editor
               .session()
               .services()
+              .activity()
               .sessions()
               .signal(each.processId(), Sessions.Signal.TERMINATE);
     }

@@ -59,7 +59,11 @@ public record ExtensionDdlExecutor(CatalogEditor editor) {
     } else if (extension == Extension.INTARRAY
         && InstalledExtensions.recordedSchema(extension, editor.snapshot()) == null) {
       // Its operators apply only where it is recorded.
-      editor.session().services().requireClusterVersion(CatalogVersionGate.LOGICAL_REPLICATION);
+      editor
+          .session()
+          .services()
+          .clusterVersion()
+          .requireAtLeast(CatalogVersionGate.LOGICAL_REPLICATION);
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to create extension \"intarray\"")
           .withHint("Name a schema in which you may create objects.");

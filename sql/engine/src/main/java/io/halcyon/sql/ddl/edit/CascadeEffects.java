@@ -92,7 +92,8 @@ public final class CascadeEffects {
       editor
           .session()
           .services()
-          .notice(
+          .notices()
+          .send(
               new SqlError(SqlState.SUCCESSFUL_COMPLETION, count)
                   .withDetail(String.join("\n", dropped)));
     }

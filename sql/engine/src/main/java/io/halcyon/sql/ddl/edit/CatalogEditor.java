@@ -101,7 +101,7 @@ public final class CatalogEditor {
 
   /// Sends a notice to the client.
   public void notice(String message) {
-    session.services().notice(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
+    session.services().notices().send(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
   }
 
   /// Throws `problem`, unless the statement has `IF [NOT] EXISTS`. In that case sends a notice that

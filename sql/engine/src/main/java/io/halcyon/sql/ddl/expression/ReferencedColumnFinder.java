@@ -9,7 +9,6 @@ import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.SessionServices;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -18,16 +17,6 @@ import java.util.Set;
 
 /// Finds the columns of a table that an expression references.
 public final class ReferencedColumnFinder {
-  /// Resolves every `regclass` literal to 0, because its relation does not affect the referenced
-  /// columns.
-  private static final SessionServices ANY_RELATION =
-      new SessionServices() {
-        @Override
-        public Long relation(String name) {
-          return 0L;
-        }
-      };
-
   private final TableDescriptor table;
   private final Catalog catalog;
 
@@ -60,7 +49,7 @@ public final class ReferencedColumnFinder {
             "",
             List.of(),
             Randomness.seeded(1));
-    return RowExpressions.over(catalog, session.with(ANY_RELATION), relation);
+    return RowExpressions.over(catalog, session.with(AnyRelationServices.INSTANCE), relation);
   }
 
   private static List<String> names(BoundExpression bound) {

@@ -10,7 +10,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor.Values;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.SequenceAccess;
 import io.halcyon.sql.context.SkipNotices;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
@@ -135,7 +135,8 @@ public final class SequenceDdlExecutor {
       return withCopiedCounter(changed);
     }
     if (changed.min() > sequence.min() || changed.max() < sequence.max()) {
-      requireInBounds(changed, editor.session().services().sequencePosition(sequence.id()).last());
+      requireInBounds(
+          changed, editor.session().services().sequences().position(sequence.id()).last());
     }
     // A new start value applies at the next restart, even if no value has been used yet.
     return changed.start() == sequence.start()
@@ -147,10 +148,10 @@ public final class SequenceDdlExecutor {
   /// Otherwise the values issued in the new direction would be issued again after a rollback, and
   /// to other sessions in the meantime.
   private SequenceDescriptor withCopiedCounter(SequenceDescriptor sequence) {
-    SessionServices services = editor.session().services();
-    SessionServices.SequencePosition now = services.sequencePosition(sequence.id());
+    SequenceAccess sequences = editor.session().services().sequences();
+    SequenceAccess.SequencePosition now = sequences.position(sequence.id());
     SequenceDescriptor moved = restarted(sequence, now.last());
-    services.placeSequence(moved, now);
+    sequences.place(moved, now);
     return moved;
   }
 

@@ -68,7 +68,7 @@ record CastDdlExecutor(CatalogEditor editor) {
     }
     if (type.domain() != null) {
       String ignored = "cast will be ignored because the %s data type is a domain".formatted(side);
-      editor.session().services().notice(new SqlError(SqlState.WARNING, ignored));
+      editor.session().services().notices().send(new SqlError(SqlState.WARNING, ignored));
     }
   }
 

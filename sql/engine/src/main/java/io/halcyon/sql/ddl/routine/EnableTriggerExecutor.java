@@ -45,7 +45,7 @@ public record EnableTriggerExecutor(CatalogEditor editor) {
     if (child.foreignKeys().isEmpty()) {
       return;
     }
-    if (!editor.session().services().superuser()) {
+    if (!editor.session().services().privileges().superuser()) {
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE,
               "permission denied: the triggers of foreign keys are system triggers")

@@ -58,7 +58,7 @@ record FunctionChecks(CatalogEditor editor) {
         requireResult(function, Scripts.parse(function.body()).statements());
       }
     } catch (SqlError e) {
-      if (!"off".equals(editor.session().services().setting("check_function_bodies"))) {
+      if (!"off".equals(editor.session().services().settings().find("check_function_bodies"))) {
         throw e.withoutPosition();
       }
       editor.notice(
@@ -69,8 +69,10 @@ record FunctionChecks(CatalogEditor editor) {
 
   private void checkShadowing(FunctionDescriptor function, Step.Block block) {
     SessionServices services = editor.session().services();
-    Severity severity = PlpgsqlSettings.Check.SHADOWED_VARIABLES.severity(services::setting);
-    if (severity == Severity.NONE || "off".equals(services.setting("check_function_bodies"))) {
+    Severity severity =
+        PlpgsqlSettings.Check.SHADOWED_VARIABLES.severity(services.settings()::find);
+    if (severity == Severity.NONE
+        || "off".equals(services.settings().find("check_function_bodies"))) {
       return;
     }
     for (String name : ShadowedVariables.in(function, block)) {
@@ -78,7 +80,7 @@ record FunctionChecks(CatalogEditor editor) {
       if (severity == Severity.ERROR) {
         throw new SqlError(SqlState.DUPLICATE_ALIAS, message);
       }
-      services.notice(new SqlError(SqlState.WARNING, message));
+      services.notices().send(new SqlError(SqlState.WARNING, message));
     }
   }
 

@@ -40,7 +40,7 @@ record OperatorDdlExecutor(CatalogEditor editor) {
     for (Option each : create.options()) {
       String name = each.name().matches("sort[12]|[lg]tcmp") ? "merges" : each.name();
       if (!ATTRIBUTES.contains(name)) {
-        editor.session().services().notice(new SqlError(SqlState.WARNING, unknown(each)));
+        editor.session().services().notices().send(new SqlError(SqlState.WARNING, unknown(each)));
       }
       options.put(name.equals("procedure") ? "function" : name, each);
     }

@@ -103,7 +103,8 @@ public record TableColocation(CatalogEditor editor) {
       editor
           .session()
           .services()
-          .notice(
+          .notices()
+          .send(
               new SqlError(
                       SqlState.SUCCESSFUL_COMPLETION,
                       "table \"%s\" stays spread".formatted(table.name()))
@@ -141,7 +142,7 @@ public record TableColocation(CatalogEditor editor) {
   }
 
   private Mode defaultMode() {
-    String preset = editor.session().services().setting(Placement.SETTING);
+    String preset = editor.session().services().settings().find(Placement.SETTING);
     return preset == null ? Mode.AUTO : Mode.of(preset);
   }
 

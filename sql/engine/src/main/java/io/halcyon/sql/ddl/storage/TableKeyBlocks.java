@@ -45,7 +45,7 @@ public record TableKeyBlocks(CatalogEditor editor) {
   }
 
   private KeyBlocks byDefault() {
-    return "off".equals(editor.session().services().setting(KeyBlocks.SETTING))
+    return "off".equals(editor.session().services().settings().find(KeyBlocks.SETTING))
         ? KeyBlocks.DEFAULT_OFF
         : KeyBlocks.DEFAULT;
   }

@@ -36,7 +36,7 @@ public record TablePlacement(CatalogEditor editor) {
     if (parent != null && (parent.group() != 0 || ofDatabase() != 0)) {
       return parent.group();
     }
-    String preset = editor.session().services().setting("default_tablespace");
+    String preset = editor.session().services().settings().find("default_tablespace");
     if (preset != null && !preset.isEmpty() && !ignores(preset)) {
       if (tablespaces().named(preset) == null
           && !preset.equals(TablespaceDescriptor.DEFAULT_NAME)) {
@@ -64,7 +64,7 @@ public record TablePlacement(CatalogEditor editor) {
       return false;
     }
     String warning = "tablespace \"%s\" does not exist, so the data is not pinned".formatted(name);
-    editor.session().services().notice(new SqlError(SqlState.WARNING, warning));
+    editor.session().services().notices().send(new SqlError(SqlState.WARNING, warning));
     return true;
   }
 
@@ -176,7 +176,8 @@ public record TablePlacement(CatalogEditor editor) {
         editor
             .session()
             .services()
-            .notice(
+            .notices()
+            .send(
                 new SqlError(
                     SqlState.WARNING,
                     "materialized view \"%s\" stays in tablespace \"%s\" and may hold the moved rows"

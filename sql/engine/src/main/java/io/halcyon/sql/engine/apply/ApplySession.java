@@ -251,8 +251,8 @@ final class ApplySession implements AutoCloseable {
     SessionContext own = context.session();
     return session
         .settings()
-        .runAndRestore(
-            () -> own.services().runAs(role, own, other -> work.apply(context.in(other))));
+        .runAndRestore(() ->
+            own.services().roleSwitch().runAs(role, own, other -> work.apply(context.in(other))));
   }
 
   /// Makes the current call and all later ones fail. Any thread may call it.

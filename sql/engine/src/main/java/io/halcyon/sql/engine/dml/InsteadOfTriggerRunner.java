@@ -122,6 +122,7 @@ final class InsteadOfTriggerRunner {
           context
               .session()
               .services()
+              .functions()
               .call(trigger.function(), List.of(), new @Nullable Object[0], triggerContext);
       if (given == null) {
         return null;

@@ -139,7 +139,7 @@ public final class AdvisoryLocks implements AutoCloseable {
   /// @throws SqlError 40P01 if waiting would deadlock
   public boolean lock(AdvisoryLock lock, SessionServices session, BooleanSupplier giveUp) {
     Name name = name(lock);
-    id = id == 0 ? Holder.idFor(session.processId()) : id;
+    id = id == 0 ? Holder.idFor(session.identity().processId()) : id;
     AdvisoryRequest request = new AdvisoryRequest(name.space(), name.number(), id, !lock.shared());
     if (tryLock(lock, request)) {
       return true;
@@ -168,7 +168,12 @@ public final class AdvisoryLocks implements AutoCloseable {
     Wait wanted = new Wait(name.space(), name.number(), !lock.shared(), clock.millis());
     DeadlockWatch watch = new DeadlockWatch(session, clock);
     try (AdvisoryWait wait =
-            new AdvisoryWait(storage, session.sessions(), clock, session.processId(), wanted);
+            new AdvisoryWait(
+                storage,
+                session.activity().sessions(),
+                clock,
+                session.identity().processId(),
+                wanted);
         WaitTimer timer = storage.waitTimer()) {
       request.startWaiting();
       while (!tryLock(lock, request)) {

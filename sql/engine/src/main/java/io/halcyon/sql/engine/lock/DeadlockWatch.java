@@ -50,7 +50,7 @@ public final class DeadlockWatch {
   /// Returns whether the waiter is a session. Any other is not in the graph, so all its long waits
   /// count as deadlocks.
   public boolean isExact() {
-    return session.processId() != 0;
+    return session.identity().processId() != 0;
   }
 
   /// Returns whether the waiter should apply its remedy now. Call it repeatedly during the wait.
@@ -76,8 +76,8 @@ public final class DeadlockWatch {
   }
 
   private boolean isInCycle() {
-    Map<Integer, SortedSet<Integer>> blockers = session.sessions().blockers();
-    int own = session.processId();
+    Map<Integer, SortedSet<Integer>> blockers = session.activity().sessions().blockers();
+    int own = session.identity().processId();
     Set<Integer> reached = reachedFrom(own, blockers);
     isPreferredVictim =
         reached.stream()

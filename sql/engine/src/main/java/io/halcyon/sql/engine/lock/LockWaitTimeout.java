@@ -29,7 +29,7 @@ public record LockWaitTimeout(
   /// Returns the timeout from a session's current settings.
   public static LockWaitTimeout of(
       SessionServices session, PhysicalClock clock, BooleanSupplier cancelled) {
-    String timeout = session.setting("lock_timeout");
+    String timeout = session.settings().find("lock_timeout");
     return new LockWaitTimeout(
         clock, cancelled, timeout == null ? 0 : Long.parseLong(timeout), session);
   }

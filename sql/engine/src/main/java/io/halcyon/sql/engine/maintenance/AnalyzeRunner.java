@@ -169,7 +169,7 @@ public final class AnalyzeRunner {
   }
 
   private static void notice(SessionContext context, String message) {
-    context.services().notice(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
+    context.services().notices().send(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
   }
 
   private static boolean isVerbose(List<Option> options) {
@@ -334,11 +334,15 @@ public final class AnalyzeRunner {
 
     /// Tells the number of rows only to the table's owner.
     private void report(RelationDescriptor table, Sample sample, CatalogSnapshot catalog) {
-      context.services().info("analyzing \"%s.%s\"".formatted(table.schema(), table.name()));
+      context
+          .services()
+          .notices()
+          .sendInfo("analyzing \"%s.%s\"".formatted(table.schema(), table.name()));
       if (PrivilegeChecker.of(catalog, context).owns((int) table.id())) {
         context
             .services()
-            .info("\"%s\": %d estimated total rows".formatted(table.name(), sample.seen()));
+            .notices()
+            .sendInfo("\"%s\": %d estimated total rows".formatted(table.name(), sample.seen()));
       }
     }
   }

@@ -1,6 +1,6 @@
 package io.halcyon.sql.engine.schemachange;
 
-import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.SessionSettings;
 import java.time.Duration;
 
 /// Paces an {@link OnlineBackfill}: limits the rows and the time of each run, and chooses the pause
@@ -25,8 +25,8 @@ record BackfillThrottle(int rowsPerSecond, int setbacks) {
   private static final int LIMITED_PAGES_PER_SECOND = 64;
 
   /// Returns a throttle for a session's `job_rows_per_second`.
-  static BackfillThrottle of(SessionServices session, int setbacks) {
-    String limit = session.setting("job_rows_per_second");
+  static BackfillThrottle of(SessionSettings settings, int setbacks) {
+    String limit = settings.find("job_rows_per_second");
     return new BackfillThrottle(limit == null ? 0 : Integer.parseInt(limit), setbacks);
   }
 

@@ -67,7 +67,7 @@ public final class Backfills {
       int setbacks,
       LongSupplier notAfter,
       Runnable checkCancelled) {
-    BackfillThrottle throttle = BackfillThrottle.of(session.services(), setbacks);
+    BackfillThrottle throttle = BackfillThrottle.of(session.services().settings(), setbacks);
     // Train before allocating the shadow storage ids, because they expire unless the backfill makes
     // progress.
     VectorTraining training =

@@ -11,7 +11,7 @@ import io.halcyon.core.sequence.SequenceState;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.SequenceDescriptor;
-import io.halcyon.sql.context.SessionServices.SequencePosition;
+import io.halcyon.sql.context.SequenceAccess.SequencePosition;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.RowLocks;

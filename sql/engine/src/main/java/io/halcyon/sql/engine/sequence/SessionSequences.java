@@ -8,8 +8,8 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.RecordedInputs;
-import io.halcyon.sql.context.SessionServices;
-import io.halcyon.sql.context.SessionServices.SequencePosition;
+import io.halcyon.sql.context.SequenceAccess;
+import io.halcyon.sql.context.SequenceAccess.SequencePosition;
 import io.halcyon.sql.context.TransactionId;
 import io.halcyon.sql.engine.transaction.InputOrder;
 import io.halcyon.sql.engine.transaction.ObservedState;
@@ -25,7 +25,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A session's access to sequences: privilege checks, and the state of `currval` and `lastval`. See
-/// {@link SessionServices} for the meaning of each method. Owned by the session's thread.
+/// {@link SequenceAccess} for the meaning of each method. Owned by the session's thread.
 public final class SessionSequences {
   private final Sequences store;
   private final BooleanSupplier readOnly;

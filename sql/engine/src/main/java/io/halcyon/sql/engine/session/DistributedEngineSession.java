@@ -20,6 +20,7 @@ import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.schemachange.Backfills;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.engine.schemachange.Jobs;
+import io.halcyon.sql.engine.services.DistributedSessionServices;
 import io.halcyon.sql.engine.subscription.Sources;
 import io.halcyon.sql.engine.transaction.Attempts;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
@@ -110,7 +111,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
     this.blindWrites = new BlindWritePlanner(storage);
     this.temporary = new TemporaryTables(memory);
     this.services = openServices.apply(this::isCancelled);
-    this.inputOrder = services.sequences().order();
+    this.inputOrder = services.sequenceState().order();
     this.ddl =
         new DdlRunner(
             backfills,
@@ -231,7 +232,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
       SessionContext sessionContext) {
     return translatingErrors(() -> {
       services.requireNotCancelled();
-      AuditAndQuotaHook auditHook = sessionContext.services().auditHook();
+      AuditAndQuotaHook auditHook = sessionContext.services().identity().auditHook();
       EngineTransaction enclosingTransaction = currentTransaction;
       boolean nested =
           enclosingTransaction != null && enclosingTransaction.statementStack().inFunction();
@@ -333,7 +334,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   /// Begins a bounded-staleness transaction. Returns null, and begins nothing, if the transaction
   /// must read current data.
   private @Nullable EngineTransaction beginStale(SessionContext sessionContext, boolean oneQuery) {
-    String bound = sessionContext.services().setting(SettingValues.MAX_STALENESS);
+    String bound = sessionContext.services().settings().find(SettingValues.MAX_STALENESS);
     if (bound == null || bound.equals("0")) {
       return null;
     }
@@ -566,7 +567,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
     if (transaction != null) {
       transaction
           .applyTablespaces()
-          .forEach(warning -> sessionContext.get().services().notice(warning));
+          .forEach(warning -> sessionContext.get().services().notices().send(warning));
     }
   }
 
@@ -598,7 +599,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
     try {
       attempts.end(leaveAttempt());
     } finally {
-      services.sequences().onTransactionEnd();
+      services.sequenceState().onTransactionEnd();
       inputOrder.onTransactionEnd();
       services.locks().transactionEnded();
     }
@@ -607,7 +608,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   @Override
   public boolean restart() {
     return translatingErrors(() -> {
-      services.sequences().onRestart();
+      services.sequenceState().onRestart();
       inputOrder.onRestart();
       // No deadlock detector sees a wait for an advisory lock by the holder of row locks.
       boolean keepLocks = services.locks().onRestart();
@@ -715,7 +716,7 @@ public final class DistributedEngineSession implements EngineSession, StatementS
   }
 
   @Override
-  public SessionServices names() {
+  public SessionServices lastStatementServices() {
     return services;
   }
 

@@ -4,29 +4,25 @@ import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
-import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogView;
-import io.halcyon.sql.catalog.FunctionDescriptor;
-import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.context.ClusterVersionCheck;
+import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
-import io.halcyon.sql.context.TriggerContext;
+import io.halcyon.sql.context.SessionSettings;
+import io.halcyon.sql.context.SessionlessServices;
 import io.halcyon.sql.ddl.expression.ScannedRelations;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
-import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
-import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.StatementExecutor;
@@ -52,69 +48,16 @@ final class SandboxedExecutor implements StatementExecutor {
               + "|oidvectortypes|.*_to_xml.*");
 
   private final CatalogSnapshot catalog;
+  private final SessionServices services;
   private final Supplier<MemoryBudget> memory;
 
-  SandboxedExecutor(CatalogSnapshot catalog, Supplier<MemoryBudget> memory) {
+  SandboxedExecutor(
+      CatalogSnapshot catalog, ClusterVersionCheck clusterVersion, Supplier<MemoryBudget> memory) {
     this.catalog = catalog;
+    this.services =
+        new SessionlessServices(
+            FixedIdentity.UNAUTHENTICATED, SessionSettings.NONE, clusterVersion);
     this.memory = memory;
-  }
-
-  /// The services available to a sandboxed statement: name resolution, and the state of the
-  /// enclosing function.
-  private final class Services extends CatalogServices {
-    private final SessionContext sessionContext;
-
-    Services(SessionContext sessionContext) {
-      this.sessionContext = sessionContext;
-    }
-
-    @Override
-    CatalogView view() {
-      return new CatalogView(catalog, sessionContext.searchPath(), SystemTables.byName()).sealed();
-    }
-
-    @Override
-    public CatalogView lastCatalogView() {
-      return view();
-    }
-
-    @Override
-    public boolean authenticated() {
-      return true;
-    }
-
-    @Override
-    public @Nullable String setting(String name) {
-      return name.equals(QuotedName.QUOTE_ALL) ? "off" : sessionContext.services().setting(name);
-    }
-
-    @Override
-    public @Nullable FunctionDescriptor runningFunction() {
-      return sessionContext.services().runningFunction();
-    }
-
-    @Override
-    public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
-      return sessionContext.services().variable(name, required, at);
-    }
-
-    @Override
-    public boolean variablesHideColumns() {
-      return sessionContext.services().variablesHideColumns();
-    }
-
-    @Override
-    public @Nullable Object call(
-        int function,
-        List<SqlType> types,
-        @Nullable Object[] arguments,
-        @Nullable TriggerContext triggerContext) {
-
-      PrivilegeChecker.of(catalog, sessionContext.user()).require(Privilege.EXECUTE, function);
-      return sessionContext
-          .services()
-          .run(catalog.routines().of(function).taking(types), arguments, null);
-    }
   }
 
   static SqlError notAllowed(String what) {
@@ -127,7 +70,7 @@ final class SandboxedExecutor implements StatementExecutor {
 
   /// Returns a statement's context with the sandbox's services.
   SessionContext withServices(SessionContext sessionContext) {
-    return sessionContext.with(new Services(sessionContext));
+    return sessionContext.with(new SandboxedServices(catalog, sessionContext));
   }
 
   @Override
@@ -136,9 +79,9 @@ final class SandboxedExecutor implements StatementExecutor {
     if (!(statement instanceof Query query) || query.intoTable() != null) {
       throw notAllowed("do anything but queries");
     }
-    Services services = new Services(sessionContext);
-    SessionContext context = sessionContext.with(services);
-    DmlPrivilegeChecker dmlChecker = new DmlPrivilegeChecker(services.view(), context);
+    var sandboxed = new SandboxedServices(catalog, sessionContext);
+    SessionContext context = sessionContext.with(sandboxed);
+    DmlPrivilegeChecker dmlChecker = new DmlPrivilegeChecker(sandboxed.lastCatalogView(), context);
     QueryBinder.Bound bound =
         QueryBinder.prepare(
             query.ofNow(),
@@ -234,7 +177,7 @@ final class SandboxedExecutor implements StatementExecutor {
   }
 
   @Override
-  public SessionServices names() {
-    return SessionServices.NONE;
+  public SessionServices lastStatementServices() {
+    return services;
   }
 }

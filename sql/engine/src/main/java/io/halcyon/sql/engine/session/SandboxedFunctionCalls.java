@@ -7,9 +7,16 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.AuditAndQuotaHook;
+import io.halcyon.sql.context.ClusterVersionCheck;
+import io.halcyon.sql.context.FixedIdentity;
+import io.halcyon.sql.context.FunctionCalls;
+import io.halcyon.sql.context.ObjectAccess;
+import io.halcyon.sql.context.PartialServices;
+import io.halcyon.sql.context.RoleSwitch;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.SessionIdentity;
 import io.halcyon.sql.context.TriggerContext;
+import io.halcyon.sql.context.UserPrivileges;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.pgcatalog.SystemTables;
@@ -27,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// sandboxed sessions that can access only a catalog. The sessions run as the table's owner with
 /// default settings, and resolve names in the function's schema, then in `public`
 /// (docs/internals/catalog-and-ddl.md#stored-expressions). Owned by one thread.
-public final class SandboxedFunctionCalls implements SessionServices {
+public final class SandboxedFunctionCalls implements PartialServices, FunctionCalls, ObjectAccess {
   private final CatalogSnapshot catalog;
   private final TableDescriptor table;
   private final SandboxedExecutor engine;
@@ -35,16 +42,54 @@ public final class SandboxedFunctionCalls implements SessionServices {
   private final Map<Integer, RoutineSession> sessions = new HashMap<>();
 
   private SandboxedFunctionCalls(
-      CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory) {
+      CatalogSnapshot catalog,
+      TableDescriptor table,
+      ClusterVersionCheck clusterVersion,
+      Supplier<MemoryBudget> memory) {
     this.catalog = catalog;
     this.table = table;
-    this.engine = new SandboxedExecutor(catalog, memory);
+    this.engine = new SandboxedExecutor(catalog, clusterVersion, memory);
   }
 
+  /// @param clusterVersion checks the bodies of the functions, which are bound only when they run
   /// @param memory opens memory budgets, which also report cancellation
   public static SessionContext of(
-      CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory) {
-    return SessionContext.FOR_TEXTS.with(new SandboxedFunctionCalls(catalog, table, memory));
+      CatalogSnapshot catalog,
+      TableDescriptor table,
+      ClusterVersionCheck clusterVersion,
+      Supplier<MemoryBudget> memory) {
+    return SessionContext.FOR_TEXTS.with(
+        new SandboxedFunctionCalls(catalog, table, clusterVersion, memory));
+  }
+
+  @Override
+  public SessionIdentity identity() {
+    return FixedIdentity.UNAUTHENTICATED;
+  }
+
+  @Override
+  public UserPrivileges privileges() {
+    return UserPrivileges.NONE;
+  }
+
+  @Override
+  public ObjectAccess objectAccess() {
+    return this;
+  }
+
+  @Override
+  public RoleSwitch roleSwitch() {
+    return RoleSwitch.NONE;
+  }
+
+  @Override
+  public ClusterVersionCheck clusterVersion() {
+    return engine.lastStatementServices().clusterVersion();
+  }
+
+  @Override
+  public FunctionCalls functions() {
+    return this;
   }
 
   @Override
@@ -53,10 +98,25 @@ public final class SandboxedFunctionCalls implements SessionServices {
   }
 
   @Override
-  public SessionContext sealed(TableDescriptor same) {
-    return of(catalog, same, engine::memory);
+  public SessionContext sandboxFor(TableDescriptor same) {
+    return of(catalog, same, clusterVersion(), engine::memory);
   }
 
+  @Override
+  public int triggerDepth() {
+    return 0;
+  }
+
+  /// Passes, because the result of a stored expression must not depend on a user.
+  @Override
+  public void requireUsage(String schema, SessionContext session) {}
+
+  @Override
+  public boolean isRowSecurityActive(long relation, SessionContext session) {
+    return false;
+  }
+
+  /// No function is running yet that could distrust the cast, which runs in the sandbox too.
   @Override
   public boolean appliesCast(int cast, SessionContext session) {
     return true;
@@ -73,6 +133,7 @@ public final class SandboxedFunctionCalls implements SessionServices {
       return engine
           .withServices(session.context())
           .services()
+          .functions()
           .call(function, types, arguments, null);
     } finally {
       // Roll back any SET that the function ran.

@@ -106,6 +106,7 @@ record StatementDispatcher(
     try {
       return sessionContext
           .services()
+          .roleSwitch()
           .confinedTo(transaction.snapshot().owner(view).name(), sessionContext, work);
     } finally {
       var _ = session.withServices(sessionContext, transaction);

@@ -1,5 +1,5 @@
 /// The engine's side of a connection: its transaction state, the dispatch of its statements, its
-/// open results and the services that functions call. Knows no protocol and no client. Start with
+/// open results and the sandbox of stored expressions. Knows no protocol and no client. Start with
 /// `DistributedEngineSession` and `StatementDispatcher`.
 @NullMarked
 package io.halcyon.sql.engine.session;

@@ -209,6 +209,6 @@ public record SubscriptionSetup(
   }
 
   private void notice(String sqlState, String message) {
-    session.services().notice(new SqlError(sqlState, message));
+    session.services().notices().send(new SqlError(sqlState, message));
   }
 }

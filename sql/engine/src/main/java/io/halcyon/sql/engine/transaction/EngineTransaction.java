@@ -234,7 +234,10 @@ public final class EngineTransaction implements DdlTransaction {
   public void actAs(SessionContext context) {
     if (storage
         .roles()
-        .add(SecurityContext.of(context), context.services().authenticated(), snapshot())) {
+        .add(
+            SecurityContext.of(context),
+            context.services().identity().authenticated(),
+            snapshot())) {
       storage.requirePrivileges(catalog.committed());
     }
   }

@@ -350,7 +350,8 @@ record PrivilegeFunctionEvaluator(
       return role.id();
     }
     // Without authentication, a user name that has no role acts as the bootstrap superuser.
-    if (given.equals(SecurityContext.of(session).login()) && !session.services().authenticated()) {
+    if (given.equals(SecurityContext.of(session).login())
+        && !session.services().identity().authenticated()) {
       return RoleDescriptor.FIRST.id();
     }
     throw undefined("role", given);

@@ -31,7 +31,7 @@ final class ActivityRows {
 
   private static void fill(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     SessionPrivileges privileges = new SessionPrivileges(catalog, session);
-    Sessions.Listing listing = session.services().sessions().list();
+    Sessions.Listing listing = session.services().activity().sessions().list();
     for (Sessions.Report report : listing.sessions()) {
       Sessions.Peer peer = report.peer();
       RoleDescriptor role = catalog.role(peer.user());

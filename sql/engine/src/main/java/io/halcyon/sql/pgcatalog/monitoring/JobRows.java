@@ -23,7 +23,7 @@ final class JobRows {
             "job_id int4,status text,table_name name,rows_done int8,fraction_completed float4,user_name name,"
                 + "created timestamptz,finished timestamptz,resumed int4,error text,statement text",
             (_, session, rows) -> {
-              if (session.services() instanceof JobListing listing) {
+              if (session.services().inspection() instanceof JobListing listing) {
                 listing
                     .jobs(session.user())
                     .forEach(report -> add(report.job(), report.run(), rows));

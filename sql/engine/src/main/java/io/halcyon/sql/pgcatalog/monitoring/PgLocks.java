@@ -58,7 +58,7 @@ final class PgLocks {
   }
 
   private void fill() {
-    ClusterLocks locks = services.clusterLocks();
+    ClusterLocks locks = services.activity().clusterLocks();
     locks.sessions().sessions().forEach(this::addSession);
     Map<Bytes, List<RowLock>> byKey = new LinkedHashMap<>();
     locks
@@ -68,21 +68,26 @@ final class PgLocks {
     for (List<RowLock> ofRow : byKey.values()) {
       addRow(ofRow, number++);
     }
-    if (services instanceof AdvisoryLockListing listing) {
+    if (services.inspection() instanceof AdvisoryLockListing listing) {
       for (AdvisoryLockStore.Granted lock : listing.advisoryLocks(this::admit)) {
         addAdvisory(advisory(lock), lock.holder().processId(), !lock.holder().exclusive(), true, 0);
       }
     }
     long omitted = locks.omitted() + Math.max(0, uncontendedAdvisoryLocks - ADVISORY_LOCKS_MAX);
     if (omitted > 0) {
-      services.notice(
-          new SqlError(
-              SqlState.SUCCESSFUL_COMPLETION,
-              "pg_locks omits up to %d more locks".formatted(omitted)));
+      services
+          .notices()
+          .send(
+              new SqlError(
+                  SqlState.SUCCESSFUL_COMPLETION,
+                  "pg_locks omits up to %d more locks".formatted(omitted)));
     }
     for (String server : locks.sessions().silent()) {
-      services.notice(
-          new SqlError(SqlState.WARNING, "no answer from " + server + ": locks may be missing"));
+      services
+          .notices()
+          .send(
+              new SqlError(
+                  SqlState.WARNING, "no answer from " + server + ": locks may be missing"));
     }
   }
 

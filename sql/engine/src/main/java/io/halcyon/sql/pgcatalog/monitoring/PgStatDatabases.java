@@ -39,7 +39,7 @@ final class PgStatDatabases {
 
   private static void absentProcess(
       CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    long started = session.services().sessions().statistics().startedMillis();
+    long started = session.services().activity().sessions().statistics().startedMillis();
     var _ = rows.next().zeros().set("stats_reset", StatisticsReports.time(started));
   }
 
@@ -52,6 +52,7 @@ final class PgStatDatabases {
     Map<Integer, Integer> connected = new HashMap<>();
     session
         .services()
+        .activity()
         .sessions()
         .list()
         .sessions()

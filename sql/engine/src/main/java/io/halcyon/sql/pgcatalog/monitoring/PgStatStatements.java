@@ -88,7 +88,7 @@ public final class PgStatStatements {
     if (role != null) {
       return role.id();
     }
-    return session.services().authenticated() ? null : SystemOids.OWNER;
+    return session.services().identity().authenticated() ? null : SystemOids.OWNER;
   }
 
   private static void figures(Counters counters, SystemRows rows) {

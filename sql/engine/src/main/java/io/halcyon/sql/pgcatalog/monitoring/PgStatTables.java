@@ -107,7 +107,7 @@ final class PgStatTables {
         Counters own = counters.apply(table.id());
         List<Counters> indexes =
             Lists.map(DdlDeparser.visibleIndexes(table), index -> counters.apply(index.id()));
-        TableStatistics analyzed = session.services().statistics(table.id());
+        TableStatistics analyzed = session.services().inspection().statistics(table.id());
         long added = Math.max(0, own.get(Counter.INSERTED) - own.get(Counter.DELETED));
         var _ =
             named(table, catalog, rows)

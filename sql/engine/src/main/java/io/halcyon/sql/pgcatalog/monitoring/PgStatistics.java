@@ -33,7 +33,7 @@ final class PgStatistics {
   private static void columns(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     PrivilegeChecker user = PrivilegeChecker.of(catalog, session);
     for (Descriptor descriptor : catalog.all()) {
-      TableStatistics known = session.services().statistics(descriptor.id());
+      TableStatistics known = session.services().inspection().statistics(descriptor.id());
       if (known != null
           && descriptor instanceof TableDescriptor table
           && !user.isSubjectToPoliciesOf(table)

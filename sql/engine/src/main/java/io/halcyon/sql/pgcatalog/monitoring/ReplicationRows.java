@@ -35,7 +35,7 @@ final class ReplicationRows {
   }
 
   private static void slots(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (Slot slot : session.services().sessions().replicationSlots().list()) {
+    for (Slot slot : session.services().activity().sessions().replicationSlots().list()) {
       Reader reader = slot.reader();
       Descriptor found = catalog.whole().find(slot.databaseId());
       var _ =
@@ -63,7 +63,7 @@ final class ReplicationRows {
 
   private static void senders(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     SessionPrivileges privileges = new SessionPrivileges(catalog, session);
-    for (Slot slot : session.services().sessions().replicationSlots().list()) {
+    for (Slot slot : session.services().activity().sessions().replicationSlots().list()) {
       Reader reader = slot.reader();
       Progress progress = reader == null ? null : reader.progress();
       if (reader == null || progress == null) {

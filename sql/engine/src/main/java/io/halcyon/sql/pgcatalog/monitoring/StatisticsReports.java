@@ -18,11 +18,13 @@ final class StatisticsReports {
   /// @param database the id of the database whose objects are wanted; 0 for all
   static StatisticsReport fetch(
       StatisticsSource.Scope scope, int database, SessionContext session) {
-    StatisticsReport report = session.services().sessions().statistics().report(scope, database);
+    StatisticsReport report =
+        session.services().activity().sessions().statistics().report(scope, database);
     if (!report.missing().isEmpty()) {
       session
           .services()
-          .notice(
+          .notices()
+          .send(
               new SqlError(
                   SqlState.WARNING,
                   "statistics lack the counts of " + String.join(", ", report.missing())));

@@ -61,7 +61,7 @@ final class SubscriptionRows {
 
   private static SystemTable.Source each(Filler filler) {
     return (catalog, session, rows) -> {
-      if (session.services() instanceof SubscriptionReport.Listing listing) {
+      if (session.services().inspection() instanceof SubscriptionReport.Listing listing) {
         listing.subscriptions().forEach(report -> filler.add(report, catalog, session, rows));
       }
     };
@@ -98,7 +98,7 @@ final class SubscriptionRows {
             .set("subdisableonerr", subscription.options().disableOnError())
             .set(
                 "subconninfo",
-                session.services().superuser()
+                session.services().privileges().superuser()
                     ? ConnectionString.parse(subscription.connection()).toString()
                     : null)
             .set("subslotname", subscription.slot().name())
@@ -213,7 +213,8 @@ final class SubscriptionRows {
   private static void copies(
       SubscriptionReport report, CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     CatalogSnapshot database = catalog.in(report.definition().database());
-    if (database.database().id() != catalog.database().id() && !session.services().superuser()) {
+    if (database.database().id() != catalog.database().id()
+        && !session.services().privileges().superuser()) {
       return;
     }
     for (SubscribedTable stored : report.tables()) {

@@ -28,7 +28,9 @@ final class TablePlacementRows {
 
   private static void fill(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     List<Integer> shards =
-        session.services() instanceof ColocationListing listing ? listing.colocationShards() : null;
+        session.services().inspection() instanceof ColocationListing listing
+            ? listing.colocationShards()
+            : null;
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof TableDescriptor table && !table.temporary()) {
         var _ =

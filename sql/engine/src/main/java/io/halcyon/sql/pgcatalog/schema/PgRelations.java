@@ -134,7 +134,7 @@ final class PgRelations {
     String kind = view == null ? "r" : "m";
     relation(rows, table.id(), table.name(), table.schema(), kind, lastNumber(table));
     setOwnerAndAcl(rows, table.id(), "r", catalog, session);
-    TableStatistics known = session.services().statistics(table.id());
+    TableStatistics known = session.services().inspection().statistics(table.id());
     var _ =
         rows.set("relam", HEAP)
             .set("reltablespace", PgTablespaces.oid(table, catalog))

@@ -1,7 +1,7 @@
 package io.halcyon.sql.pgcatalog.schema;
 
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.SessionResources;
 import io.halcyon.sql.pgcatalog.RecordedRows;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
@@ -32,7 +32,7 @@ final class PgSession {
   }
 
   private static void cursors(SessionContext session, SystemRows rows) {
-    for (SessionServices.NamedCursor cursor : session.services().cursors()) {
+    for (SessionResources.NamedCursor cursor : session.services().resources().cursors()) {
       var _ =
           rows.next()
               .set("name", cursor.name())
@@ -45,7 +45,8 @@ final class PgSession {
   }
 
   private static void statements(SessionContext session, SystemRows rows) {
-    for (SessionServices.NamedStatement statement : session.services().preparedStatements()) {
+    for (SessionResources.NamedStatement statement :
+        session.services().resources().preparedStatements()) {
       List<Long> types = statement.parameters().stream().map(type -> (long) type.oid()).toList();
       var _ =
           rows.next()

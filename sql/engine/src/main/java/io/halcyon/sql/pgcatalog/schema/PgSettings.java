@@ -1,6 +1,6 @@
 package io.halcyon.sql.pgcatalog.schema;
 
-import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.SessionSettings;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
 import io.halcyon.sql.settings.SettingDefinition;
@@ -20,10 +20,11 @@ final class PgSettings {
     return List.of(
         SystemTable.of(
             "pg_catalog.pg_settings",
-            (_, session, rows) -> session.services().settings().forEach(each -> add(rows, each))));
+            (_, session, rows) ->
+                session.services().settings().list().forEach(each -> add(rows, each))));
   }
 
-  private static void add(SystemRows rows, SessionServices.Setting setting) {
+  private static void add(SystemRows rows, SessionSettings.Setting setting) {
     // As in PostgreSQL, custom settings are not listed.
     if (setting.name().contains(".") && SettingValues.defaultOf(setting.name()) == null) {
       return;

@@ -82,11 +82,12 @@ public record RelationArgument(long oid, String name, Kind kind, int owned) {
           SqlState.SYNTAX_ERROR,
           "improper relation name (too many dotted names): " + String.join(".", parts));
     }
-    Long found = session.services().relation((String) argument);
+    Long found = session.services().nameLookup().relationOid((String) argument);
     if (parts.size() > 1) {
       String schema = parts.get(parts.size() - 2);
-      session.services().requireUsage(schema, session);
-      if (found == null && session.services().schema(QuotedName.of(schema)) == null) {
+      session.services().objectAccess().requireUsage(schema, session);
+      if (found == null
+          && session.services().nameLookup().schemaOid(QuotedName.of(schema)) == null) {
         throw missingSchema(schema);
       }
     }

@@ -5,8 +5,8 @@ import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.context.SequenceAccess.SequencePosition;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.SessionServices.SequencePosition;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Types;
@@ -54,7 +54,7 @@ public record SequenceInspector(CatalogSnapshot catalog, SessionContext session)
   }
 
   private @Nullable Long lastOf(SequenceDescriptor sequence) {
-    SequencePosition position = session.services().sequencePosition(sequence.id());
+    SequencePosition position = session.services().sequences().position(sequence.id());
     return position.called() ? position.last() : null;
   }
 

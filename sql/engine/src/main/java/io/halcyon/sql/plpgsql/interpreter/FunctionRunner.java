@@ -10,8 +10,8 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.context.FunctionCalls;
 import io.halcyon.sql.context.SecurityContext;
-import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -65,7 +65,7 @@ public final class FunctionRunner {
     this.sqlExecutor = new PlpgsqlSqlExecutor(environment, variables, body.statements());
   }
 
-  /// See {@link SessionServices#call}.
+  /// See {@link FunctionCalls#call}.
   public static @Nullable Object run(
       PlpgsqlEnvironment environment,
       Routine routine,
@@ -95,7 +95,9 @@ public final class FunctionRunner {
           if (Lists.any(
               own.entrySet(), each -> ReplicationRole.isReplica(each.getKey(), each.getValue()))) {
             ReplicationRole.require(
-                environment.session().lookUp(context -> context.services().superuser()));
+                environment
+                    .session()
+                    .lookUp(context -> context.services().privileges().superuser()));
           }
           return settings.<@Nullable Object>runWithSettings(
               own, () -> runBody(environment, routine, arguments, triggerContext));

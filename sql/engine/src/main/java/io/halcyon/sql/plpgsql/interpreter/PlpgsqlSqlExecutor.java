@@ -473,8 +473,8 @@ public final class PlpgsqlSqlExecutor {
 
   private @Nullable Object cast(TypedValue given, SqlType type) {
     String name =
-        session.lookUp(
-            context -> String.valueOf(context.services().typeName(type.declaredOid(), -1)));
+        session.lookUp(context ->
+            String.valueOf(context.services().displayNames().typeName(type.declaredOid(), -1)));
     Statement cast = singleStatement("SELECT $1::" + name);
     SqlType from = given.type();
     Result result;

@@ -5,8 +5,8 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.FieldCoercion;
+import io.halcyon.sql.context.RoutineScope;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -465,7 +465,7 @@ public final class Variables {
     return found;
   }
 
-  /// See {@link SessionServices#variable}.
+  /// See {@link RoutineScope#variable}.
   public @Nullable BoundExpression value(List<String> name, boolean required, Position at) {
     Variable found = yieldToColumns && !required ? null : find(name, required);
     if (used != null && found != null) {

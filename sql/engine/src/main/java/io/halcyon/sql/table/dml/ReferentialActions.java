@@ -232,6 +232,7 @@ final class ReferentialActions {
     var _ =
         session
             .services()
+            .roleSwitch()
             .runAs(
                 owner.name(),
                 session,

@@ -350,6 +350,7 @@ public final class Triggers {
         .context()
         .session()
         .services()
+        .functions()
         .call(
             triggerContext.trigger().function(),
             List.of(),

@@ -2,7 +2,6 @@ package io.halcyon.sql.engine.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
@@ -103,18 +102,6 @@ class RepeatedInsertTest {
   }
 
   @Test
-  void aCheckerIsBuiltOnceForACatalogAndRole() {
-    PrivilegeCheckerCache privileges = new PrivilegeCheckerCache();
-    CatalogSnapshot catalog = catalog();
-    PrivilegeChecker first = privileges.in(catalog, ann.session().context());
-
-    assertThat(catalog()).isSameAs(catalog);
-    assertThat(privileges.in(catalog, ann.session().context())).isSameAs(first);
-    ann.run("set role reader");
-    assertThat(privileges.in(catalog, ann.session().context())).isNotSameAs(first);
-  }
-
-  @Test
   void aPropertyIsNotDerivedAgainInItsCatalog() {
     StatementProperty property = new StatementProperty();
     ExecutorState state = new ExecutorState(_ -> true);
@@ -133,6 +120,7 @@ class RepeatedInsertTest {
 
   private CatalogSnapshot catalog() {
     ann.run(INSERT);
-    return Objects.requireNonNull(ann.session().engine().names().lastCatalogView()).snapshot();
+    return Objects.requireNonNull(ann.session().engine().lastStatementServices().lastCatalogView())
+        .snapshot();
   }
 }

@@ -80,8 +80,9 @@ public final class PlanningContext {
     this.environment = environment;
     this.settingsAreFixed = settingsAreFixed;
     this.disabled =
-        observe(
-            now -> RuleName.parse(now.evaluation().session().services().setting(RuleName.SETTING)));
+        observe(now ->
+            RuleName.parse(
+                now.evaluation().session().services().settings().find(RuleName.SETTING)));
     this.readsFreely = observe(now -> now.tables().readsFreely());
     this.memoryBytes = observe(Environment::memoryBytes);
   }

@@ -79,7 +79,7 @@ public final class Optimizer {
   /// Counts an execution of the cache's statement, and decides whether it uses generic plans.
   public void beginExecution(SessionContext session, boolean hasParameters) {
     use =
-        switch (PlanCacheMode.of(session.services().setting(PlanCacheMode.SETTING))) {
+        switch (PlanCacheMode.of(session.services().settings().find(PlanCacheMode.SETTING))) {
           case AUTO -> cache.isEstablished() ? ParameterUse.FOR_ESTIMATES : ParameterUse.BY_VALUE;
           case FORCE_GENERIC_PLAN -> hasParameters ? ParameterUse.NONE : ParameterUse.BY_VALUE;
           case FORCE_CUSTOM_PLAN -> ParameterUse.BY_VALUE;

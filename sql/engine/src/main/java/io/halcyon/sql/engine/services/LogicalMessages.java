@@ -1,4 +1,4 @@
-package io.halcyon.sql.engine.session;
+package io.halcyon.sql.engine.services;
 
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.context.RecordedInputs;

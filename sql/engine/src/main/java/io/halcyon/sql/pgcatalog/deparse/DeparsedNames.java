@@ -7,25 +7,28 @@ import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.context.DisplayNames;
 import io.halcyon.sql.context.RoutineText;
-import io.halcyon.sql.context.SessionServices;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.pgcatalog.AclColumns;
 import io.halcyon.sql.pgcatalog.SystemRowType;
 import io.halcyon.sql.pgcatalog.SystemTables;
-import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Session services that format setting values and the objects of the session's {@linkplain
-/// #lastCatalogView catalog view}. They serve SQL functions whose code cannot depend on this
+/// Writes the names of a catalog's objects, for SQL functions whose code cannot depend on this
 /// package.
-public interface DeparsingServices extends SessionServices {
+///
+/// @param catalog supplies null if there is no catalog yet
+public record DeparsedNames(Supplier<@Nullable CatalogView> catalog) implements DisplayNames {
   @Override
-  default @Nullable String relationName(long oid) {
-    CatalogView seen = lastCatalogView();
+  public @Nullable String relationName(long oid) {
+    CatalogView seen = catalog.get();
     if (seen == null) {
       return null;
     }
@@ -48,8 +51,8 @@ public interface DeparsingServices extends SessionServices {
   }
 
   @Override
-  default @Nullable String typeName(long oid, int modifier) {
-    CatalogView seen = lastCatalogView();
+  public @Nullable String typeName(long oid, int modifier) {
+    CatalogView seen = catalog.get();
     SystemRowType system = SystemRowType.find(oid);
     if (system != null && seen != null) {
       return system.displayName(seen.searchPath());
@@ -58,7 +61,7 @@ public interface DeparsingServices extends SessionServices {
     if (seen == null
         || type == null
         || (oid < CatalogSnapshot.FIRST_USER_ID && !Extension.has(type))) {
-      return SessionServices.super.typeName(oid, modifier);
+      return DisplayNames.NONE.typeName(oid, modifier);
     }
     String name = DdlDeparser.typeName(type, seen.searchPath(), seen.snapshot());
     // An extension's type may be schema-qualified and may have a modifier.
@@ -68,35 +71,36 @@ public interface DeparsingServices extends SessionServices {
   }
 
   @Override
-  default @Nullable String schemaName(long oid) {
-    CatalogView seen = lastCatalogView();
+  public @Nullable String schemaName(long oid) {
+    CatalogView seen = catalog.get();
     return seen == null ? null : DdlDeparser.schemaName(oid, seen.snapshot());
   }
 
   @Override
-  default @Nullable RoutineText routineText(long oid) {
-    RoutineText own = FunctionDeparser.of(oid, lastCatalogView());
-    return own == null ? RangeConstructorDeparser.of(oid, lastCatalogView()) : own;
+  public @Nullable String roleName(long oid, SessionContext session) {
+    CatalogView seen = catalog.get();
+    return seen == null ? null : AclColumns.roleName(oid, seen.snapshot(), session);
   }
 
   @Override
-  default @Nullable String extensionObjectName(Extension extension, String name) {
-    CatalogView seen = lastCatalogView();
+  public @Nullable RoutineText routineText(long oid) {
+    RoutineText own = FunctionDeparser.of(oid, catalog.get());
+    return own == null ? RangeConstructorDeparser.of(oid, catalog.get()) : own;
+  }
+
+  @Override
+  public @Nullable String extensionObjectName(Extension extension, String name) {
+    CatalogView seen = catalog.get();
     return seen == null
         ? null
         : InstalledExtensions.of(seen.snapshot()).name(extension, name, seen.searchPath());
   }
 
   @Override
-  default String extensionSchema(Extension extension) {
-    CatalogView seen = lastCatalogView();
+  public String extensionSchema(Extension extension) {
+    CatalogView seen = catalog.get();
     return seen == null
-        ? SessionServices.super.extensionSchema(extension)
+        ? DisplayNames.NONE.extensionSchema(extension)
         : InstalledExtensions.of(seen.snapshot()).schemaOf(extension);
-  }
-
-  @Override
-  default String shownSetting(String name, String value) {
-    return SettingValues.formatForShow(name, value);
   }
 }

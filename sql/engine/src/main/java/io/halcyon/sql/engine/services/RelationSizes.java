@@ -1,4 +1,4 @@
-package io.halcyon.sql.engine.session;
+package io.halcyon.sql.engine.services;
 
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -6,7 +6,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.context.SessionServices.Measured;
+import io.halcyon.sql.context.StorageInspection.Measured;
 import io.halcyon.sql.encoding.OutOfLineValues;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;

@@ -1,27 +1,26 @@
-package io.halcyon.sql.engine.session;
+package io.halcyon.sql.engine.services;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.DisplayNames;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.table.backfill.IndexEntries;
-import java.util.function.Supplier;
+import java.util.function.BiFunction;
 
 /// Runs `bt_index_check`: compares an index with its table in a current snapshot of committed data.
 record IndexCheck(
     TransactionFactory transactions,
     int database,
-    SessionServices services,
-    Supplier<MemoryBudget> memory,
+    DisplayNames names,
+    BiFunction<CatalogSnapshot, TableDescriptor, SessionContext> sandboxes,
     Runnable checkCancelled) {
   /// @throws SqlError if they differ, or the user does not own the table
   void run(long oid, PrivilegeChecker privilegeChecker) {
@@ -32,11 +31,11 @@ record IndexCheck(
       if (table == null) {
         throw new SqlError(
             SqlState.WRONG_OBJECT_TYPE,
-            "\"%s\" is not a committed index".formatted(services.relationName(oid)));
+            "\"%s\" is not a committed index".formatted(names.relationName(oid)));
       }
       privilegeChecker.requireOwner(table.id());
       int index = Lists.filter(table.indexes(), each -> each.id() == oid).getFirst().number();
-      SessionContext sealed = SandboxedFunctionCalls.of(committed, table, memory);
+      SessionContext sealed = sandboxes.apply(committed, table);
       new IndexEntries(
               reader.layout(table.id()),
               index,

@@ -1,4 +1,4 @@
-package io.halcyon.sql.engine.session;
+package io.halcyon.sql.engine.services;
 
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -24,7 +24,7 @@ final class PrivilegeCheckerCache {
             catalog,
             SecurityContext.of(session),
             session.user(),
-            session.services().authenticated());
+            session.services().identity().authenticated());
     if (checker == null || !wanted.equals(key)) {
       checker = PrivilegeChecker.of(catalog, session);
       key = wanted;

@@ -1,0 +1,98 @@
+package io.halcyon.sql.engine.services;
+
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.FunctionCalls;
+import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.TriggerContext;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.engine.transaction.StatementStack;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Calls user-defined functions in the attached statement's transaction. Their statements take over
+/// the session's services, so each call attaches the calling statement again.
+///
+/// @param services all of the session's services
+record DistributedFunctionCalls(AttachedStatement statement, DistributedSessionServices services)
+    implements FunctionCalls {
+  @Override
+  public @Nullable Object call(
+      int function,
+      List<SqlType> types,
+      @Nullable Object[] arguments,
+      @Nullable TriggerContext triggerContext) {
+    EngineTransaction transaction = statement.transaction();
+    if (transaction == null) {
+      return FunctionCalls.NONE.call(function, types, arguments, triggerContext);
+    }
+    Routine routine = transaction.snapshot().routines().of(function).taking(types);
+    if (triggerContext == null) {
+      statement.privileges().require(Privilege.EXECUTE, function);
+    }
+    // The function's statements must not restart the transaction.
+    statement.onSnapshot().run();
+    return transaction
+        .statementStack()
+        .<@Nullable Object>call(
+            routine,
+            frame -> {
+              Supplier<@Nullable Object> body =
+                  () ->
+                      frame
+                          .callContext()
+                          .services()
+                          .routineScope()
+                          .runBody(routine, arguments, triggerContext);
+              boolean readOnly = transaction.tables().readsFreely();
+              try {
+                Object result =
+                    routine.reach() == Reach.WRITES
+                        ? transaction
+                            .tableModifier()
+                            .<@Nullable Object>runNested(
+                                table ->
+                                    frame
+                                        .halloweenProtection()
+                                        .beforeWrite(
+                                            table,
+                                            work -> runInStatement(frame, transaction, work)),
+                                body)
+                        : body.get();
+                transaction.catalogCheck().verifyIfUnconfirmed();
+                return result;
+              } finally {
+                transaction.tables().setReadOnly(readOnly);
+                var _ = services.reattachTo(frame.callContext(), transaction);
+              }
+            });
+  }
+
+  /// Runs a statement's work with its own privileges while a function that it called is running.
+  private void runInStatement(
+      StatementStack.StatementFrame caller, EngineTransaction transaction, Runnable work) {
+    SessionContext inner = transaction.statementStack().innermost().callContext();
+    try {
+      var _ = services.reattachTo(caller.context(), transaction);
+      transaction.statementStack().resume(caller, work);
+    } finally {
+      var _ = services.reattachTo(inner, transaction);
+    }
+  }
+
+  @Override
+  public SessionContext sandboxFor(TableDescriptor table) {
+    return services.openSandbox(Objects.requireNonNull(statement.lastView()).snapshot(), table);
+  }
+
+  @Override
+  public int triggerDepth() {
+    EngineTransaction transaction = statement.transaction();
+    return transaction == null ? 0 : transaction.statementStack().triggerDepth();
+  }
+}

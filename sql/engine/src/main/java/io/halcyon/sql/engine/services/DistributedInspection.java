@@ -1,0 +1,110 @@
+package io.halcyon.sql.engine.services;
+
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.PredefinedRole;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.TableStatistics;
+import io.halcyon.sql.catalog.store.AdvisoryLockListing;
+import io.halcyon.sql.catalog.store.AdvisoryLockStore;
+import io.halcyon.sql.catalog.store.ColocationListing;
+import io.halcyon.sql.catalog.store.JobListing;
+import io.halcyon.sql.catalog.store.JobReport;
+import io.halcyon.sql.catalog.store.StatisticsCache;
+import io.halcyon.sql.catalog.store.SubscriptionReport;
+import io.halcyon.sql.catalog.store.SubscriptionStore;
+import io.halcyon.sql.context.SessionClock;
+import io.halcyon.sql.context.StorageInspection;
+import io.halcyon.sql.engine.schemachange.JobControl;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.Storage;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Reports on stored data, and lists the records of the cluster that system views show.
+record DistributedInspection(
+    AttachedStatement statement,
+    Storage storage,
+    StatisticsCache statisticsCache,
+    JobControl jobControl,
+    IndexCheck indexCheck,
+    SessionClock clock)
+    implements StorageInspection,
+        JobListing,
+        ColocationListing,
+        SubscriptionReport.Listing,
+        AdvisoryLockListing {
+  @Override
+  public @Nullable Long bytesOf(long relation, Measured what) {
+    return new RelationSizes(storage, statement.view().snapshot()).of(relation, what);
+  }
+
+  @Override
+  public @Nullable Long databaseBytes(Object which) {
+    CatalogSnapshot catalog = statement.view().snapshot();
+    Descriptor found =
+        which instanceof Long oid
+            ? catalog.find(oid.intValue())
+            : catalog.requireDatabase(which.toString());
+    PrivilegeChecker user = statement.privileges();
+    boolean monitors = user.hasPrivilegesOf(PredefinedRole.READ_ALL_STATS);
+    if (!(found instanceof DatabaseDescriptor)) {
+      if (monitors) {
+        return null;
+      }
+      throw new SqlError(
+          SqlState.INVALID_CATALOG_NAME, "database with OID %s does not exist".formatted(which));
+    }
+    if (!monitors) {
+      user.require(Privilege.CONNECT, found.id());
+    }
+    return new RelationSizes(storage, catalog.in(found.id())).ofAll();
+  }
+
+  @Override
+  public @Nullable TableStatistics statistics(long table) {
+    return statement.readsPast() ? null : statisticsCache.awaitOf(table);
+  }
+
+  @Override
+  public void checkIndex(long oid) {
+    statement.requirePresent("to check an index");
+    indexCheck.run(oid, statement.privileges());
+  }
+
+  @Override
+  public void resetSubscriptionStatistics(@Nullable Long oid) {
+    statement.requirePresent("pg_stat_reset_subscription_stats");
+    SubscriptionStore.resetErrorCounts(
+        storage, statement.view().snapshot(), oid, clock.nowMicros());
+  }
+
+  @Override
+  public List<SubscriptionReport> subscriptions() {
+    return SubscriptionReport.all(
+        storage,
+        statement.view().snapshot(),
+        statement.privileges().isSuperuser() && !statement.readsPast());
+  }
+
+  @Override
+  public List<JobReport> jobs(String user) {
+    statement.requirePresent("access to jobs");
+    return jobControl.reports(statement.privileges(), user);
+  }
+
+  @Override
+  public List<AdvisoryLockStore.Granted> advisoryLocks(
+      Predicate<AdvisoryLockStore.Granted> wanted) {
+    return storage.readSnapshot(snapshot -> AdvisoryLockStore.granted(snapshot, wanted));
+  }
+
+  @Override
+  public List<Integer> colocationShards() {
+    return storage.placement().colocationShards();
+  }
+}

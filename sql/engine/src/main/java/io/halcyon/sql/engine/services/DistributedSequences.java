@@ -1,0 +1,67 @@
+package io.halcyon.sql.engine.services;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.context.SequenceAccess;
+import io.halcyon.sql.engine.sequence.Sequences;
+import io.halcyon.sql.engine.sequence.SessionSequences;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+
+/// Gives {@link SessionSequences} the catalog, the privileges and the transaction of the attached
+/// statement.
+record DistributedSequences(
+    AttachedStatement statement, SessionSequences sequences, Sequences store)
+    implements SequenceAccess {
+  @Override
+  public long[] nextValues(long oid, int count) {
+    CatalogSnapshot current = lockSequence(oid);
+    EngineTransaction transaction = statement.transaction();
+    return sequences.next(
+        current,
+        oid,
+        count,
+        statement.privileges(),
+        table -> transaction != null && transaction.statementStack().modifies(table),
+        transaction == null ? null : transaction.observedState(),
+        statement.inputs());
+  }
+
+  @Override
+  public long currentValue(long oid) {
+    return sequences.current(statement.view().snapshot(), oid, statement.privileges());
+  }
+
+  @Override
+  public long lastValue() {
+    return sequences.last(statement.view().snapshot(), statement.privileges());
+  }
+
+  @Override
+  public void setValue(long oid, long value, boolean called) {
+    statement.inputs().preventReplay("it has called setval");
+    sequences.set(
+        lockSequence(oid), oid, new SequencePosition(value, called), statement.privileges());
+  }
+
+  @Override
+  public SequencePosition position(long oid) {
+    return sequences.position(statement.view().snapshot(), oid);
+  }
+
+  @Override
+  public void place(SequenceDescriptor sequence, SequencePosition position) {
+    store.set(sequence, position.last(), position.called());
+  }
+
+  @Override
+  public void forgetValues() {
+    sequences.forget();
+  }
+
+  /// Waits for DDL on a sequence, and returns a catalog with its current definition.
+  private CatalogSnapshot lockSequence(long oid) {
+    CatalogSnapshot seen = statement.view().snapshot();
+    EngineTransaction transaction = statement.transaction();
+    return transaction == null ? seen : transaction.lockSequenceShared((int) oid);
+  }
+}

@@ -1,0 +1,80 @@
+package io.halcyon.sql.engine.services;
+
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.sql.context.ClusterVersionCheck;
+import io.halcyon.sql.context.TransactionAccess;
+import io.halcyon.sql.context.TransactionId;
+import io.halcyon.sql.encoding.RowVersions;
+import io.halcyon.sql.engine.sequence.SessionSequences;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.table.write.ChangeRecords;
+import io.halcyon.sql.text.scalar.Calendar;
+import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.Lsn;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Answers for the transaction of the attached statement.
+record DistributedTransactionAccess(
+    AttachedStatement statement,
+    ClusterVersionCheck clusterVersion,
+    SessionSequences sequences,
+    PhysicalClock clock)
+    implements TransactionAccess {
+  @Override
+  public @Nullable Long id(boolean always) {
+    TransactionId id = statement.session().resources().transactionIdHolder();
+    if (!always && !id.isAssigned() && !hasWritten()) {
+      return null;
+    }
+    clusterVersion.requireAtLeast(CatalogVersionGate.LOGICAL_REPLICATION);
+    return sequences.transactionId(id, Calendar.ofUnixMillis(clock.wallMillis()));
+  }
+
+  private boolean hasWritten() {
+    EngineTransaction transaction = statement.transaction();
+    return transaction != null
+        && (transaction.storage().writeCount() > 0
+            || transaction.edit().hasChanges()
+            || !transaction.tableModifier().modifiedTables().isEmpty());
+  }
+
+  @Override
+  public long pinSnapshot() {
+    EngineTransaction transaction = statement.transaction();
+    if (transaction == null) {
+      return TransactionAccess.NONE.pinSnapshot();
+    }
+    statement.onSnapshot().run();
+    return transaction.readTimestamp();
+  }
+
+  @Override
+  public long rowVersion(long table, Bytes stored, boolean xmax) {
+    if (xmax) {
+      return RowVersions.xmax(stored);
+    }
+    clusterVersion.requireAtLeast(CatalogVersionGate.ROW_VERSIONS);
+    return RowVersions.xmin(
+        stored, Objects.requireNonNull(statement.transaction()).snapshot().table((int) table));
+  }
+
+  @Override
+  public long rowDigest(long table, Bytes stored) {
+    clusterVersion.requireAtLeast(CatalogVersionGate.ROW_VERSIONS);
+    return RowVersions.digest(
+        stored, Objects.requireNonNull(statement.lastView()).snapshot().table((int) table));
+  }
+
+  @Override
+  public Lsn emitMessage(boolean transactional, String prefix, Bytes content) {
+    EngineTransaction transaction = statement.transaction();
+    if (transaction == null) {
+      return TransactionAccess.NONE.emitMessage(transactional, prefix, content);
+    }
+    var messages = new LogicalMessages(transaction, statement.inputs());
+    var message = new ChangeRecords.Message(transactional, prefix, content);
+    return transactional ? messages.emitInTransaction(message) : messages.emitNow(message);
+  }
+}

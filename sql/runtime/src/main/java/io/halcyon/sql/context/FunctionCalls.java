@@ -1,0 +1,52 @@
+package io.halcyon.sql.context;
+
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Calls user-defined functions.
+public interface FunctionCalls {
+  /// Calls a user-defined function within the current statement.
+  ///
+  /// @param types the argument types
+  /// @param triggerContext null unless a trigger calls it
+  /// @return its value; a `Row` for several columns; for a set a list, with an array for several
+  ///   columns; for a trigger the values of the row to continue with, or null
+  @Nullable Object call(
+      int function,
+      List<SqlType> types,
+      @Nullable Object[] arguments,
+      @Nullable TriggerContext triggerContext);
+
+  /// Returns the context in which a table's checks, indexes and generated columns call user-defined
+  /// functions. There the results do not depend on the user or the time.
+  SessionContext sandboxFor(TableDescriptor table);
+
+  /// Returns the nesting depth of the running triggers.
+  int triggerDepth();
+
+  /// Refuses to call any.
+  FunctionCalls NONE =
+      new FunctionCalls() {
+        @Override
+        public @Nullable Object call(
+            int function,
+            List<SqlType> types,
+            @Nullable Object[] arguments,
+            @Nullable TriggerContext triggerContext) {
+          throw SqlError.unsupported("a user's function outside of a session");
+        }
+
+        @Override
+        public SessionContext sandboxFor(TableDescriptor table) {
+          throw SqlError.unsupported("a user's function outside of a session");
+        }
+
+        @Override
+        public int triggerDepth() {
+          return 0;
+        }
+      };
+}

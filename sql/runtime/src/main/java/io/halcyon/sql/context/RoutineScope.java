@@ -1,0 +1,65 @@
+package io.halcyon.sql.context;
+
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The function, procedure or block whose body contains the statement.
+public interface RoutineScope {
+  /// Returns the function or procedure whose body contains the statement; null if there is none.
+  @Nullable FunctionDescriptor runningFunction();
+
+  /// Returns the value of a variable of the enclosing PL/pgSQL block, or of one of its fields; null
+  /// if there is none with this name.
+  ///
+  /// @param required whether the name must be a variable, so that a missing field is an error
+  @Nullable BoundExpression variable(List<String> name, boolean required, Position at);
+
+  /// Returns whether a {@link #variable} takes precedence over a column of the same name.
+  boolean variablesHideColumns();
+
+  /// Returns the enclosing trigger's transition table with this name, or null.
+  BoundQuery.@Nullable TransitionTable transitionTable(String name);
+
+  /// Runs the body of a function that is {@linkplain FunctionCalls#call called}.
+  @Nullable Object runBody(
+      Routine routine, @Nullable Object[] arguments, @Nullable TriggerContext triggerContext);
+
+  /// Is in no routine, and refuses to run one.
+  RoutineScope NONE =
+      new RoutineScope() {
+        @Override
+        public @Nullable FunctionDescriptor runningFunction() {
+          return null;
+        }
+
+        @Override
+        public @Nullable BoundExpression variable(
+            List<String> name, boolean required, Position at) {
+          return null;
+        }
+
+        @Override
+        public boolean variablesHideColumns() {
+          return false;
+        }
+
+        @Override
+        public BoundQuery.@Nullable TransitionTable transitionTable(String name) {
+          return null;
+        }
+
+        @Override
+        public @Nullable Object runBody(
+            Routine routine,
+            @Nullable Object[] arguments,
+            @Nullable TriggerContext triggerContext) {
+          throw SqlError.unsupported("a user's function outside of a session");
+        }
+      };
+}

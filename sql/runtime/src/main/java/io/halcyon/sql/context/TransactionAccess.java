@@ -1,0 +1,56 @@
+package io.halcyon.sql.context;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.Lsn;
+import org.jspecify.annotations.Nullable;
+
+/// What functions and system columns ask of the statement's transaction.
+public interface TransactionAccess {
+  /// Returns the id of the current transaction.
+  ///
+  /// @param always whether a transaction that has neither an id nor writes gets one, instead of
+  ///   null
+  @Nullable Long id(boolean always);
+
+  /// Returns the transaction's packed read timestamp, and pins the transaction to it.
+  long pinSnapshot();
+
+  /// Returns `xmin` or `xmax` of a row, given its stored value.
+  long rowVersion(long table, Bytes stored, boolean xmax);
+
+  /// Returns the hash by which a `ctid` tells a row from others that have had its key.
+  long rowDigest(long table, Bytes stored);
+
+  /// Implements `pg_logical_emit_message`.
+  Lsn emitMessage(boolean transactional, String prefix, Bytes content);
+
+  /// Refuses every call.
+  TransactionAccess NONE =
+      new TransactionAccess() {
+        @Override
+        public @Nullable Long id(boolean always) {
+          throw SqlError.unsupported("a transaction ID outside of a session");
+        }
+
+        @Override
+        public long pinSnapshot() {
+          throw SqlError.unsupported("a snapshot outside of a session");
+        }
+
+        @Override
+        public long rowVersion(long table, Bytes stored, boolean xmax) {
+          throw SqlError.unsupported("a system column outside of a session");
+        }
+
+        @Override
+        public long rowDigest(long table, Bytes stored) {
+          throw SqlError.unsupported("a system column outside of a session");
+        }
+
+        @Override
+        public Lsn emitMessage(boolean transactional, String prefix, Bytes content) {
+          throw SqlError.unsupported("a logical decoding message outside of a transaction");
+        }
+      };
+}
