@@ -301,7 +301,7 @@ final class FromBinder {
     List<OutputColumn> named = named(columns, alias, known);
     boolean value =
         named.size() == 1 && !(calls.getFirst().type().details() instanceof TypeDetails.Fields);
-    scope.add(known, null, named, value ? Scope.Shape.VALUE : Scope.Shape.ROW);
+    scope.add(known, null, named, value ? FromItem.Shape.VALUE : FromItem.Shape.ROW);
     scope.typeRows(
         calls.size() > 1 || functions.ordinality() ? null : WholeRow.of(calls.getFirst().type()));
     return new BoundQuery.FunctionScan(named, List.copyOf(calls), functions.ordinality());

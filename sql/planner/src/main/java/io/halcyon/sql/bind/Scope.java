@@ -2,6 +2,7 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.bind.FromItem.Shape;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
@@ -11,14 +12,12 @@ import io.halcyon.sql.bound.WholeRow;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// binding of one statement.
 public final class Scope {
   private final @Nullable Scope outer;
-  private final List<Source> sources = new ArrayList<>();
+  private final List<FromItem> sources = new ArrayList<>();
   private final List<Named> shown = new ArrayList<>();
   // The names of items that exist but cannot be referenced from here.
   private final Set<String> hidden = new HashSet<>();
@@ -41,61 +40,6 @@ public final class Scope {
 
   public Scope(@Nullable Scope outer) {
     this.outer = outer;
-  }
-
-  /// A `FROM` item.
-  ///
-  /// @param schema null if the item has an alias
-  /// @param first the index of the item's first column in the query's input row
-  /// @param table the OID if the item is a table; otherwise 0
-  /// @param computed the expressions of the item's columns, over the input columns from `first` on;
-  ///   null if they are the input columns themselves
-  private record Source(
-      String name,
-      @Nullable String schema,
-      List<OutputColumn> columns,
-      int first,
-      Shape shape,
-      long table,
-      @Nullable List<BoundExpression> computed,
-      @Nullable WholeRow row,
-      Traits traits) {
-    Source(
-        String name,
-        @Nullable String schema,
-        List<OutputColumn> columns,
-        int first,
-        Shape shape,
-        long table,
-        @Nullable List<BoundExpression> computed) {
-      this(name, schema, columns, first, shape, table, computed, null, new Traits());
-    }
-
-    Source optional() {
-      return new Source(
-          name, schema, columns, first, Shape.OPTIONAL_ROW, table, computed, row, traits);
-    }
-
-    Source shifted(int offset) {
-      return new Source(name, schema, columns, first + offset, shape, table, computed, row, traits);
-    }
-  }
-
-  /// Properties that are set after an item is added. The item's copies in other scopes share them.
-  private static final class Traits {
-    private ColumnUse reads = ColumnUse.UNCHECKED;
-    private @Nullable RelationDescriptor stored;
-    private int starWidth = Integer.MAX_VALUE;
-  }
-
-  /// The meaning of a `FROM` item's name when it is used as a value.
-  enum Shape {
-    /// The item's row.
-    ROW,
-    /// The item's row, on the nullable side of an outer join.
-    OPTIONAL_ROW,
-    /// The item's only column, which is the result of a function.
-    VALUE
   }
 
   /// A column that an unqualified name or `*` can resolve to.
@@ -178,46 +122,35 @@ public final class Scope {
   }
 
   void add(String name, @Nullable String schema, List<OutputColumn> columns, Shape shape) {
-    add(new Source(name, schema, List.copyOf(columns), width, shape, 0, null), columns.size());
+    add(new FromItem(name, schema, List.copyOf(columns), width, shape, 0, null), columns.size());
   }
 
   /// Adds an item that is a table, and so has a `tableoid`.
   void addTable(String name, @Nullable String schema, List<OutputColumn> columns, long oid) {
     add(
-        new Source(name, schema, List.copyOf(columns), width, Shape.ROW, oid, null),
+        new FromItem(name, schema, List.copyOf(columns), width, Shape.ROW, oid, null),
         columns.size());
   }
 
   /// Sets the row type of the last added item; null keeps `record`.
   void typeRows(@Nullable WholeRow row) {
-    Source last = sources.removeLast();
-    sources.add(
-        new Source(
-            last.name(),
-            last.schema(),
-            last.columns(),
-            last.first(),
-            last.shape(),
-            last.table(),
-            last.computed(),
-            row,
-            last.traits()));
+    sources.add(sources.removeLast().typed(row));
   }
 
   /// Sets the callback for reads of the last added item's columns.
   void reportReads(ColumnUse reads) {
-    sources.getLast().traits().reads = reads;
+    sources.getLast().reportReads(reads);
   }
 
   /// Records that the last added item has the columns of a table, and then its stored row values.
   void storedValuesOf(RelationDescriptor table) {
-    sources.getLast().traits().stored = table;
+    sources.getLast().setStored(table);
   }
 
   /// Restricts `*` to the first `count` columns of the last added item.
   void limitStar(int count) {
-    Source last = sources.getLast();
-    last.traits().starWidth = count;
+    FromItem last = sources.getLast();
+    last.limitStar(count);
     for (int i = count; i < last.columns().size(); i++) {
       shown.set(shown.size() - last.columns().size() + i, column(last, i, NOWHERE));
     }
@@ -237,26 +170,7 @@ public final class Scope {
 
   /// Appends a marker column to the last added item; see {@link RowMarks}.
   void markLast() {
-    Source last = sources.removeLast();
-    List<OutputColumn> columns = new ArrayList<>(last.columns());
-    List<BoundExpression> computed =
-        last.computed() == null ? null : new ArrayList<>(last.computed());
-    columns.add(RowMarks.MARK);
-    if (computed != null) {
-      computed.add(
-          new BoundExpression.Column(NOWHERE, Types.BOOL, -1, 0, width - last.first(), "", ""));
-    }
-    sources.add(
-        new Source(
-            last.name(),
-            last.schema(),
-            columns,
-            last.first(),
-            last.shape(),
-            last.table(),
-            computed,
-            last.row(),
-            last.traits()));
+    sources.add(sources.removeLast().marked(width));
     width++;
   }
 
@@ -267,10 +181,10 @@ public final class Scope {
       List<OutputColumn> columns,
       List<BoundExpression> computed,
       int added) {
-    add(new Source(name, schema, columns, width, Shape.ROW, 0, computed), added);
+    add(new FromItem(name, schema, columns, width, Shape.ROW, 0, computed), added);
   }
 
-  private void add(Source source, int added) {
+  private void add(FromItem source, int added) {
     String name = source.name();
     List<OutputColumn> columns = source.columns();
     requireNew(name, source.schema());
@@ -283,18 +197,18 @@ public final class Scope {
     width += added;
   }
 
-  private static Named column(Source source, int place, Position at) {
+  private static Named column(FromItem source, int place, Position at) {
     return new Named(
         source.columns().get(place).name(),
-        reference(source, place, 0, at),
+        source.reference(place, 0, at),
         source.name(),
-        () -> source.traits().reads.add(place),
-        place < source.traits().starWidth);
+        () -> source.markRead(place),
+        source.isInStar(place));
   }
 
   /// Tables without aliases may share a name if their schemas differ.
   private void requireNew(String name, @Nullable String schema) {
-    for (Source source : sources) {
+    for (FromItem source : sources) {
       boolean apart = schema != null && source.schema() != null && !schema.equals(source.schema());
       if (!name.isEmpty() && source.name().equals(name) && !apart) {
         throw new SqlError(
@@ -305,7 +219,7 @@ public final class Scope {
 
   /// Adds all items of a join, which was bound in a scope of its own.
   void addAll(Scope join) {
-    for (Source source : join.sources) {
+    for (FromItem source : join.sources) {
       requireNew(source.name(), source.schema());
       sources.add(source.shifted(width));
     }
@@ -344,7 +258,7 @@ public final class Scope {
     requireNew(name, null);
     List<Named> merged = shown.subList(0, count);
     sources.add(
-        new Source(
+        new FromItem(
             name, null, columnsOf(merged), 0, Shape.ROW, 0, Lists.map(merged, Named::expression)));
     forwardReads(merged);
   }
@@ -432,10 +346,9 @@ public final class Scope {
   }
 
   private @Nullable BoundExpression tableOid(List<String> parts, int levels, Position at) {
-    List<Source> tables =
+    List<FromItem> tables =
         sources.stream()
-            .filter(
-                source -> source.table() != 0 && (parts.size() == 1 || qualifies(source, parts)))
+            .filter(source -> source.table() != 0 && (parts.size() == 1 || source.qualifies(parts)))
             .toList();
     if (tables.isEmpty()) {
       return null;
@@ -443,27 +356,26 @@ public final class Scope {
     if (tables.size() > 1) {
       throw ambiguous(parts.getLast(), at);
     }
-    Source source = tables.getFirst();
+    FromItem source = tables.getFirst();
     requireReferable(source.name(), at);
-    source.traits().reads.add(ColumnUse.SYSTEM);
+    source.markRead(ColumnUse.SYSTEM);
     int computed = source.columns().indexOf(RelationDescriptor.TABLE_OID);
     if (computed >= 0) {
       return new BoundExpression.Column(
           at, Types.OID, -1, levels, source.first() + computed, source.name(), parts.getLast());
     }
     return BoundTrees.raise(
-        ifFound(source, new BoundExpression.Constant(at, Types.OID, -1, source.table())), levels);
+        source.ifFound(new BoundExpression.Constant(at, Types.OID, -1, source.table())), levels);
   }
 
   /// Returns one of the {@link SystemColumns} of the nearest table that matches the name, or null
   /// if no table matches.
   @Nullable BoundExpression systemColumn(List<String> parts, SystemColumns columns, Position at) {
-    List<Source> tables =
+    List<FromItem> tables =
         concealed
             ? List.of()
             : Lists.filter(
-                sources,
-                each -> each.table() != 0 && (parts.size() == 1 || qualifies(each, parts)));
+                sources, each -> each.table() != 0 && (parts.size() == 1 || each.qualifies(parts)));
     if (tables.size() > 1) {
       throw ambiguous(parts.getLast(), at);
     }
@@ -473,8 +385,8 @@ public final class Scope {
           outer == null || hides ? null : outer.systemColumn(parts, columns, at);
       return around == null ? null : BoundTrees.raise(around, 1);
     }
-    Source table = tables.getFirst();
-    RelationDescriptor stored = table.traits().stored;
+    FromItem table = tables.getFirst();
+    RelationDescriptor stored = table.stored();
     return columns.read(
         parts.getLast(),
         Objects.requireNonNull(tableOid(parts, 0, at)),
@@ -500,8 +412,8 @@ public final class Scope {
 
   private @Nullable BoundExpression findQualified(List<String> parts, int levels, Position at) {
     String name = parts.getLast();
-    Source source = item(parts.subList(0, parts.size() - 1), at);
-    if (source == null || !qualifies(source, parts) || name.isEmpty()) {
+    FromItem source = item(parts.subList(0, parts.size() - 1), at);
+    if (source == null || !source.qualifies(parts) || name.isEmpty()) {
       return null;
     }
     @Nullable BoundExpression found = null;
@@ -510,8 +422,8 @@ public final class Scope {
         if (found != null) {
           throw ambiguous(name, at);
         }
-        source.traits().reads.add(i);
-        found = reference(source, i, levels, at);
+        source.markRead(i);
+        found = source.reference(i, levels, at);
       }
     }
     return found;
@@ -521,8 +433,8 @@ public final class Scope {
   /// chooses among several.
   ///
   /// @throws SqlError 42P09 if several items match an unqualified name
-  private @Nullable Source item(List<String> name, Position at) {
-    List<Source> named =
+  private @Nullable FromItem item(List<String> name, Position at) {
+    List<FromItem> named =
         concealed ? List.of() : Lists.filter(sources, each -> each.name().equals(name.getLast()));
     if (named.size() > 1 && name.size() > 1) {
       named = Lists.filter(named, each -> name.get(name.size() - 2).equals(each.schema()));
@@ -543,81 +455,18 @@ public final class Scope {
         SqlState.AMBIGUOUS_COLUMN, "column reference \"" + name + "\" is ambiguous", at);
   }
 
-  private static BoundExpression reference(Source source, int index, int levels, Position at) {
-    if (source.computed() != null) {
-      BoundExpression value = BoundTrees.placed(source.computed().get(index), at);
-      return BoundTrees.raise(BoundTrees.shift(value, source.first()), levels);
-    }
-    OutputColumn column = source.columns().get(index);
-    return new BoundExpression.Column(
-        at,
-        column.type(),
-        column.modifier(),
-        levels,
-        source.first() + index,
-        source.name(),
-        column.name());
-  }
-
-  private static boolean qualifies(Source source, List<String> parts) {
-    return switch (parts.size()) {
-      case 2 -> source.name().equals(parts.getFirst());
-      case 3 -> source.name().equals(parts.get(1)) && parts.getFirst().equals(source.schema());
-      default -> false;
-    };
-  }
-
   /// Returns the row of an item as one value; null if there is no item of the name.
   @Nullable BoundExpression wholeRow(String name, Position at) {
     int levels = 0;
     for (@Nullable Scope scope = this; scope != null; scope = scope.outer) {
-      Source source = scope.item(List.of(name), at);
+      FromItem source = scope.item(List.of(name), at);
       if (source != null) {
-        source.traits().reads.add(ColumnUse.WHOLE_ROW);
-        return BoundTrees.raise(row(source, at), levels);
+        source.markRead(ColumnUse.WHOLE_ROW);
+        return BoundTrees.raise(source.value(at), levels);
       }
       levels++;
     }
     return null;
-  }
-
-  private static BoundExpression row(Source source, Position at) {
-    if (source.shape() == Shape.VALUE) {
-      return reference(source, 0, 0, at);
-    }
-    WholeRow typed = source.row();
-    return ifFound(
-        source,
-        typed == null
-            ? row(source, at, column -> !column.name().isEmpty())
-            : typed.value(place -> reference(source, place, 0, at), at));
-  }
-
-  /// Returns an expression that yields `value`, or NULL where an outer join has no matching row of
-  /// the item.
-  private static BoundExpression ifFound(Source source, BoundExpression value) {
-    return source.shape() == Shape.ROW
-        ? value
-        : RowFields.nullIfMissing(value, row(source, value.at(), _ -> true));
-  }
-
-  private static BoundExpression row(Source source, Position at, Predicate<OutputColumn> wanted) {
-    List<BoundExpression> fields = new ArrayList<>();
-    List<String> names = new ArrayList<>();
-    for (int i = 0; i < source.columns().size(); i++) {
-      if (wanted.test(source.columns().get(i))) {
-        fields.add(reference(source, i, 0, at));
-        names.add(source.columns().get(i).name());
-      }
-    }
-    // The field types allow the fields to be referenced by name outside a subquery too.
-    List<TypeDetails.Field> known =
-        IntStream.range(0, fields.size())
-            .mapToObj(i ->
-                new TypeDetails.Field(names.get(i), fields.get(i).type(), fields.get(i).modifier()))
-            .toList();
-    return new BoundExpression.RowConstructor(
-        at, Types.RECORD.withFields(known), -1, List.copyOf(fields), List.copyOf(names));
   }
 
   /// Returns whether there is a `FROM` item of a name.
@@ -650,7 +499,7 @@ public final class Scope {
       return read(Lists.map(shown, named -> named.as(BoundTrees.placed(named.expression(), at))));
     }
     String name = parts.getLast();
-    Source source = item(parts, at);
+    FromItem source = item(parts, at);
     if (source != null) {
       return read(
           IntStream.range(0, source.columns().size())
