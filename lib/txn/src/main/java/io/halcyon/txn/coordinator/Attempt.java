@@ -129,6 +129,11 @@ final class Attempt {
     return locks;
   }
 
+  /// Returns how many keys are locked.
+  int lockCount() {
+    return Math.max(reads().locks(), locks().count());
+  }
+
   NewerReferences newerReferences() {
     return newerReferences;
   }
