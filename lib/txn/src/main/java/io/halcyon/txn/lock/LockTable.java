@@ -13,28 +13,13 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The lock table of one shard's leader in one term.
-///
-/// Each key has a set of holders and one wait queue, ordered by age with the oldest request first.
-/// A request that is compatible with the holders still waits behind older conflicting requests, so
-/// a stream of shared locks does not starve an exclusive one. A holder that upgrades its lock goes
-/// before the others, because they may be waiting for that lock. But a `KEY_SHARED` lock blocks
-/// only `EXCLUSIVE` requests and is granted past all others, so a stream of its upgrades would
-/// starve those. These upgrades therefore wait by age, unless an `EXCLUSIVE` request or the upgrade
-/// of a stronger lock is ahead.
-///
-/// The queue is ordered by age, not by arrival, because a deadlock victim is also chosen by age
-/// (the youngest). The victim's locks then do not pass to another young transaction that would soon
-/// be a victim too. Locks move only to older requests, and the oldest request waits only for
-/// holders, never for a queue. The age is preserved across restarts and shared by all attempts of a
-/// request, and later requests are younger, so no request starves.
+/// The lock table of one shard's leader in one term. Each key has a {@link LockEntry}, which orders
+/// its waiters by age.
 ///
 /// An owner is a coordinator's transaction across all its attempts, so a restart keeps its locks
 /// and queue positions. Each lock names one attempt, whose liveness and wait-for edges its waiters
@@ -60,84 +45,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Not thread-safe.
 public final class LockTable {
-  private static final class Claim {
-    private TxnRef txn;
-    private LockMode mode;
-    private final long sinceMillis;
-    private long requestedMillis;
-    private long deadlineMillis;
-    // 0 for a restored lock that its owner has not yet requested from this table.
-    private long grant;
-    private GrantHistory earlier = GrantHistory.NONE;
-    // The sequence number of the last command that requested the lock.
-    private long sequence;
-    // Whether the owner has deleted the key or is about to. A handover does not keep this.
-    private boolean removes;
-
-    Claim(TxnRef txn, LockMode mode, long nowMillis, long deadlineMillis) {
-      this.txn = txn;
-      this.mode = mode;
-      this.sinceMillis = nowMillis;
-      this.requestedMillis = nowMillis;
-      this.deadlineMillis = deadlineMillis;
-    }
-
-    void renew(TxnRef by, long nowMillis, long until) {
-      passTo(by);
-      requestedMillis = nowMillis;
-      deadlineMillis = until;
-    }
-
-    /// A late duplicate from an earlier attempt must not let that attempt's release remove the
-    /// lock.
-    void passTo(TxnRef attempt) {
-      txn = attempt.id().attempt() < txn.id().attempt() ? txn : attempt;
-    }
-  }
-
-  private static final class Entry {
-    // In grant order, so that iteration is deterministic.
-    private final Map<Owner, Claim> holders = new LinkedHashMap<>();
-    // Both are ordered by age. The owners in `upgrades` hold a weaker lock, or did when they
-    // queued.
-    private final NavigableMap<Owner, Claim> upgrades = new TreeMap<>();
-    private final NavigableMap<Owner, Claim> queue = new TreeMap<>();
-
-    @Nullable Claim waiting(Owner owner) {
-      Claim upgrade = upgrades.get(owner);
-      return upgrade == null ? queue.get(owner) : upgrade;
-    }
-
-    Map<Owner, Claim> claims(SavedLock.State state) {
-      return switch (state) {
-        case HELD -> holders;
-        case UPGRADING -> upgrades;
-        case QUEUED -> queue;
-      };
-    }
-
-    /// Returns whether neither a request nor any upgrade can wait for the lock of another of them.
-    boolean waitsByAge(Owner owner, LockMode mode) {
-      return isWeak(owner, mode)
-          && upgrades.entrySet().stream()
-              .allMatch(upgrade -> isWeak(upgrade.getKey(), upgrade.getValue().mode));
-    }
-
-    private boolean isWeak(Owner owner, LockMode wanted) {
-      Claim held = holders.get(owner);
-      return wanted != LockMode.EXCLUSIVE && (held == null || held.mode == LockMode.KEY_SHARED);
-    }
-
-    void leaveQueue(Owner owner) {
-      upgrades.remove(owner);
-      queue.remove(owner);
-    }
-
-    boolean isEmpty() {
-      return holders.isEmpty() && upgrades.isEmpty() && queue.isEmpty();
-    }
-  }
-
   /// The keys that one owner holds or waits for.
   private static final class OwnerLocks {
     private final Set<Key> keys = new LinkedHashSet<>();
@@ -155,7 +62,7 @@ public final class LockTable {
   /// The approximate heap overhead of a locked key, excluding the key's bytes.
   public static final int LOCK_BYTES = 500;
 
-  private final Map<Key, Entry> entries = new HashMap<>();
+  private final Map<Key, LockEntry> entries = new HashMap<>();
   // In arrival order, so that iteration is deterministic.
   private final Map<Owner, OwnerLocks> byOwner = new LinkedHashMap<>();
   private long bytes;
@@ -164,7 +71,6 @@ public final class LockTable {
 
   /// @param firstGrant a positive random number, far from that of any other table
   public LockTable(long firstGrant) {
-
     this.lastGrant = firstGrant;
   }
 
@@ -182,9 +88,9 @@ public final class LockTable {
   /// @return the blockers; empty if the lock is now held
   public List<Blocker> acquire(
       TxnRef owner, Key key, LockMode mode, boolean mayQueue, long nowMillis, long untilMillis) {
-    Entry entry = entries.computeIfAbsent(key, this::newEntry);
+    LockEntry entry = entries.computeIfAbsent(key, this::newEntry);
     Owner owning = owner.id().owner();
-    Claim held = entry.holders.get(owning);
+    Claim held = entry.held(owning);
     if (held != null && held.mode.covers(mode)) {
       held.renew(owner, nowMillis, untilMillis);
       held.grant = held.grant == 0 ? ++lastGrant : held.grant;
@@ -192,7 +98,7 @@ public final class LockTable {
       return List.of();
     }
     Claim waiting = entry.waiting(owning);
-    List<Blocker> blockers = blockers(entry, owning, mode, nowMillis);
+    List<Blocker> blockers = entry.blockers(owning, mode, nowMillis);
     if (blockers.isEmpty()) {
       if (waiting != null) {
         waiting.renew(owner, nowMillis, untilMillis);
@@ -211,8 +117,7 @@ public final class LockTable {
       waiting.renew(owner, nowMillis, untilMillis);
       waiting.mode = mode.covers(waiting.mode) ? mode : waiting.mode;
     } else if (mayQueue) {
-      (held == null ? entry.queue : entry.upgrades)
-          .put(owning, new Claim(owner, mode, nowMillis, untilMillis));
+      entry.enqueue(owning, new Claim(owner, mode, nowMillis, untilMillis));
       index(owning, key, entry, nowMillis);
     } else {
       drop(key, entry);
@@ -220,10 +125,10 @@ public final class LockTable {
     return blockers;
   }
 
-  private OwnerLocks index(Owner owner, Key key, Entry entry, long nowMillis) {
+  private OwnerLocks index(Owner owner, Key key, LockEntry entry, long nowMillis) {
     OwnerLocks owned = byOwner.computeIfAbsent(owner, _ -> new OwnerLocks(nowMillis));
     owned.keys.add(key);
-    Claim held = entry.holders.get(owner);
+    Claim held = entry.held(owner);
     if (held != null) {
       owned.earliestAttempt = Math.min(owned.earliestAttempt, held.txn.id().attempt());
     }
@@ -235,10 +140,9 @@ public final class LockTable {
     return owned;
   }
 
-  private void grant(Entry entry, Owner owning, Claim claim, LockMode mode) {
-    entry.leaveQueue(owning);
+  private void grant(LockEntry entry, Owner owning, Claim claim, LockMode mode) {
     claim.mode = mode;
-    Claim weaker = entry.holders.put(owning, claim);
+    Claim weaker = entry.hold(owning, claim);
     claim.grant = weaker == null || weaker.grant == 0 ? ++lastGrant : weaker.grant;
     if (weaker != null) {
       claim.earlier = weaker.earlier;
@@ -248,8 +152,8 @@ public final class LockTable {
 
   /// Records that an owner holds a key's lock in order to delete the key.
   public void markRemoval(Owner owner, Key key) {
-    Entry entry = entries.get(key);
-    Claim held = entry == null ? null : entry.holders.get(owner);
+    LockEntry entry = entries.get(key);
+    Claim held = entry == null ? null : entry.held(owner);
     if (held != null) {
       held.removes = true;
     }
@@ -257,10 +161,8 @@ public final class LockTable {
 
   /// Returns whether a key's lock is held in order to delete the key.
   public boolean isBeingRemoved(Key key) {
-    Entry entry = entries.get(key);
-    return entry != null
-        && entry.holders.values().stream()
-            .anyMatch(held -> held.removes && held.mode == LockMode.EXCLUSIVE);
+    LockEntry entry = entries.get(key);
+    return entry != null && entry.isBeingRemoved();
   }
 
   /// Returns whether an owner holds or waits for any lock.
@@ -281,8 +183,8 @@ public final class LockTable {
   /// Returns whether an owner has held a lock without interruption since {@link #lastGrant}
   /// returned `grant`; here, or in a table from which the lock was restored.
   public boolean heldSince(Owner owner, Key key, long grant) {
-    Entry entry = entries.get(key);
-    Claim held = entry == null ? null : entry.holders.get(owner);
+    LockEntry entry = entries.get(key);
+    Claim held = entry == null ? null : entry.held(owner);
     return held != null
         && ((held.grant != 0 && held.grant <= grant && grant <= lastGrant)
             || held.earlier.contains(grant));
@@ -290,11 +192,11 @@ public final class LockTable {
 
   /// Records the sequence number of the command that requested a key, for {@link #unlock}.
   public void recordSequence(Owner owner, Key key, long sequence) {
-    Entry entry = entries.get(key);
+    LockEntry entry = entries.get(key);
     if (entry == null) {
       return;
     }
-    Claim held = entry.holders.get(owner);
+    Claim held = entry.held(owner);
     if (held != null) {
       held.sequence = Math.max(held.sequence, sequence);
     }
@@ -312,11 +214,11 @@ public final class LockTable {
   public Set<Key> unlock(Owner owner, List<Key> keys, @Nullable LockMode keep, long sequence) {
     Set<Key> moved = new LinkedHashSet<>();
     for (Key key : keys) {
-      Entry entry = entries.get(key);
+      LockEntry entry = entries.get(key);
       if (entry == null) {
         continue;
       }
-      Claim held = entry.holders.get(owner);
+      Claim held = entry.held(owner);
       Claim waiting = entry.waiting(owner);
       if (waiting != null && waiting.sequence < sequence) {
         leave(owner, key, true, moved);
@@ -334,72 +236,15 @@ public final class LockTable {
     return moved;
   }
 
-  /// Returns an owner's blockers: the conflicting holders or, if there are none, the conflicting
-  /// waiters ahead of it.
-  private static List<Blocker> blockers(Entry entry, Owner owning, LockMode mode, long nowMillis) {
-    List<Blocker> found = new ArrayList<>();
-    entry.holders.forEach((holder, claim) -> {
-      if (!holder.equals(owning) && !claim.mode.isCompatibleWith(mode)) {
-        found.add(new Blocker(claim.txn, claim.mode, false, nowMillis - claim.sinceMillis));
-      }
-    });
-    if (!found.isEmpty()) {
-      // The waiters are blocked by the same holders.
-      return found;
-    }
-    Claim held = entry.holders.get(owning);
-    if (held == null && !entry.upgrades.containsKey(owning)) {
-      boolean byAge =
-          !entry.upgrades.isEmpty()
-              && entry.waitsByAge(owning, mode)
-              && firstConflicting(entry.queue, LockMode.KEY_SHARED, owning).equals(owning);
-      before(byAge ? entry.upgrades.headMap(owning) : entry.upgrades, mode, nowMillis, found);
-      before(entry.queue.headMap(owning), mode, nowMillis, found);
-      return found;
-    }
-    // Waiting behind an upgrade that waits for this holder, or behind those that follow it, would
-    // be a needless deadlock.
-    Owner passed = held == null ? owning : firstConflicting(entry.upgrades, held.mode, owning);
-    before(entry.upgrades.headMap(passed), mode, nowMillis, found);
-    if (entry.waitsByAge(owning, mode)) {
-      before(
-          entry.queue.headMap(firstConflicting(entry.queue, LockMode.KEY_SHARED, owning)),
-          mode,
-          nowMillis,
-          found);
-    }
-    return found;
-  }
-
-  /// Returns the oldest waiter that a lock in `mode` blocks; `limit` if none is older than that.
-  private static Owner firstConflicting(
-      NavigableMap<Owner, Claim> waiters, LockMode mode, Owner limit) {
-    for (Map.Entry<Owner, Claim> waiter : waiters.headMap(limit).entrySet()) {
-      if (!waiter.getValue().mode.isCompatibleWith(mode)) {
-        return waiter.getKey();
-      }
-    }
-    return limit;
-  }
-
-  private static void before(
-      Map<Owner, Claim> queued, LockMode mode, long nowMillis, List<Blocker> found) {
-    for (Claim claim : queued.values()) {
-      if (!claim.mode.isCompatibleWith(mode) && claim.deadlineMillis >= nowMillis) {
-        found.add(new Blocker(claim.txn, claim.mode, true, nowMillis - claim.sinceMillis));
-      }
-    }
-  }
-
   /// Returns the blockers of a lock that the owner waits for.
   public List<Blocker> blockers(TxnRef owner, Key key, LockMode mode, long nowMillis) {
-    Entry entry = entries.get(key);
-    return entry == null ? List.of() : blockers(entry, owner.id().owner(), mode, nowMillis);
+    LockEntry entry = entries.get(key);
+    return entry == null ? List.of() : entry.blockers(owner.id().owner(), mode, nowMillis);
   }
 
   /// Returns the time at which the owner began to wait for `key`; `nowMillis` if it is not waiting.
   public long waitingSince(TxnRef owner, Key key, long nowMillis) {
-    Entry entry = entries.get(key);
+    LockEntry entry = entries.get(key);
     Claim claim = entry == null ? null : entry.waiting(owner.id().owner());
     return claim == null ? nowMillis : claim.sinceMillis;
   }
@@ -416,11 +261,11 @@ public final class LockTable {
       return moved;
     }
     for (Key key : List.copyOf(owned.keys)) {
-      Entry entry = entries.get(key);
-      if (entry == null || later(entry, attempt)) {
+      LockEntry entry = entries.get(key);
+      if (entry == null || entry.isClaimedAfter(attempt)) {
         continue;
       }
-      entry.holders.remove(owner);
+      entry.release(owner);
       entry.leaveQueue(owner);
       forget(owner, key);
       drop(key, entry);
@@ -429,19 +274,12 @@ public final class LockTable {
     return moved;
   }
 
-  private static boolean later(Entry entry, TxnId attempt) {
-    Claim held = entry.holders.get(attempt.owner());
-    Claim queued = entry.waiting(attempt.owner());
-    return (held != null && held.txn.id().attempt() > attempt.attempt())
-        || (queued != null && queued.txn.id().attempt() > attempt.attempt());
-  }
-
   /// Grants a lock to the owner of an intent found in the replicated state, ahead of all waiters.
   /// Does nothing if the key has a holder.
   public void adopt(TxnRef owner, Key key, long nowMillis) {
-    Entry entry = entries.computeIfAbsent(key, this::newEntry);
+    LockEntry entry = entries.computeIfAbsent(key, this::newEntry);
     Owner owning = owner.id().owner();
-    if (entry.holders.isEmpty()) {
+    if (!entry.isHeld()) {
       Claim claim = new Claim(owner, LockMode.EXCLUSIVE, nowMillis, Long.MAX_VALUE);
       grant(entry, owning, claim, LockMode.EXCLUSIVE);
       index(owning, key, entry, nowMillis);
@@ -451,12 +289,9 @@ public final class LockTable {
   /// Drops an owner's lock unless other transactions share it or wait for it. The intent replaces
   /// the lock until it is [adopted][#adopt].
   public void replaceWithIntent(Owner owner, Key key) {
-    Entry entry = entries.get(key);
-    if (entry != null
-        && entry.holders.size() == 1
-        && entry.upgrades.isEmpty()
-        && entry.queue.isEmpty()) {
-      entry.holders.remove(owner);
+    LockEntry entry = entries.get(key);
+    if (entry != null && entry.isUncontended()) {
+      entry.release(owner);
       forget(owner, key);
       drop(key, entry);
     }
@@ -475,7 +310,7 @@ public final class LockTable {
     if (owned.earliestAttempt < txn.id().attempt()) {
       owned.earliestAttempt = txn.id().attempt();
       for (Key key : owned.keys) {
-        Claim held = Objects.requireNonNull(entries.get(key)).holders.get(owner);
+        Claim held = Objects.requireNonNull(entries.get(key)).held(owner);
         if (held != null) {
           held.passTo(txn);
         }
@@ -493,12 +328,12 @@ public final class LockTable {
     byOwner.forEach((owner, owned) -> {
       boolean silent = owned.heartbeatMillis < heldBefore;
       for (Key key : silent ? owned.keys : owned.timed) {
-        Entry entry = entries.get(key);
+        LockEntry entry = entries.get(key);
         if (entry != null) {
           if (stale(entry.waiting(owner), queuedBefore, nowMillis)) {
             places.add(Map.entry(owner, key));
           }
-          Claim held = entry.holders.get(owner);
+          Claim held = entry.held(owner);
           if (held != null && (silent || held.deadlineMillis < nowMillis)) {
             locks.add(Map.entry(owner, key));
           }
@@ -516,16 +351,16 @@ public final class LockTable {
   }
 
   private void leave(Owner owner, Key key, boolean place, Set<Key> moved) {
-    Entry entry = entries.get(key);
+    LockEntry entry = entries.get(key);
     if (entry == null) {
       return;
     }
     if (place) {
       entry.leaveQueue(owner);
     } else {
-      entry.holders.remove(owner);
+      entry.release(owner);
     }
-    if (!entry.holders.containsKey(owner) && entry.waiting(owner) == null) {
+    if (entry.held(owner) == null && entry.waiting(owner) == null) {
       forget(owner, key);
     }
     moved.add(key);
@@ -557,7 +392,7 @@ public final class LockTable {
   }
 
   private List<SavedLock> saved(Owner owner, Key key, long nowMillis) {
-    Entry entry = Objects.requireNonNull(entries.get(key));
+    LockEntry entry = Objects.requireNonNull(entries.get(key));
     List<SavedLock> saved = new ArrayList<>(1);
     for (SavedLock.State state : SavedLock.State.values()) {
       Claim claim = entry.claims(state).get(owner);
@@ -579,7 +414,7 @@ public final class LockTable {
     claim.sequence = lock.sequence();
     claim.earlier = lock.grants();
     Owner owner = lock.txn().id().owner();
-    Entry entry = entries.computeIfAbsent(lock.key(), this::newEntry);
+    LockEntry entry = entries.computeIfAbsent(lock.key(), this::newEntry);
     entry.claims(lock.state()).put(owner, claim);
     index(owner, lock.key(), entry, nowMillis);
   }
@@ -589,7 +424,7 @@ public final class LockTable {
   /// in the meantime.
   public void resume(Predicate<Key> owned, long nowMillis) {
     for (Key key : List.copyOf(entries.keySet())) {
-      Entry entry = Objects.requireNonNull(entries.get(key));
+      LockEntry entry = Objects.requireNonNull(entries.get(key));
       boolean stays = owned.test(key);
       for (SavedLock.State state : SavedLock.State.values()) {
         for (Claim claim : List.copyOf(entry.claims(state).values())) {
@@ -603,12 +438,12 @@ public final class LockTable {
     byOwner.values().forEach(each -> each.heartbeatMillis = nowMillis);
   }
 
-  private Entry newEntry(Key key) {
+  private LockEntry newEntry(Key key) {
     bytes += LOCK_BYTES + key.bytes().length;
-    return new Entry();
+    return new LockEntry();
   }
 
-  private void drop(Key key, Entry entry) {
+  private void drop(Key key, LockEntry entry) {
     if (entry.isEmpty() && entries.remove(key) != null) {
       bytes -= LOCK_BYTES + key.bytes().length;
     }
@@ -621,10 +456,10 @@ public final class LockTable {
 
   /// Returns the transactions that hold locks, for `txn list`.
   public List<TxnRef> holders() {
-    Iterator<Entry> all = entries.values().iterator();
+    Iterator<LockEntry> all = entries.values().iterator();
     Set<TxnRef> found = new LinkedHashSet<>();
     while (all.hasNext()) {
-      all.next().holders.values().forEach(claim -> found.add(claim.txn));
+      all.next().claims(SavedLock.State.HELD).values().forEach(claim -> found.add(claim.txn));
     }
     return List.copyOf(found);
   }
