@@ -76,6 +76,7 @@ public final class Participant {
   private final TimestampReservations reservations;
   private final TxnRecords txnRecords;
   private final Reader reader;
+  private final Locker locker;
   private final Writer writer;
   private final SequenceAllocator sequences;
   private final Resolver resolver;
@@ -124,9 +125,11 @@ public final class Participant {
             context, resolver, prefetches, this::wakeLockWaiters, this::onBatchesResolved);
     this.loader = new IntentLoader(context);
     this.reader = new Reader(context, resolver, validator, locator);
-    this.writer = new Writer(context, txnRecords, reader, validator, this::wakeLockWaiters);
-    this.preparer = new Preparer(context, txnRecords, writer, batchResolver);
-    this.sequences = new SequenceAllocator(context, txnRecords, writer, this::wakeLockWaiters);
+    this.locker = new Locker(context, reader);
+    this.writer = new Writer(context, txnRecords, reader, locker, validator, this::wakeLockWaiters);
+    this.preparer = new Preparer(context, txnRecords, locker, writer, batchResolver);
+    this.sequences =
+        new SequenceAllocator(context, txnRecords, locker, writer, this::wakeLockWaiters);
   }
 
   /// Processes one input and returns the effects that the host must execute.
@@ -298,7 +301,7 @@ public final class Participant {
     return switch (call.request) {
       case Request.Read read -> reader.read(step, call, read);
       case Request.Refresh refresh -> reader.refresh(step, call, refresh);
-      case Request.Lock lock -> writer.lock(step, call, lock);
+      case Request.Lock lock -> locker.lock(step, call, lock);
       case Request.Prepare prepare -> preparer.prepare(step, call, prepare);
       case Request.CommitOnePhase commit -> writer.commitOnePhase(step, call, commit);
       case Request.Apply apply -> writer.apply(step, call, apply);
@@ -468,7 +471,7 @@ public final class Participant {
     }
     List<Blocker> blockers;
     try {
-      blockers = state.evaluating(call, () -> writer.blockers(step, owner, key, call.mode));
+      blockers = state.evaluating(call, () -> locker.blockers(step, owner, key, call.mode));
     } catch (WouldBlockException _) {
       waitQueue.park(call, prefetch(step, call));
       return;

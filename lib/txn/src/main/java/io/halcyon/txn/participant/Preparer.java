@@ -26,6 +26,7 @@ final class Preparer {
 
   private final ParticipantContext context;
   private final TxnRecords txnRecords;
+  private final Locker locker;
   private final Writer writer;
   private final BatchResolver batchResolver;
   private boolean avoidsBatches;
@@ -33,10 +34,12 @@ final class Preparer {
   Preparer(
       ParticipantContext context,
       TxnRecords txnRecords,
+      Locker locker,
       Writer writer,
       BatchResolver batchResolver) {
     this.context = context;
     this.txnRecords = txnRecords;
+    this.locker = locker;
     this.writer = writer;
     this.batchResolver = batchResolver;
   }
@@ -62,7 +65,7 @@ final class Preparer {
     boolean asBatch =
         prepare.batched() && (!avoidsBatches || context.intents().hasBatches(txn.id()));
     if (!asBatch || Lists.any(prepare.writes(), write -> isInUse(write.key()))) {
-      WaitReason wait = writer.lockAll(step, call, txn, prepare.writes());
+      WaitReason wait = locker.lockAll(step, call, txn, prepare.writes());
       if (!wait.isSettled()) {
         return wait;
       }

@@ -68,6 +68,7 @@ final class SequenceAllocator {
 
   private final ParticipantContext context;
   private final TxnRecords txnRecords;
+  private final Locker locker;
   private final Writer writer;
   private final UnlockListener unlockListener;
   private final Map<Key, Counter> counters = new LinkedHashMap<>();
@@ -77,10 +78,12 @@ final class SequenceAllocator {
   SequenceAllocator(
       ParticipantContext context,
       TxnRecords txnRecords,
+      Locker locker,
       Writer writer,
       UnlockListener unlockListener) {
     this.context = context;
     this.txnRecords = txnRecords;
+    this.locker = locker;
     this.writer = writer;
     this.unlockListener = unlockListener;
   }
@@ -148,7 +151,7 @@ final class SequenceAllocator {
     if (ended != null) {
       return ended;
     }
-    WaitReason wait = writer.lockAll(step, call, txn, List.of(new Write(key, null, Write.BLIND)));
+    WaitReason wait = locker.lockAll(step, call, txn, List.of(new Write(key, null, Write.BLIND)));
     if (!wait.isSettled()) {
       return wait;
     }
