@@ -8,7 +8,9 @@ import io.halcyon.sql.context.ObjectDefinitions;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.function.CatalogFunction;
 import io.halcyon.sql.pgcatalog.Updatability;
-import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
+import io.halcyon.sql.pgcatalog.deparse.ConstraintDeparser;
+import io.halcyon.sql.pgcatalog.deparse.IndexDeparser;
+import io.halcyon.sql.pgcatalog.deparse.ObjectComments;
 import io.halcyon.sql.pgcatalog.deparse.PartitionDeparser;
 import io.halcyon.sql.pgcatalog.deparse.ViewDeparser;
 import io.halcyon.sql.pgcatalog.function.CatalogFunctionEvaluator;
@@ -23,17 +25,17 @@ import org.jspecify.annotations.Nullable;
 public record CatalogDefinitions(Supplier<CatalogView> current) implements ObjectDefinitions {
   @Override
   public @Nullable String indexDefinition(long oid, int part) {
-    return DdlDeparser.index(oid, part, view().searchPath(), view().snapshot());
+    return IndexDeparser.index(oid, part, view().searchPath(), view().snapshot());
   }
 
   @Override
   public @Nullable Boolean indexProperty(long oid, int part, String property) {
-    return DdlDeparser.indexProperty(oid, part, property, view().snapshot());
+    return IndexDeparser.indexProperty(oid, part, property, view().snapshot());
   }
 
   @Override
   public @Nullable String constraintDefinition(long oid) {
-    return DdlDeparser.constraint(oid, view().searchPath(), view().snapshot());
+    return ConstraintDeparser.constraint(oid, view().searchPath(), view().snapshot());
   }
 
   @Override
@@ -81,7 +83,7 @@ public record CatalogDefinitions(Supplier<CatalogView> current) implements Objec
 
   @Override
   public @Nullable String comment(long oid, String catalog, int part) {
-    return DdlDeparser.comment((int) oid, catalog, part, view().snapshot());
+    return ObjectComments.comment((int) oid, catalog, part, view().snapshot());
   }
 
   @Override

@@ -139,7 +139,7 @@ public final class InstalledExtensions {
         used.add(Extension.PG_TRGM);
       } else if (part.terms() == OperatorClass.SCALAR) {
         used.add(Extension.BTREE_GIN);
-      } else if (DdlDeparser.method(table, index).equals("gist")
+      } else if (IndexDeparser.method(table, index).equals("gist")
           && !part.typeIn(table).isRanges()
           && !part.typeIn(table).equals(Types.POINT)) {
         used.add(Extension.BTREE_GIST);

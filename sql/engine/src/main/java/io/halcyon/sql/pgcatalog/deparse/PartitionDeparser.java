@@ -31,7 +31,7 @@ public record PartitionDeparser(CatalogSnapshot catalog, SessionContext session)
   private List<String> parts(TableDescriptor table) {
     return Lists.map(
         Objects.requireNonNull(table.partitionKey()).parts(),
-        part -> DdlDeparser.part(table, part, session.searchPath(), catalog));
+        part -> IndexDeparser.part(table, part, session.searchPath(), catalog));
   }
 
   public String bound(Partition partition) {

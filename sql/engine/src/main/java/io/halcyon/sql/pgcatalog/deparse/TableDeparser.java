@@ -45,7 +45,7 @@ public final class TableDeparser {
     }
     for (IndexDescriptor index : indexes()) {
       if (index.constraint()) {
-        elements.add(DdlDeparser.key(table, index, List.of(), catalog));
+        elements.add(ConstraintDeparser.key(table, index, List.of(), catalog));
       }
     }
     return elements;
@@ -63,7 +63,7 @@ public final class TableDeparser {
                 .formatted(
                     index.unique() ? "UNIQUE " : "",
                     name,
-                    DdlDeparser.indexClause(table, index, List.of(), catalog)));
+                    IndexDeparser.indexClause(table, index, List.of(), catalog)));
       }
     }
     for (ColumnDescriptor column : DdlDeparser.visibleColumns(table)) {

@@ -17,6 +17,7 @@ import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.pgcatalog.deparse.DefaultValueDeparser;
+import io.halcyon.sql.pgcatalog.deparse.IndexDeparser;
 import io.halcyon.sql.pgcatalog.deparse.ViewDeparser;
 import io.halcyon.sql.pgcatalog.monitoring.PgStatStatements;
 import io.halcyon.sql.pgcatalog.schema.PgDependencies;
@@ -69,7 +70,7 @@ public record CatalogFunctionEvaluator(CatalogView reader, SessionContext sessio
       case RULE_DEFINITION -> rule(oid);
       case INDEX_PROPERTY ->
           Optional.ofNullable(DdlDeparser.tableOfIndex(oid, catalog()))
-              .flatMap(table -> index(oid).map(index -> DdlDeparser.method(table, index)))
+              .flatMap(table -> index(oid).map(index -> IndexDeparser.method(table, index)))
               .map(method -> has(INDEX_PROPERTIES, method, arguments))
               .orElse(null);
       case INDEX_POSITION ->

@@ -16,6 +16,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.InformationVisibility;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
+import io.halcyon.sql.pgcatalog.deparse.ConstraintDeparser;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.pgcatalog.deparse.ExpressionDeparser;
 import java.util.List;
@@ -250,7 +251,8 @@ final class InformationConstraints {
                   .set(
                       "check_clause",
                       "(("
-                          + DdlDeparser.domainCheck(domain, check, session.searchPath(), catalog)
+                          + ConstraintDeparser.domainCheck(
+                              domain, check, session.searchPath(), catalog)
                           + "))");
         }
       }

@@ -41,6 +41,7 @@ import io.halcyon.sql.pgcatalog.ObjectAddress;
 import io.halcyon.sql.pgcatalog.ObjectClass;
 import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemRow;
+import io.halcyon.sql.pgcatalog.deparse.ConstraintDeparser;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
 import io.halcyon.sql.search.Dictionary;
@@ -251,7 +252,7 @@ public final class DependencyGraph {
       if (query.contains(" GROUP BY ")
           && catalog.find(used) instanceof TableDescriptor table
           && table.hasPrimaryKey()) {
-        needs(rule, CONSTRAINT.at(DdlDeparser.constraintId(table.primary())));
+        needs(rule, CONSTRAINT.at(ConstraintDeparser.constraintId(table.primary())));
       }
     }
   }

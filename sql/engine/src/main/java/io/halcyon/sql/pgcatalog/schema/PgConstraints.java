@@ -14,6 +14,7 @@ import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
+import io.halcyon.sql.pgcatalog.deparse.ConstraintDeparser;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.pgcatalog.deparse.ExpressionDeparser;
 import io.halcyon.sql.type.SqlType;
@@ -121,7 +122,8 @@ final class PgConstraints {
                   .set(
                       "conbin",
                       "("
-                          + DdlDeparser.domainCheck(domain, check, session.searchPath(), catalog)
+                          + ConstraintDeparser.domainCheck(
+                              domain, check, session.searchPath(), catalog)
                           + ")");
         }
       }
@@ -131,7 +133,7 @@ final class PgConstraints {
       for (IndexDescriptor index : DdlDeparser.visibleIndexes(table)) {
         if (index.constraint()) {
           String type = index.primary() ? "p" : index.excludes() ? "x" : "u";
-          constraint(rows, DdlDeparser.constraintId(index), index.name(), type, table);
+          constraint(rows, ConstraintDeparser.constraintId(index), index.name(), type, table);
           PgPartitions.ofConstraint(rows, table, index.name(), catalog);
           var _ =
               rows.set("conindid", index.id())

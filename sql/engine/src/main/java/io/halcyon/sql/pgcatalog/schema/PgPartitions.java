@@ -9,7 +9,8 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
-import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
+import io.halcyon.sql.pgcatalog.deparse.ConstraintDeparser;
+import io.halcyon.sql.pgcatalog.deparse.IndexDeparser;
 import io.halcyon.sql.pgcatalog.deparse.PartitionDeparser;
 import io.halcyon.sql.type.Types;
 import java.util.List;
@@ -35,7 +36,7 @@ final class PgPartitions {
         List<String> expressions =
             Lists.map(
                 Lists.filter(key.parts(), part -> part.column() == 0),
-                part -> DdlDeparser.part(table, part, session.searchPath(), catalog));
+                part -> IndexDeparser.part(table, part, session.searchPath(), catalog));
         var _ =
             rows.next()
                 .set("partrelid", table.id())
@@ -130,7 +131,7 @@ final class PgPartitions {
       if (!index.constraint()) {
         return;
       }
-      oid = DdlDeparser.constraintId(index);
+      oid = ConstraintDeparser.constraintId(index);
     }
     var _ =
         rows.set("conparentid", oid).set("coninhcount", 1).all(false, "conislocal", "connoinherit");

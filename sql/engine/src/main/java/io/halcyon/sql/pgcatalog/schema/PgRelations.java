@@ -24,6 +24,7 @@ import io.halcyon.sql.pgcatalog.SystemTable;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.pgcatalog.deparse.DefaultValueDeparser;
+import io.halcyon.sql.pgcatalog.deparse.IndexDeparser;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
@@ -63,7 +64,7 @@ final class PgRelations {
 
   /// Returns the OID of an index's access method.
   static long methodOf(TableDescriptor table, IndexDescriptor index) {
-    return methodNamed(DdlDeparser.method(table, index));
+    return methodNamed(IndexDeparser.method(table, index));
   }
 
   static long methodNamed(String name) {
@@ -162,7 +163,7 @@ final class PgRelations {
                   "reltuples",
                   known == null || index.predicate() != null ? -1.0 : (double) (float) known.rows())
               .set("relreplident", "n")
-              .set("reloptions", DatabaseRows.config(DdlDeparser.parameters(index)))
+              .set("reloptions", DatabaseRows.config(IndexDeparser.parameters(index)))
               .set("relowner", catalog.owner(table.id()).id());
       markUnlogged(rows, table);
       PgPartitions.ofIndex(rows, table, index, catalog);

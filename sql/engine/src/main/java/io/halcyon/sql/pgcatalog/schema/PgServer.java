@@ -25,8 +25,8 @@ import io.halcyon.sql.pgcatalog.ObjectClass;
 import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
-import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
+import io.halcyon.sql.pgcatalog.deparse.ObjectComments;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -102,7 +102,7 @@ final class PgServer {
         for (ColumnDescriptor column : table.columns()) {
           comment(rows, table.id(), catalogOf(table), column.id(), column.comment());
         }
-        DdlDeparser.constraintComments(table)
+        ObjectComments.constraintComments(table)
             .forEach((id, text) -> comment(rows, id, ObjectClass.CONSTRAINT.oid(), 0, text));
         for (Policy policy : table.security().policies()) {
           comment(rows, policy.id(), PgPolicies.CATALOG, 0, policy.comment());

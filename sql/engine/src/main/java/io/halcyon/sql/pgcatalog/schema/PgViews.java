@@ -14,6 +14,7 @@ import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
+import io.halcyon.sql.pgcatalog.deparse.IndexDeparser;
 import io.halcyon.sql.pgcatalog.deparse.ViewDeparser;
 import java.util.List;
 
@@ -68,7 +69,9 @@ final class PgViews {
                   .set("tablename", table.name())
                   .set("tablespace", PgTablespaces.name(table, catalog))
                   .set("indexname", index.name())
-                  .set("indexdef", DdlDeparser.index(index.id(), 0, session.searchPath(), catalog));
+                  .set(
+                      "indexdef",
+                      IndexDeparser.index(index.id(), 0, session.searchPath(), catalog));
         }
       }
     }

@@ -25,6 +25,7 @@ import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.ObjectAddress;
 import io.halcyon.sql.pgcatalog.ObjectClass;
+import io.halcyon.sql.pgcatalog.deparse.ConstraintDeparser;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import java.util.List;
 import java.util.Set;
@@ -84,7 +85,7 @@ record TableDependencies(DependencyGraph graph, TableDescriptor table, CatalogSn
 
   private void index(IndexDescriptor index) {
     ObjectAddress own = RELATION.at(index.id());
-    ObjectAddress constraint = CONSTRAINT.at(DdlDeparser.constraintId(index));
+    ObjectAddress constraint = CONSTRAINT.at(ConstraintDeparser.constraintId(index));
     if (index.constraint()) {
       graph.add(own, constraint, INTERNAL);
     }
