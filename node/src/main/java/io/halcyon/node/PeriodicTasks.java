@@ -336,6 +336,7 @@ final class PeriodicTasks implements AutoCloseable {
       long protectedFrom = replica.protectedRequestsFrom();
       replica
           .store()
+          .gc()
           .collectGarbage(
               horizon,
               // Twice the window: a request id is rejected long before its outcome is dropped.

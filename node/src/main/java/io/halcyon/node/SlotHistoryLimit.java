@@ -42,8 +42,8 @@ record SlotHistoryLimit(ActiveNode node, NodeResources resources) {
     long bytes =
         node.replicas().all().stream()
             .filter(replica -> replica.problem() == null)
-            .mapToLong(
-                replica -> replica.store().historyBytes(protection.getTimestamp(), windowStart))
+            .mapToLong(replica ->
+                replica.store().gc().historyBytes(protection.getTimestamp(), windowStart))
             .sum();
     if (bytesMax > 0 && bytes > bytesMax) {
       var _ =

@@ -51,7 +51,7 @@ final class TokenMoveSource {
   static TokenMoveSource begin(MoveSession session, Replica replica, TokenSet tokens) {
     requireCaughtUp(replica);
     ShardStore store = replica.store();
-    return new TokenMoveSource(session, replica, store, store.startTracking(tokens));
+    return new TokenMoveSource(session, replica, store, store.moves().startTracking(tokens));
   }
 
   /// Rejects a lagging replica. The tokens are unavailable from their release until this replica
@@ -77,7 +77,7 @@ final class TokenMoveSource {
   }
 
   void stopTracking() {
-    store.stopTracking(tracker);
+    store.moves().stopTracking(tracker);
   }
 
   /// Resumes in a later session, if tracking began in attempt `since` of the same move and has
@@ -132,8 +132,8 @@ final class TokenMoveSource {
     }
     RecordPage page =
         request.getTouched()
-            ? store.records(tracker, PAGE_BYTES)
-            : store.copyPage(tracker, request.getCursor().toByteArray(), PAGE_BYTES);
+            ? store.moves().records(tracker, PAGE_BYTES)
+            : store.moves().copyPage(tracker, request.getCursor().toByteArray(), PAGE_BYTES);
     byte[] next = page.next();
     MoveTokensResponse.Builder response =
         MoveTokensResponse.newBuilder()

@@ -179,7 +179,7 @@ public final class TokenSteps {
       RecordPage page =
           discarded
               ? leader.store().splits().planPurge(tokens, cursor, Purger.PAGE_BYTES)
-              : leader.store().records(tokens, cursor, CLEAR_BYTES, true);
+              : leader.store().moves().records(tokens, cursor, CLEAR_BYTES, true);
       if (page.count() > 0) {
         writes.add(
             leader.internalWrites().writeRecords(source ? null : session, tokens, page.effects()));

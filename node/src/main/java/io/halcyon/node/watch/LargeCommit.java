@@ -29,7 +29,8 @@ final class LargeCommit {
   /// Returns more changes, perhaps none. Only the last page completes the timestamp.
   ChangePage next(ShardStore store) {
     WatchedKeys.Range range = unread.getFirst();
-    ChangeSlice slice = store.changesAt(range.start(), range.end(), timestamp, SLICE_KEYS);
+    ChangeSlice slice =
+        store.history().changesAt(range.start(), range.end(), timestamp, SLICE_KEYS);
     byte[] resume = slice.resumeKey();
     if (resume == null) {
       unread.removeFirst();

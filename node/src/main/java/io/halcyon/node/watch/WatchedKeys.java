@@ -107,7 +107,7 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced, Purp
     long through = upTo;
     long tooLarge = 0;
     for (Range range : ranges) {
-      ChangePage page = store.changes(range.start(), range.end(), after, through, PAGE);
+      ChangePage page = store.history().changes(range.start(), range.end(), after, through, PAGE);
       changes.addAll(page.changes());
       tooLarge = page.nextTooLarge() ? page.completeThrough() + 1 : tooLarge;
       if (page.changes().isEmpty() && page.completeThrough() >= through) {

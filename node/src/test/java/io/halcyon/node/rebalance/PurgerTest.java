@@ -102,7 +102,7 @@ class PurgerTest {
     }
     store.flush();
 
-    long total = store.stats().sstBytes();
+    long total = store.measurements().stats().sstBytes();
     assertThat(total).isGreaterThan(2 * mixed);
     assertThat(total * purge(1).ownedFraction()).isCloseTo(total - mixed / 2.0, within(1_000.0));
   }
@@ -220,7 +220,7 @@ class PurgerTest {
   }
 
   private int records(int node, TokenSet tokens) {
-    return shard.node(node).store().records(tokens, new byte[0], 1 << 24, false).count();
+    return shard.node(node).store().moves().records(tokens, new byte[0], 1 << 24, false).count();
   }
 
   private void assertEqualReplicas() {

@@ -291,6 +291,7 @@ class ShardWatchTest extends WatchFixture {
       shard
           .node(1)
           .store()
+          .gc()
           .collectGarbage(HlcTimestamp.packMillis(shard.node(1).time().millis() - 1_000), 0);
       Received received = watch(shard, old.timestamp());
       drive(shard);

@@ -5,7 +5,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.ring.TokenSet;
 import io.halcyon.raftstorage.engine.batch.BatchDirectory;
 import io.halcyon.raftstorage.engine.batch.BatchWrites;
 import io.halcyon.raftstorage.engine.batch.StoredBatch;
@@ -13,14 +12,6 @@ import io.halcyon.raftstorage.engine.cache.AttemptFilter;
 import io.halcyon.raftstorage.engine.cache.CachedRuns;
 import io.halcyon.raftstorage.engine.cache.NewestRows;
 import io.halcyon.raftstorage.engine.cache.OutcomeFilter;
-import io.halcyon.raftstorage.engine.change.ChangeCheck;
-import io.halcyon.raftstorage.engine.change.ChangePage;
-import io.halcyon.raftstorage.engine.change.ChangeScanner;
-import io.halcyon.raftstorage.engine.change.ChangeSlice;
-import io.halcyon.raftstorage.engine.export.ExportPage;
-import io.halcyon.raftstorage.engine.export.ExportRange;
-import io.halcyon.raftstorage.engine.export.ExportScanner;
-import io.halcyon.raftstorage.engine.export.VersionPage;
 import io.halcyon.raftstorage.engine.format.AppliedPosition;
 import io.halcyon.raftstorage.engine.format.ColumnFamily;
 import io.halcyon.raftstorage.engine.format.Layout;
@@ -37,10 +28,6 @@ import io.halcyon.raftstorage.engine.maintenance.GarbageCollector;
 import io.halcyon.raftstorage.engine.maintenance.ScrubThrottle;
 import io.halcyon.raftstorage.engine.maintenance.StoreHasher;
 import io.halcyon.raftstorage.engine.maintenance.TableScrub;
-import io.halcyon.raftstorage.engine.move.CopyBounds;
-import io.halcyon.raftstorage.engine.move.RecordPage;
-import io.halcyon.raftstorage.engine.move.TokenRecords;
-import io.halcyon.raftstorage.engine.move.TokenWriteTracker;
 import io.halcyon.raftstorage.engine.read.BatchScanResult;
 import io.halcyon.raftstorage.engine.read.BatchScanner;
 import io.halcyon.raftstorage.engine.read.BlockSampler;
@@ -58,11 +45,9 @@ import io.halcyon.raftstorage.engine.read.StoredRecord;
 import io.halcyon.raftstorage.engine.read.Version;
 import io.halcyon.raftstorage.engine.read.WriteWatermarks;
 import io.halcyon.raftstorage.engine.rocks.Database;
-import io.halcyon.raftstorage.engine.rocks.RangeSizes;
 import io.halcyon.raftstorage.engine.rocks.ReadErrors;
 import io.halcyon.raftstorage.engine.rocks.ReadScope;
 import io.halcyon.raftstorage.engine.rocks.StoreGate;
-import io.halcyon.raftstorage.engine.rocks.StoreProperties;
 import io.halcyon.raftstorage.engine.write.StoreWriter;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.txn.record.SpanIndex;
@@ -70,7 +55,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -79,7 +63,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The store of one shard replica: MVCC versions, intents, transaction records and request
-/// outcomes.
+/// outcomes. It applies entries and serves reads. Other uses have an object each: {@link #history},
+/// {@link #gc}, {@link #moves}, {@link #splits} and {@link #measurements}.
 ///
 /// **S1**: the position of the last applied entry is in the same batch as the entry's data, and all
 /// column families are flushed atomically. The Raft log is the only write-ahead log. After a crash
@@ -112,16 +97,14 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   private final PointReader points;
   private final RangeScanner ranges;
   private final BatchScanner batchScanner;
-  private final ChangeScanner changes;
-  private final ExportScanner exports;
   private final RecordScanner records;
-  private final TokenRecords byToken;
   private final GarbageCollector garbage;
   private final FilePurge filePurge;
   private final StoreSplits splits;
-
-  /// Held while raising the GC horizon or dropping data.
-  private final ReentrantLock garbageLock = new ReentrantLock();
+  private final StoreMoves moves;
+  private final StoreHistory history;
+  private final StoreGc gc;
+  private final StoreMeasurements measurements;
 
   private ShardStore(ShardId shard, Database database, StorageEnvironment environment) {
     this.shard = shard;
@@ -140,13 +123,14 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     this.points = new PointReader(database, rows, horizon, watermarks);
     this.ranges = new RangeScanner(database, rows, horizon, watermarks);
     this.batchScanner = new BatchScanner(database, rows, horizon, watermarks);
-    this.changes = new ChangeScanner(database, horizon, watermarks);
-    this.exports = new ExportScanner(database, horizon);
     this.records = new RecordScanner(database, points);
-    this.byToken = new TokenRecords(database);
     this.garbage = new GarbageCollector(database, horizon);
     this.filePurge = new FilePurge(database, writer);
     this.splits = new StoreSplits(database, writer);
+    this.moves = new StoreMoves(database, writer);
+    this.history = new StoreHistory(database, writer, horizon);
+    this.gc = new StoreGc(database, writer, horizon, garbage);
+    this.measurements = new StoreMeasurements(database, writer, horizon);
   }
 
   /// Opens or creates the store in `directory`.
@@ -184,12 +168,12 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   ///
   /// @return whether the effects were applied
   public boolean apply(long term, long index, EntryReader entry) {
-    return guarded(() -> writer.apply(term, index, entry));
+    return gate.call(() -> writer.apply(term, index, entry));
   }
 
   /// Returns whether any key of a load has a current version.
   public boolean holdsAnyOf(byte[] pairs) {
-    return guarded(() -> SstBuilder.supersedesAny(database, new SortedPairs(pairs)));
+    return gate.call(() -> SstBuilder.supersedesAny(database, new SortedPairs(pairs)));
   }
 
   @Override
@@ -202,15 +186,9 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     }
   }
 
-  /// Returns the size of the files in which appended rows have bypassed the memtable since the
-  /// store was opened.
-  public long linkedBytes() {
-    return writer.linkedBytes();
-  }
-
   /// Merges some small files if the store has many. Returns whether to call again.
   public boolean compactSmallFiles() {
-    return guarded(
+    return gate.call(
         () -> SmallFileCompaction.step(database, environment.config().openFilesMax() / 2));
   }
 
@@ -336,7 +314,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   ///
   /// @throws HalcyonException with `OutOfRange` if `ts` is below the GC horizon
   public long lastWriteAfter(byte[] key, long ts) {
-    return guarded(() -> {
+    return gate.call(() -> {
       horizon.check(ts);
       boolean unwritten =
           key.length >= StoredKey.SQL_PREFIX_BYTES
@@ -350,12 +328,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   ///
   /// @throws HalcyonException with `OutOfRange` if `readAt` is below the GC horizon
   public ScanPage scan(ScanRange range) {
-    return guarded(() -> ranges.scan(range));
-  }
-
-  /// Returns how many iterators this store has opened.
-  public long iteratorsOpened() {
-    return database.iteratorsOpened();
+    return gate.call(() -> ranges.scan(range));
   }
 
   /// Passes the rows of a range to the visitor in key order and in batches, some of them from the
@@ -365,83 +338,30 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   /// @throws HalcyonException with `OutOfRange` if `readAt` is below the GC horizon
   public BatchScanResult scanBatches(
       byte[] start, byte[] end, long readAt, int examinedMax, RowVisitor visitor) {
-    return guarded(() -> batchScanner.scan(start, end, readAt, examinedMax, visitor));
+    return gate.call(() -> batchScanner.scan(start, end, readAt, examinedMax, visitor));
   }
 
   /// Passes a random sample of a range's newest keys to a consumer; see {@link BlockSampler}.
   public void sampleBlocks(
       byte[] start, byte[] end, int blocks, RandomGenerator random, Consumer<KeyBlock> consumer) {
     var _ =
-        guarded(() -> {
+        gate.call(() -> {
           new BlockSampler(database, random).sample(start, end, blocks, consumer);
           return true;
         });
   }
 
-  /// Returns every version and deletion of a range in `(afterTs, upToTs]`.
-  ///
-  /// Costs a scan of the range's newest versions, and of its history since `afterTs`.
-  ///
-  /// @param limit maximum changes, unless a single timestamp has more
-  /// @throws HalcyonException with `OutOfRange` if `afterTs` is below the GC horizon
-  public ChangePage changes(
-      byte[] start, byte @Nullable [] end, long afterTs, long upToTs, int limit) {
-    return guarded(() -> changes.changes(start, end, afterTs, upToTs, limit));
-  }
-
-  /// Returns the first changes of one timestamp in a range. Fails as [#changes] does.
-  ///
-  /// @param keysMax maximum keys examined in `newest` and in each bucket of history
-  public ChangeSlice changesAt(byte[] start, byte @Nullable [] end, long timestamp, int keysMax) {
-    return guarded(() -> changes.changesAt(start, end, timestamp, keysMax));
-  }
-
-  /// Returns one page of a backup of a range, in key order.
-  ///
-  /// An incremental export costs a scan of the range's newest versions, and of its history after
-  /// the *since* timestamp.
-  ///
-  /// @throws HalcyonException with `OutOfRange` if the range's earlier timestamp is below the GC
-  ///   horizon
-  public ExportPage export(ExportRange range) {
-    return guarded(() -> exports.export(range));
-  }
-
-  /// Returns one page of all versions and deletions between a range's timestamps, by key and then
-  /// by timestamp; fails as {@link #export}.
-  ///
-  /// @param resumeTs of the previous page; 0 for the first
-  public VersionPage exportVersions(ExportRange range, long resumeTs) {
-    return guarded(() -> exports.versions(range, resumeTs, writer.recent()));
-  }
-
-  /// Returns whether any key in a range was written or deleted in `(afterTs, upToTs]`. The deletion
-  /// of an absent key changes nothing and does not count.
-  ///
-  /// @param keysMax the page ends after about this many keys
-  /// @param owns whether the shard serves a key; other keys do not count
-  /// @throws HalcyonException with `OutOfRange` if `afterTs` is below the GC horizon
-  public ChangeCheck changed(
-      byte[] start,
-      byte @Nullable [] end,
-      long afterTs,
-      long upToTs,
-      int keysMax,
-      Predicate<byte[]> owns) {
-    return guarded(() -> changes.changed(start, end, afterTs, upToTs, keysMax, owns));
-  }
-
   /// Runs `reads` on one snapshot of this store, unaffected by entries applied meanwhile. They must
   /// not read another store.
   public <T> T onSnapshot(Supplier<T> reads) {
-    return guarded(() -> batches.onSnapshot(rows.sequence(), reads));
+    return gate.call(() -> batches.onSnapshot(rows.sequence(), reads));
   }
 
   /// Returns the stored outcome of a request, or null.
   public byte @Nullable [] outcome(RequestId id) {
     byte[] key = Layout.outcomeKey(id);
     byte[] record =
-        guarded(() -> outcomes.mayContain(key) ? database.get(ColumnFamily.OUTCOMES, key) : null);
+        gate.call(() -> outcomes.mayContain(key) ? database.get(ColumnFamily.OUTCOMES, key) : null);
     return record == null ? null : Arrays.copyOfRange(record, Long.BYTES, record.length);
   }
 
@@ -458,7 +378,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   /// `bytes`. A null `end` means no upper bound.
   public List<StoredRecord> intents(
       byte[] start, byte @Nullable [] end, boolean reverse, int bytes) {
-    return guarded(() -> records.intents(start, end, reverse, bytes));
+    return gate.call(() -> records.intents(start, end, reverse, bytes));
   }
 
   /// Returns the headers of the intent batches. Never blocks.
@@ -477,19 +397,20 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   }
 
   public byte @Nullable [] txn(byte[] key) {
-    return guarded(() -> attempts.mayContainTxn(key) ? database.get(ColumnFamily.TXNS, key) : null);
+    return gate.call(
+        () -> attempts.mayContainTxn(key) ? database.get(ColumnFamily.TXNS, key) : null);
   }
 
   /// Returns the first transaction records of a range in key order. A null `end` means no upper
   /// bound.
   public List<StoredRecord> txns(byte[] start, byte @Nullable [] end, int limit) {
-    return guarded(() -> records.scan(ColumnFamily.TXNS, start, end, limit));
+    return gate.call(() -> records.scan(ColumnFamily.TXNS, start, end, limit));
   }
 
   /// Returns the record of `remembered` under `key` for a request created at `createdMillis`, or
   /// null. Also returns records before the deduplication horizon that have not been dropped yet.
   public byte @Nullable [] remembered(long createdMillis, byte[] key) {
-    return guarded(() ->
+    return gate.call(() ->
         attempts.mayContainRemembered(createdMillis, key)
             ? database.get(ColumnFamily.REMEMBERED, Layout.rememberedKey(createdMillis, key))
             : null);
@@ -505,96 +426,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   ///
   /// @param owns whether the shard serves a key; other keys are skipped
   public List<ExpiredKey> expired(long nowMillis, int limit, Predicate<byte[]> owns) {
-    return guarded(() -> records.expired(nowMillis, limit, owns));
-  }
-
-  /// Starts tracking every write to some tokens, and replaces any previous tracker. {@link
-  /// #scanBatches} finds the records that were written earlier.
-  public TokenWriteTracker startTracking(TokenSet tokens) {
-    TokenWriteTracker tracker = new TokenWriteTracker(tokens);
-    writer.startTracking(tracker);
-    // Take the bounds after tracking has started, so that every record outside them is tracked.
-    tracker.initialBounds(guarded(() -> CopyBounds.of(database, watermarks.maxTimestamp())));
-    return tracker;
-  }
-
-  /// Stops the tracking that {@link #startTracking} started.
-  public void stopTracking(TokenWriteTracker tracker) {
-    writer.stopTracking(tracker);
-  }
-
-  /// Returns a page of the raw records of some tokens, as effects that write them to another store
-  /// or remove them from this one.
-  ///
-  /// @param cursor where the previous page ended; empty for the first
-  /// @param removing whether the effects remove the records
-  public RecordPage records(TokenSet tokens, byte[] cursor, int limitBytes, boolean removing) {
-    return guarded(() -> byToken.page(tokens, CopyBounds.NONE, cursor, limitBytes, removing));
-  }
-
-  /// Returns a page of the raw records of the tracked tokens. Omits most records written since
-  /// tracking started.
-  public RecordPage copyPage(TokenWriteTracker tracker, byte[] cursor, int limitBytes) {
-    return guarded(
-        () -> byToken.page(tracker.tokens(), tracker.initialBounds(), cursor, limitBytes, false));
-  }
-
-  /// Dequeues records from the tracker, and returns their current values.
-  public RecordPage records(TokenWriteTracker tracker, int limitBytes) {
-    return guarded(() -> byToken.touched(tracker, limitBytes));
-  }
-
-  /// Estimates the size of the versions that a GC horizon keeps by staying at `fromTs` instead of
-  /// rising to `horizonTs`.
-  public long historyBytes(long fromTs, long horizonTs) {
-    return guarded(() -> garbage.historyBytes(fromTs, horizonTs));
-  }
-
-  /// Raises the GC horizon, below which reads are refused. The next flush makes it durable.
-  public void raiseHorizon(long horizonTs) {
-    garbageLock.lock();
-    try {
-      gate.enter();
-      try {
-        if (horizonTs > horizon.get()) {
-          garbage.raise(horizonTs);
-        }
-      } finally {
-        gate.leave();
-      }
-    } finally {
-      garbageLock.unlock();
-    }
-  }
-
-  /// Drops versions superseded before `horizonTs` and outcomes of requests created before
-  /// `outcomesBeforeMillis`, in whole buckets of about 66 s. This is local to the replica, which
-  /// from now on refuses reads below the horizon, even after a restart. May flush.
-  ///
-  /// Once the log has set a deduplication horizon ({@link #forgottenBeforeMillis}), that horizon
-  /// decides which outcomes are dropped, and the argument is ignored. A new leader must find every
-  /// outcome that its predecessor still had.
-  public void collectGarbage(long horizonTs, long outcomesBeforeMillis) {
-    garbageLock.lock();
-    try {
-      gate.enter();
-      try {
-        if (horizonTs > horizon.get()) {
-          garbage.raise(horizonTs);
-        }
-        if (garbage.hasHistoryBelow(horizon.get())) {
-          writer.flush();
-          garbage.dropHistory(horizon.get());
-        }
-        long dedupHorizon = writer.forgottenBeforeMillis();
-        garbage.dropOutcomes(dedupHorizon > 0 ? dedupHorizon : outcomesBeforeMillis);
-        garbage.dropRemembered(dedupHorizon);
-      } finally {
-        gate.leave();
-      }
-    } finally {
-      garbageLock.unlock();
-    }
+    return gate.call(() -> records.expired(nowMillis, limit, owns));
   }
 
   /// Writes all applied entries to disk and waits. Advances {@link #durable}.
@@ -621,7 +453,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   ///   outcomes are certainly still stored
   public StoreHasher hasher(LongSupplier outcomesFromMillis) {
     writer.noteHashed();
-    return guarded(() ->
+    return gate.call(() ->
         new StoreHasher(
             database,
             writer.discarded().all(),
@@ -633,7 +465,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   /// Flushes the store and creates a consistent, hard-linked copy in `target`, which must not
   /// exist. The copy contains at least the entries applied before the call.
   public Checkpoint checkpoint(Path target) {
-    return guarded(() -> {
+    return gate.call(() -> {
       writer.flush();
       return CheckpointFiles.create(database, environment.rocks(), target);
     });
@@ -651,30 +483,20 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     return splits;
   }
 
-  public StoreStats stats() {
-    return guarded(() ->
-        new StoreStats(
-            database.property(ColumnFamily.NEWEST, StoreProperties.KEYS),
-            database.property(StoreProperties.LIVE_BYTES),
-            database.property(StoreProperties.SST_BYTES),
-            database.property(StoreProperties.MEMTABLE_BYTES),
-            database.property(ColumnFamily.HISTORY, StoreProperties.SST_BYTES)
-                + database.property(ColumnFamily.HISTORY, StoreProperties.MEMTABLE_BYTES),
-            appliedIndex(),
-            durableIndex(),
-            horizon.get()));
+  public StoreMoves moves() {
+    return moves;
   }
 
-  /// Returns the approximate size of the newest versions of a range, in files and memtables.
-  ///
-  /// @param recordsMax bounds the work: how many records in memtables are measured; at least 1
-  public long bytesOf(byte[] start, byte[] end, int recordsMax) {
-    return guarded(() -> RangeSizes.bytesOf(database, start, end, recordsMax));
+  public StoreHistory history() {
+    return history;
   }
 
-  /// Returns the part of {@link #bytesOf} that is in files. It reads only their indexes.
-  public long bytesInFiles(byte[] start, byte[] end) {
-    return guarded(() -> RangeSizes.bytesInFiles(database, start, end));
+  public StoreGc gc() {
+    return gc;
+  }
+
+  public StoreMeasurements measurements() {
+    return measurements;
   }
 
   /// Stops the store because a file of one of its checkpoints, which are hard links, is unreadable.
@@ -687,43 +509,10 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     return gate.failure();
   }
 
-  /// Returns one of RocksDB's integer properties summed over the families; 0 when closed or failed.
-  public long property(String name) {
-    return measured(() -> database.property(name));
-  }
-
-  /// Returns the number of tables at a level; 0 when closed or failed.
-  public long filesAtLevel(int level) {
-    return measured(() -> database.filesAtLevel(level));
-  }
-
-  /// Returns how many records of ingested files were copied since the store was opened.
-  public long copiedRecords() {
-    return writer.copiedRecords();
-  }
-
-  private long measured(Supplier<Long> measure) {
-    try {
-      return guarded(measure);
-    } catch (HalcyonException _) {
-      // A gauge must not throw; the failure is reported where it happened.
-      return 0;
-    }
-  }
-
   private byte @Nullable [] record(ColumnFamily family, byte[] key) {
     gate.enter();
     try {
       return database.get(family, key);
-    } finally {
-      gate.leave();
-    }
-  }
-
-  private <T> T guarded(Supplier<T> call) {
-    gate.enter();
-    try {
-      return call.get();
     } finally {
       gate.leave();
     }

@@ -81,9 +81,13 @@ public final class StoreMetrics {
     for (int level = 0; level < StoreProperties.LEVELS; level++) {
       int at = level;
       Tags levelTags = tags.and("level", Integer.toString(level));
-      meters.add(gauge("files", null, levelTags, store, current -> current.filesAtLevel(at)));
+      meters.add(
+          gauge(
+              "files", null, levelTags, store, current -> current.measurements().filesAtLevel(at)));
     }
-    meters.add(gauge("ingest.copied", null, tags, store, ShardStore::copiedRecords));
+    meters.add(
+        gauge(
+            "ingest.copied", null, tags, store, current -> current.measurements().copiedRecords()));
     meters.add(gauge("applied.index", null, tags, store, ShardStore::appliedIndex));
     meters.add(gauge("durable.index", null, tags, store, ShardStore::durableIndex));
     byShard.put(shard, meters);
@@ -111,7 +115,7 @@ public final class StoreMetrics {
       String property,
       Tags tags,
       Supplier<@Nullable ShardStore> store) {
-    return gauge(name, unit, tags, store, current -> current.property(property));
+    return gauge(name, unit, tags, store, current -> current.measurements().property(property));
   }
 
   private Meter gauge(

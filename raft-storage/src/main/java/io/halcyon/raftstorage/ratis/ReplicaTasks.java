@@ -125,7 +125,7 @@ final class ReplicaTasks {
       if (hasFiles) {
         cleanup.run(division, staged, files);
       }
-      long linked = store.linkedBytes();
+      long linked = store.measurements().linkedBytes();
       if (hasFiles || linked != linkedBytes) {
         linkedBytes = linked;
         compactSmallFiles(storeDir);
@@ -133,7 +133,8 @@ final class ReplicaTasks {
       List<ClosedSegment> closed = StagedFileCleanup.withFiles(LogSegments.closed(files), staged);
       // With a log as large as the store, a fetch catches up as long as it is faster than client
       // writes.
-      long worth = Math.min(store.stats().sstBytes(), files.toFile().getUsableSpace());
+      long worth =
+          Math.min(store.measurements().stats().sstBytes(), files.toFile().getUsableSpace());
       long needed = LogInspection.neededIndex(division);
       idle.observe(
           StagedFileCleanup.withFiles(LogSegments.open(files), staged),

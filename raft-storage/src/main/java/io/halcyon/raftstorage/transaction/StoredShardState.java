@@ -100,7 +100,8 @@ public final class StoredShardState implements ShardState {
 
   @Override
   public Changes changed(Span span, long after, long upTo, int keysMax) {
-    ChangeCheck page = store.changed(span.start().bytes(), endOf(span), after, upTo, keysMax, owns);
+    ChangeCheck page =
+        store.history().changed(span.start().bytes(), endOf(span), after, upTo, keysMax, owns);
     byte[] resume = page.resumeKey();
     return new Changes(page.changed(), resume == null ? null : rest(span, resume, false));
   }

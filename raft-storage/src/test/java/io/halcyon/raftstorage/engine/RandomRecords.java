@@ -54,7 +54,7 @@ public final class RandomRecords {
     List<String> records = new ArrayList<>();
     byte[] cursor = {};
     while (cursor != null) {
-      RecordPage page = db.store.records(tokens, cursor, 1 << 20, false);
+      RecordPage page = db.store.moves().records(tokens, cursor, 1 << 20, false);
       EntryReader effects = new EntryReader(page.effects(), 0, page.effects().length);
       while (effects.next()) {
         int end = effects.valueOffset() + effects.valueLength();

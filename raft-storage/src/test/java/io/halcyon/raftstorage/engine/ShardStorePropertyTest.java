@@ -116,7 +116,7 @@ class ShardStorePropertyTest {
 
   private void collectGarbage(StoreFixture db, RandomGenerator random) {
     horizon = Math.max(horizon, clock - HlcTimestamp.packMillis(random.nextInt(2_000_000)));
-    db.store.collectGarbage(horizon, 0);
+    db.store.gc().collectGarbage(horizon, 0);
   }
 
   private void checkReads(StoreFixture db, RandomGenerator random) {
@@ -159,7 +159,9 @@ class ShardStorePropertyTest {
     long from = after;
     do {
       ChangePage page =
-          db.store.changes(bytes(start), end == null ? null : bytes(end), from, upTo, limit);
+          db.store
+              .history()
+              .changes(bytes(start), end == null ? null : bytes(end), from, upTo, limit);
       all.addAll(StoreFixture.describe(page.changes()));
       from = page.completeThrough();
       if (!page.changes().isEmpty() && from >= upTo) {
@@ -175,7 +177,8 @@ class ShardStorePropertyTest {
       StoreFixture db, String start, @Nullable String end, long at, int keysMax) {
     List<String> all = new ArrayList<>();
     for (byte[] from = bytes(start); from != null; ) {
-      ChangeSlice slice = db.store.changesAt(from, end == null ? null : bytes(end), at, keysMax);
+      ChangeSlice slice =
+          db.store.history().changesAt(from, end == null ? null : bytes(end), at, keysMax);
       all.addAll(StoreFixture.describe(slice.changes()));
       from = slice.resumeKey();
     }
@@ -230,8 +233,11 @@ class ShardStorePropertyTest {
     byte[] from = bytes("\1");
     while (from != null) {
       ExportPage page =
-          db.store.export(
-              new ExportRange(from, bytes("\2"), since, at, 1 + random.nextInt(200), _ -> true));
+          db.store
+              .history()
+              .export(
+                  new ExportRange(
+                      from, bytes("\2"), since, at, 1 + random.nextInt(200), _ -> true));
       RecordReader record = new RecordReader(page.records().buffer(), 0, page.records().size());
       while (record.next()) {
         String key = StoreFixture.text(record.key());

@@ -55,11 +55,14 @@ class ShardStoreTest {
       }
     });
 
-    assertThat(db.store.bytesOf(bytes("a"), bytes("b"), 1_000)).isBetween(2_500L, 15_000L);
-    assertThat(db.store.bytesOf(bytes("b"), bytes("c"), 1_000)).isBetween(50_000L, 51_000L);
-    assertThat(db.store.bytesOf(bytes("c"), bytes("d"), 1_000)).isZero();
+    assertThat(db.store.measurements().bytesOf(bytes("a"), bytes("b"), 1_000))
+        .isBetween(2_500L, 15_000L);
+    assertThat(db.store.measurements().bytesOf(bytes("b"), bytes("c"), 1_000))
+        .isBetween(50_000L, 51_000L);
+    assertThat(db.store.measurements().bytesOf(bytes("c"), bytes("d"), 1_000)).isZero();
     // RocksDB counts so few records exactly.
-    assertThat(db.store.bytesOf(bytes("b"), bytes("c"), 2)).isBetween(45_000L, 56_000L);
+    assertThat(db.store.measurements().bytesOf(bytes("b"), bytes("c"), 2))
+        .isBetween(45_000L, 56_000L);
   }
 
   @Test
@@ -326,10 +329,11 @@ class ShardStoreTest {
         .containsExactly("a@10=1", "b@10=1", "a@20=2", "b@30 deleted", "c@40=1");
     assertThat(db.changes("a", "b", 10, 100, 100)).containsExactly("a@20=2");
     assertThat(db.changes("", null, 10, 30, 100)).containsExactly("a@20=2", "b@30 deleted");
-    ChangePage first = db.store.changes(new byte[0], null, 0, 100, 1);
+    ChangePage first = db.store.history().changes(new byte[0], null, 0, 100, 1);
     assertThat(StoreFixture.describe(first.changes())).containsExactly("a@10=1", "b@10=1");
     assertThat(first.completeThrough()).isBetween(10L, 19L);
-    ChangePage all = db.store.changes(new byte[0], null, first.completeThrough(), 100, 100);
+    ChangePage all =
+        db.store.history().changes(new byte[0], null, first.completeThrough(), 100, 100);
     assertThat(all.changes()).hasSize(3);
     assertThat(all.completeThrough()).isEqualTo(100);
   }
@@ -342,7 +346,7 @@ class ShardStoreTest {
     db.store.flush();
     db.put("k", seconds(1100), "v10");
 
-    db.store.collectGarbage(seconds(700), 0);
+    db.store.gc().collectGarbage(seconds(700), 0);
 
     assertThat(db.read("k", seconds(750))).isEqualTo("v6");
     assertThat(db.read("k", seconds(700))).isEqualTo("v6");
@@ -365,7 +369,7 @@ class ShardStoreTest {
       entry.outcome(young, 7, bytes("y"));
     });
 
-    db.store.collectGarbage(0, 1_500_000);
+    db.store.gc().collectGarbage(0, 1_500_000);
 
     assertThat(db.store.outcome(old)).isNull();
     assertThat(db.store.outcome(young)).isEqualTo(bytes("y"));
@@ -377,7 +381,7 @@ class ShardStoreTest {
       db.put("k", seconds(100 + 100 * version), "v" + version);
     }
     db.store.flush();
-    db.store.collectGarbage(seconds(700), 0);
+    db.store.gc().collectGarbage(seconds(700), 0);
 
     Path copy = db.crashCopy(elsewhere.resolve("copy"));
 
@@ -403,7 +407,7 @@ class ShardStoreTest {
     db.put("k", 10, "v");
     db.store.flush();
 
-    StoreStats stats = db.store.stats();
+    StoreStats stats = db.store.measurements().stats();
 
     assertThat(stats.keys()).isEqualTo(1);
     assertThat(stats.sstBytes()).isPositive();
@@ -432,8 +436,8 @@ class ShardStoreTest {
     ExportRange all = new ExportRange(bytes("\1"), bytes("\2"), 0, 300, 4 << 20, _ -> true);
     TokenSet some = TokenSet.of(new long[] {0}, new long[] {Long.MAX_VALUE});
 
-    assertThat(db.store.export(all).records().count()).isEqualTo(300);
-    assertThat(db.store.records(some, new byte[0], 4 << 20, false).count()).isPositive();
+    assertThat(db.store.history().export(all).records().count()).isEqualTo(300);
+    assertThat(db.store.moves().records(some, new byte[0], 4 << 20, false).count()).isPositive();
 
     assertThat(db.environment.rocks().ticker(TickerType.BLOCK_CACHE_DATA_ADD)).isEqualTo(cached);
   }

@@ -102,7 +102,10 @@ public final class StoreFixture implements AutoCloseable {
   public List<String> changes(
       String start, @Nullable String end, long after, long upTo, int limit) {
     return describe(
-        store.changes(bytes(start), end == null ? null : bytes(end), after, upTo, limit).changes());
+        store
+            .history()
+            .changes(bytes(start), end == null ? null : bytes(end), after, upTo, limit)
+            .changes());
   }
 
   public static List<String> describe(List<Change> changes) {

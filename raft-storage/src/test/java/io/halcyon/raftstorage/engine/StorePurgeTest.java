@@ -53,7 +53,7 @@ class StorePurgeTest {
   void readsTheStoreOnceAndWritesItsHalfOnce(long stepBytes) {
     try (StoreFixture db = filled()) {
       List<String> kept = records(db, ALL.minus(HALF));
-      long stored = db.store.stats().sstBytes();
+      long stored = db.store.measurements().stats().sstBytes();
       discard(db, HALF);
       Work before = Work.of(db);
 
@@ -63,9 +63,11 @@ class StorePurgeTest {
       assertThat((double) work.read() / stored).isBetween(0.95, 1.05);
       assertThat((double) work.written() / stored).isBetween(0.45, 0.6);
       assertThat(work.records()).as("records of progress, and no tombstones").isLessThan(20);
-      assertThat(db.store.property("rocksdb.estimate-num-keys")).isLessThan(kept.size() + 20);
-      assertThat(db.store.property(StoreProperties.PENDING_COMPACTION_BYTES)).isZero();
-      assertThat((double) db.store.stats().sstBytes() / stored).isBetween(0.45, 0.6);
+      assertThat(db.store.measurements().property("rocksdb.estimate-num-keys"))
+          .isLessThan(kept.size() + 20);
+      assertThat(db.store.measurements().property(StoreProperties.PENDING_COMPACTION_BYTES))
+          .isZero();
+      assertThat((double) db.store.measurements().stats().sstBytes() / stored).isBetween(0.45, 0.6);
       assertThat(records(db, ALL)).isEqualTo(kept);
     }
   }
@@ -80,7 +82,7 @@ class StorePurgeTest {
       });
       db.store.flush();
       List<String> kept = records(db, ALL.minus(HALF));
-      long stored = db.store.stats().sstBytes();
+      long stored = db.store.measurements().stats().sstBytes();
       discard(db, HALF);
       Work before = Work.of(db);
 
@@ -96,7 +98,7 @@ class StorePurgeTest {
   @Test
   void aRestartedReplicaContinuesWhereItStopped() {
     try (StoreFixture db = filled()) {
-      long stored = db.store.stats().sstBytes();
+      long stored = db.store.measurements().stats().sstBytes();
       discard(db, HALF);
       purgeHalfOfTheFiles(db, stored);
 
@@ -114,7 +116,7 @@ class StorePurgeTest {
       TokenSet rest = ALL.minus(HALF).minus(QUARTER);
       List<String> ofParent = records(parent, rest);
       List<String> ofChild = records(parent, QUARTER);
-      long stored = parent.store.stats().sstBytes();
+      long stored = parent.store.measurements().stats().sstBytes();
       discard(parent, HALF);
       purgeHalfOfTheFiles(parent, stored);
 

@@ -78,7 +78,7 @@ class StoreSplitsTest {
       db.store.splits().compact();
 
       db.reopen();
-      assertThat(db.store.stats().sstBytes()).isBetween(1_500_000L, 2_500_000L);
+      assertThat(db.store.measurements().stats().sstBytes()).isBetween(1_500_000L, 2_500_000L);
     }
   }
 }

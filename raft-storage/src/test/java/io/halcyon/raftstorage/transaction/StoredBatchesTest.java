@@ -187,18 +187,19 @@ class StoredBatchesTest {
   void aMoveOfAnyTokensCopiesTheMarkersAndClearsNeitherThemNorBatches() {
     TxnRef later = StateFixture.txn(2, 1_000, key(0));
     db.apply(new Change.PutBatch(BATCH), new Change.RememberEnded(TXN.id(), COMMITTED));
-    TokenWriteTracker tracker = db.store().startTracking(UPPER_HALF);
+    TokenWriteTracker tracker = db.store().moves().startTracking(UPPER_HALF);
     try (StateFixture target = new StateFixture(directory.resolve("target"))) {
-      copy(db.store().copyPage(tracker, new byte[0], 1 << 20), target);
+      copy(db.store().moves().copyPage(tracker, new byte[0], 1 << 20), target);
       db.apply(resolve(false), new Change.RememberEnded(later.id(), COMMITTED));
-      copy(db.store().records(tracker, 1 << 20), target);
+      copy(db.store().moves().records(tracker, 1 << 20), target);
 
       assertThat(target.state().ended(TXN.id())).isEqualTo(COMMITTED);
       assertThat(target.state().ended(later.id())).isEqualTo(COMMITTED);
       assertThat(target.state().batches()).isEmpty();
       target.apply(new Change.PutBatch(BATCH));
       copy(
-          target.store().records(LOWER_HALF.union(UPPER_HALF), new byte[0], 1 << 20, true), target);
+          target.store().moves().records(LOWER_HALF.union(UPPER_HALF), new byte[0], 1 << 20, true),
+          target);
       assertThat(target.state().ended(TXN.id())).isEqualTo(COMMITTED);
       assertThat(target.state().allIntents()).hasSize(KEYS);
     }

@@ -182,7 +182,7 @@ class StoredParticipantTest {
     TxnRef txn = txn(1);
     long at = committed(txn, VALUE, KEY);
     shard.pass(2 * StoredShard.CONFIG.retryWindowMillis());
-    shard.db().store().collectGarbage(0, shard.millis());
+    shard.db().store().gc().collectGarbage(0, shard.millis());
     shard.restart();
 
     assertThat(shard.db().state().outcome(txn.id().request())).isNull();

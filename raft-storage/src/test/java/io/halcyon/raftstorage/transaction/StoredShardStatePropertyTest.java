@@ -82,7 +82,7 @@ class StoredShardStatePropertyTest {
   private void collectGarbage(StateFixture db, RandomGenerator random) {
     horizon = Math.max(horizon, clock - HlcTimestamp.packMillis(random.nextInt(1_500_000)));
     // The log's mark counts, not the argument, once there is one.
-    db.store().collectGarbage(horizon, model.mark() == 0 ? 0 : Long.MAX_VALUE);
+    db.store().gc().collectGarbage(horizon, model.mark() == 0 ? 0 : Long.MAX_VALUE);
   }
 
   /// One write a key in an entry, as the participant has it.

@@ -137,7 +137,7 @@ class StoredShardStateTest {
 
     db.apply(new Change.ForgetBefore(CREATED + 200_000));
     assertThat(db.store().remembered(CREATED, keys.aborted(aborted))).as("not yet").isNotNull();
-    db.store().collectGarbage(0, Long.MAX_VALUE);
+    db.store().gc().collectGarbage(0, Long.MAX_VALUE);
     db.flushAndReopen();
 
     assertThat(db.store().remembered(CREATED, keys.aborted(aborted))).isNull();

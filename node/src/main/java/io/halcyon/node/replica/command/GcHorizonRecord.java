@@ -21,7 +21,7 @@ public final class GcHorizonRecord {
   /// Handles an applied metadata record. Called by the apply thread.
   public static void onMetadataApplied(byte[] name, byte[] value, ShardStore store) {
     if (Arrays.equals(name, NAME)) {
-      store.raiseHorizon(ByteBuffer.wrap(value).getLong());
+      store.gc().raiseHorizon(ByteBuffer.wrap(value).getLong());
     }
   }
 

@@ -130,7 +130,7 @@ public final class Purge {
     double ofPurgedFiles = owned + tokens.fraction();
     DiscardedTokens stored = Objects.requireNonNull(discardedTokens);
     double ofOtherFiles = ofPurgedFiles + stored.unpurged().fraction();
-    long storeBytes = data.store().property(StoreProperties.SST_BYTES);
+    long storeBytes = data.store().measurements().property(StoreProperties.SST_BYTES);
     double unpurged = Math.min(1, (double) stored.unpurgedBytes() / Math.max(1, storeBytes));
     return owned == 0 ? 0 : owned * (unpurged / ofOtherFiles + (1 - unpurged) / ofPurgedFiles);
   }

@@ -25,20 +25,23 @@ public record StoreSize(long bytes, long ownedBytes, Map<Integer, Long> colocate
   /// @param withGroups whether `colocatedBytes` is wanted
   static StoreSize of(
       ShardStore store, IntPredicate ownsGroup, double ownedFraction, boolean withGroups) {
-    long bytes = store.stats().sstBytes();
+    long bytes = store.measurements().stats().sstBytes();
     long ownedInFiles = 0;
     long foreignInFiles = 0;
     Map<Integer, Long> groups = new HashMap<>();
     if ((withGroups || ownedFraction < 1)
-        && store.bytesOf(start(0), start(ColocationGroups.COUNT), 1) > 0) {
+        && store.measurements().bytesOf(start(0), start(ColocationGroups.COUNT), 1) > 0) {
       for (int group = 0; group < ColocationGroups.COUNT; group++) {
-        long inFiles = store.bytesInFiles(start(group), start(group + 1));
+        long inFiles = store.measurements().bytesInFiles(start(group), start(group + 1));
         if (!ownsGroup.test(group)) {
           foreignInFiles += inFiles;
           continue;
         }
         ownedInFiles += inFiles;
-        long all = withGroups ? store.bytesOf(start(group), start(group + 1), RECORDS_MAX) : 0;
+        long all =
+            withGroups
+                ? store.measurements().bytesOf(start(group), start(group + 1), RECORDS_MAX)
+                : 0;
         if (all > 0) {
           groups.put(group, all);
         }

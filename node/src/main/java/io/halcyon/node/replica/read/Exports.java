@@ -129,9 +129,10 @@ public final class Exports {
 
   private ShardExportResponse read(ShardExportRequest request, ExportRange range) {
     if (!request.getAllVersions()) {
-      return exported(data.store().export(range)).build();
+      return exported(data.store().history().export(range)).build();
     }
-    VersionPage versions = data.store().exportVersions(range, request.getResumeTimestamp());
+    VersionPage versions =
+        data.store().history().exportVersions(range, request.getResumeTimestamp());
     return exported(versions.page()).setResumeTimestamp(versions.resumeTs()).build();
   }
 

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Scans rows like `ShardStore.copyPage`, but merges in the intent batches of ended transactions,
-/// so that a pushed-down scan does not wait for their resolution. Blocks. Single use.
+/// Scans rows like `ShardStore.scanBatches`, but merges in the intent batches of ended
+/// transactions, so that a pushed-down scan does not wait for their resolution. Blocks. Single use.
 final class IntentMergingScan {
   private static final int PAGES_MAX = 16;
 

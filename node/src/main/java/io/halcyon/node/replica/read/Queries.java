@@ -266,9 +266,9 @@ final class Queries {
       int recordsMax = SIZE_RECORDS_MAX / request.getPrefixesCount();
       int group = StoredKey.colocationGroup(start);
       if (group == ColocationGroups.NONE) {
-        spread += data.store().bytesOf(start, end, recordsMax);
+        spread += data.store().measurements().bytesOf(start, end, recordsMax);
       } else if (data.ownership().ownsColocationGroup(group)) {
-        colocated += data.store().bytesOf(start, end, recordsMax);
+        colocated += data.store().measurements().bytesOf(start, end, recordsMax);
       }
     }
     long owned = colocated + Math.round(spread * purge.ownedFraction());

@@ -46,7 +46,7 @@ class DropTest {
   @Test
   void aLaterLeaderThatHasCollectedLessRefusesToReadWhatIsGone() throws IOException {
     try (TestShard shard = TestShard.led(directory, 3)) {
-      shard.replica(1).store().collectGarbage(DROPPED + 1, 0);
+      shard.replica(1).store().gc().collectGarbage(DROPPED + 1, 0);
       var _ = shard.write(1, drop()).body();
 
       shard.lead(2);

@@ -65,7 +65,7 @@ class ParticipantHostTest {
   void theRangeReadsOfAFrameShareOneIterator() throws IOException {
     try (TestShard shard = TestShard.led(directory, 3)) {
       shard.transact(1, commitOnePhase(txn("a"), set("a1", "1"), set("b1", "2")));
-      long before = shard.node(1).store().iteratorsOpened();
+      long before = shard.node(1).store().measurements().iteratorsOpened();
 
       List<TxnAnswer> answers = new ArrayList<>();
       for (String prefix : List.of("a", "b", "a", "b")) {
@@ -75,7 +75,7 @@ class ParticipantHostTest {
       shard.settle();
 
       assertThat(answers).allMatch(answer -> answer.as(Response.Rows.class).rows().size() == 1);
-      assertThat(shard.node(1).store().iteratorsOpened() - before).isEqualTo(1);
+      assertThat(shard.node(1).store().measurements().iteratorsOpened() - before).isEqualTo(1);
     }
   }
 

@@ -220,7 +220,7 @@ class RetryT3Test {
       Answer first = shard.write(1, request);
       shard.pass(WINDOW - 1_000);
       long now = shard.node(1).time().millis();
-      shard.node(1).store().collectGarbage(0, now - 2 * WINDOW);
+      shard.node(1).store().gc().collectGarbage(0, now - 2 * WINDOW);
       assertThat(shard.write(1, request).body()).isEqualTo(first.body());
     }
   }

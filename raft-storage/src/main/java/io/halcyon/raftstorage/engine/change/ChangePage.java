@@ -8,7 +8,7 @@ import java.util.List;
 /// @param completeThrough every change at or below this timestamp is included. It is the `afterTs`
 ///   of the next page, and equals the requested `upToTs` on the last page
 /// @param nextTooLarge whether the next timestamp has more changes than fit in a page; read them
-///   with [ShardStore#changesAt]
+///   with [StoreHistory#changesAt]
 public record ChangePage(List<Change> changes, long completeThrough, boolean nextTooLarge) {
   public ChangePage {
     changes = List.copyOf(changes);

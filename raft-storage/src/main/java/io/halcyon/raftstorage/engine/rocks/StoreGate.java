@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the calls in progress in the native library, so that a store is not freed while in use.
@@ -36,6 +37,16 @@ public final class StoreGate {
   public void leave() {
     if (users.decrementAndGet() == CLOSED) {
       drained.countDown();
+    }
+  }
+
+  /// Runs a call inside the gate. Fails as {@link #enter} does.
+  public <T extends @Nullable Object> T call(Supplier<T> call) {
+    enter();
+    try {
+      return call.get();
+    } finally {
+      leave();
     }
   }
 

@@ -35,7 +35,8 @@ public class VersionExportTest {
     List<Change> found = new ArrayList<>();
     long resumeTs = 0;
     for (byte[] from = bytes("\1"); from != null; ) {
-      VersionPage versions = db.store.exportVersions(range(from, since, at, limitBytes), resumeTs);
+      VersionPage versions =
+          db.store.history().exportVersions(range(from, since, at, limitBytes), resumeTs);
       RecordWriter records = versions.page().records();
       RecordReader record = new RecordReader(records.buffer(), 0, records.size());
       while (record.next()) {
@@ -65,19 +66,20 @@ public class VersionExportTest {
       ExportRange all = range(bytes("\1"), 10, 13, 1 << 20);
 
       assertThat(StoreFixture.describe(export(db, 10, 13, 1))).isEqualTo(expected);
-      assertThat(db.store.exportVersions(all, 0).examined()).isEqualTo(4);
+      assertThat(db.store.history().exportVersions(all, 0).examined()).isEqualTo(4);
 
       db.reopen();
       assertThat(StoreFixture.describe(export(db, 10, 13, 1))).isEqualTo(expected);
-      assertThat(db.store.exportVersions(all, 0).examined()).isEqualTo(5_002);
-      assertThat(db.store.exportVersions(range(bytes("\1"), 13, 14, 1), 0).examined()).isEqualTo(2);
+      assertThat(db.store.history().exportVersions(all, 0).examined()).isEqualTo(5_002);
+      assertThat(db.store.history().exportVersions(range(bytes("\1"), 13, 14, 1), 0).examined())
+          .isEqualTo(2);
     }
   }
 
   @Test
   void collectedHistoryIsAnError(@TempDir Path directory) {
     try (StoreFixture db = new StoreFixture(directory)) {
-      db.store.raiseHorizon(11);
+      db.store.gc().raiseHorizon(11);
 
       assertThatThrownBy(() -> export(db, 10, 20, 1)).hasMessageContaining("GC threshold");
     }

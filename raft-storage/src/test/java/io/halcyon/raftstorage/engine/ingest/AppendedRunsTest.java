@@ -75,7 +75,7 @@ class AppendedRunsTest {
             .andThen(rows(4, 0, RUN, 10))
             .andThen(rows(1, 1, 1, 10)));
 
-    assertThat(db.store.filesAtLevel(StoreProperties.LEVELS - 1)).isEqualTo(2);
+    assertThat(db.store.measurements().filesAtLevel(StoreProperties.LEVELS - 1)).isEqualTo(2);
     assertThat(db.changes(key(1, 0), null, 9, 10, 1)).hasSize(2 * RUN + 3);
     assertThat(db.newest(key(2, 5))).isEqualTo("v10");
     assertThat(db.read(key(2, 5), 9)).isNull();
@@ -89,7 +89,7 @@ class AppendedRunsTest {
       StoreFixture.put(entry, key(1, 1), 10, half);
     });
 
-    assertThat(db.store.linkedBytes()).isPositive();
+    assertThat(db.store.measurements().linkedBytes()).isPositive();
     assertThat(db.newest(key(1, 1))).isEqualTo(half);
   }
 
@@ -99,7 +99,7 @@ class AppendedRunsTest {
     db.store.flush();
     db.apply(rows(1, RUN - 2, RUN, 20));
 
-    assertThat(db.store.linkedBytes()).isZero();
+    assertThat(db.store.measurements().linkedBytes()).isZero();
     assertThat(db.read(key(1, RUN - 2), 19)).isEqualTo("v10");
   }
 
@@ -109,13 +109,13 @@ class AppendedRunsTest {
     db.store.flush();
     db.store.filePurge().run(1);
     db.apply(rows(2, 0, RUN, 10));
-    long first = db.store.linkedBytes();
+    long first = db.store.measurements().linkedBytes();
     assertThat(first).isPositive();
 
     db.apply(rows(2, RUN, RUN, 11));
-    assertThat(db.store.linkedBytes()).isEqualTo(first);
+    assertThat(db.store.measurements().linkedBytes()).isEqualTo(first);
     db.apply(rows(4, 0, RUN, 12));
-    assertThat(db.store.linkedBytes()).isGreaterThan(first);
+    assertThat(db.store.measurements().linkedBytes()).isGreaterThan(first);
   }
 
   @Test
@@ -126,7 +126,7 @@ class AppendedRunsTest {
       }
     });
 
-    assertThat(db.store.linkedBytes()).isZero();
+    assertThat(db.store.measurements().linkedBytes()).isZero();
   }
 
   @Test
@@ -158,7 +158,7 @@ class AppendedRunsTest {
     var _ = hash(db);
     db.apply(rows(1, 0, RUN, 50));
 
-    assertThat(db.store.linkedBytes()).isPositive();
+    assertThat(db.store.measurements().linkedBytes()).isPositive();
     try (StoreFixture restarted = crashed("crash")) {
       assertThat(restarted.index).isEqualTo(1);
     }
@@ -180,7 +180,7 @@ class AppendedRunsTest {
 
   @Test
   void aTokenMoveLearnsOfAppendedRows() {
-    TokenWriteTracker tracker = db.store.startTracking(ALL_TOKENS);
+    TokenWriteTracker tracker = db.store.moves().startTracking(ALL_TOKENS);
     db.apply(rows(1, 0, RUN, 50));
 
     assertThat(tracker.size()).isEqualTo(RUN);
@@ -190,7 +190,7 @@ class AppendedRunsTest {
   void replayAfterACrashGivesWhatMemtablesGive(RandomGenerator random) {
     List<Consumer<EntryWriter>> log = new ArrayList<>();
     try (StoreFixture unlinked = new StoreFixture(directory.resolve("unlinked"))) {
-      var _ = unlinked.store.startTracking(TokenSet.of(new long[] {0}, new long[] {0}));
+      var _ = unlinked.store.moves().startTracking(TokenSet.of(new long[] {0}, new long[] {0}));
       for (int step = 1; step <= 24; step++) {
         long ts = step;
         int table = 1 + random.nextInt(3);
@@ -216,8 +216,8 @@ class AppendedRunsTest {
           }
         }
       }
-      assertThat(db.store.linkedBytes()).isPositive();
-      assertThat(unlinked.store.linkedBytes()).isZero();
+      assertThat(db.store.measurements().linkedBytes()).isPositive();
+      assertThat(unlinked.store.measurements().linkedBytes()).isZero();
       assertThat(hash(db)).isEqualTo(hash(unlinked));
     }
   }

@@ -211,7 +211,7 @@ class IngestionTest {
   @Test
   void aTokenMoveLearnsOfIngestedKeys() throws IOException {
     TokenWriteTracker tracker =
-        db.store.startTracking(TokenSet.of(new long[] {0}, new long[] {-1}));
+        db.store.moves().startTracking(TokenSet.of(new long[] {0}, new long[] {-1}));
     ingest(50, "\1a", "\1b");
     assertThat(tracker.size()).isEqualTo(2);
   }
@@ -222,7 +222,7 @@ class IngestionTest {
     ingest(50, "ka", "kc");
     assertThat(db.scan("a", "z", false, 50, 10)).isEqualTo("ka=0 kb=x kc=1");
     assertThat(StoreFixture.tables(db.directory)).isEmpty();
-    assertThat(db.store.copiedRecords()).isEqualTo(2);
+    assertThat(db.store.measurements().copiedRecords()).isEqualTo(2);
   }
 
   @Test
@@ -235,7 +235,7 @@ class IngestionTest {
     db.apply(entry -> entry.ingest(ingestion));
     ingest(51, table + "aa", table + "d");
 
-    assertThat(db.store.copiedRecords()).isZero();
+    assertThat(db.store.measurements().copiedRecords()).isZero();
     assertThat(db.store.durableIndex()).isEqualTo(flushed);
     assertThat(db.scan(table, table + "z", false, 51, 10).replace(table, ""))
         .isEqualTo("a=0 aa=0 b=x c=1 d=1");
@@ -276,7 +276,7 @@ class IngestionTest {
 
     assertThat(db.store.compactSmallFiles()).isTrue();
     assertThat(db.store.compactSmallFiles()).isFalse();
-    assertThat(db.store.filesAtLevel(StoreProperties.LEVELS - 1)).isEqualTo(1);
+    assertThat(db.store.measurements().filesAtLevel(StoreProperties.LEVELS - 1)).isEqualTo(1);
     assertThat(db.scan("a", "z", false, 50, 100)).isEqualTo(before);
   }
 

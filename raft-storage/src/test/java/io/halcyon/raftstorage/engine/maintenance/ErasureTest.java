@@ -70,7 +70,7 @@ class ErasureTest {
 
   private static void sweep(StoreFixture fixture) {
     fixture.apply(entry -> entry.forgetBefore(100_000));
-    fixture.store.raiseHorizon(HORIZON);
+    fixture.store.gc().raiseHorizon(HORIZON);
     var page = new ErasurePage(fixture.store, HORIZON);
     fixture.apply(entry ->
         allPages(cursor -> page.sweep(cursor, _ -> StoreFixture.bytes("redacted"), entry)));

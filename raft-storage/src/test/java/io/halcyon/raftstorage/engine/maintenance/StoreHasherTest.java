@@ -93,8 +93,10 @@ class StoreHasherTest {
         case 0 -> db.store.flush();
         case 1 -> db.reopen();
         case 2, 3 ->
-            db.store.collectGarbage(
-                StoreFixture.seconds(random.nextLong(now) / 2), random.nextLong(now * 500));
+            db.store
+                .gc()
+                .collectGarbage(
+                    StoreFixture.seconds(random.nextLong(now) / 2), random.nextLong(now * 500));
         default -> {}
       }
     }
@@ -116,7 +118,7 @@ class StoreHasherTest {
     hasher.step(1);
 
     one.apply(entry -> write(entry, "k", LATE_SECONDS + 1));
-    one.store.collectGarbage(StoreFixture.seconds(500), 500_000);
+    one.store.gc().collectGarbage(StoreFixture.seconds(500), 500_000);
 
     assertThat(differing(finish(hasher, 1), hash(other))).isEmpty();
   }

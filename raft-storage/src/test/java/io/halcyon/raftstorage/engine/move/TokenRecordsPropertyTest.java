@@ -31,10 +31,10 @@ class TokenRecordsPropertyTest {
     try (StoreFixture source = new StoreFixture(directory.resolve("source"));
         StoreFixture target = new StoreFixture(directory.resolve("target"))) {
       writes(source, random, 300);
-      TokenWriteTracker tracker = source.store.startTracking(HALF);
+      TokenWriteTracker tracker = source.store.moves().startTracking(HALF);
       byte[] cursor = {};
       while (cursor != null) {
-        RecordPage page = source.store.copyPage(tracker, cursor, 512);
+        RecordPage page = source.store.moves().copyPage(tracker, cursor, 512);
         writes(source, random, random.nextInt(4));
         apply(target, page);
         cursor = page.next();
@@ -60,14 +60,14 @@ class TokenRecordsPropertyTest {
     try (StoreFixture source = new StoreFixture(directory.resolve("source"));
         StoreFixture target = new StoreFixture(directory.resolve("target"))) {
       writes(source, random, 300);
-      TokenWriteTracker tracker = source.store.startTracking(HALF);
+      TokenWriteTracker tracker = source.store.moves().startTracking(HALF);
       byte[] cursor = {};
       while (cursor != null) {
         boolean walks = random.nextBoolean();
         RecordPage page =
             walks
-                ? source.store.copyPage(tracker, cursor, 256)
-                : source.store.records(tracker, 256);
+                ? source.store.moves().copyPage(tracker, cursor, 256)
+                : source.store.moves().records(tracker, 256);
         writes(source, random, random.nextInt(6));
         boolean fails = random.nextInt(3) == 0;
         if (!fails || random.nextBoolean()) {
@@ -90,11 +90,11 @@ class TokenRecordsPropertyTest {
   void aWalkEndsThoughTheStoreGrowsFaster(RandomGenerator random, @TempDir Path directory) {
     try (StoreFixture source = new StoreFixture(directory)) {
       writes(source, random, 100);
-      TokenWriteTracker tracker = source.store.startTracking(ALL);
+      TokenWriteTracker tracker = source.store.moves().startTracking(ALL);
       byte[] cursor = {};
       for (int pages = 0; cursor != null; pages++) {
         assertThat(pages).isLessThan(200);
-        cursor = source.store.copyPage(tracker, cursor, 512).next();
+        cursor = source.store.moves().copyPage(tracker, cursor, 512).next();
         writes(source, random, 50);
       }
     }
@@ -109,7 +109,7 @@ class TokenRecordsPropertyTest {
         source.apply(entry -> entry.put(key, generator.nextTimestamp(), 0, value, 0, value.length));
       }
       TokenSet none = TokenSet.of(new long[] {0}, new long[] {0});
-      assertThat(source.store.records(none, new byte[0], 512, false).next()).isNotNull();
+      assertThat(source.store.moves().records(none, new byte[0], 512, false).next()).isNotNull();
     }
   }
 
@@ -117,13 +117,13 @@ class TokenRecordsPropertyTest {
   @Test
   void aPageOfLargeValuesThatWereWrittenMeanwhileEndsAtItsLimit(@TempDir Path directory) {
     try (StoreFixture source = new StoreFixture(directory)) {
-      TokenWriteTracker tracker = source.store.startTracking(ALL);
+      TokenWriteTracker tracker = source.store.moves().startTracking(ALL);
       byte[] value = new byte[100_000];
       for (int i = 0; i < KEYS; i++) {
         byte[] key = bytes("\1k" + i);
         source.apply(entry -> entry.put(key, generator.nextTimestamp(), 0, value, 0, value.length));
       }
-      assertThat(source.store.records(tracker, 150_000).count()).isEqualTo(2);
+      assertThat(source.store.moves().records(tracker, 150_000).count()).isEqualTo(2);
       assertThat(tracker.size()).isEqualTo(KEYS - 2);
     }
   }
@@ -154,7 +154,7 @@ class TokenRecordsPropertyTest {
   private static void drain(StoreFixture source, StoreFixture target, TokenWriteTracker tracker) {
     RecordPage page;
     do {
-      page = source.store.records(tracker, 512);
+      page = source.store.moves().records(tracker, 512);
       apply(target, page);
     } while (page.next() != null);
   }
@@ -162,7 +162,7 @@ class TokenRecordsPropertyTest {
   private static void remove(StoreFixture source) {
     byte[] cursor = {};
     while (cursor != null) {
-      RecordPage page = source.store.records(HALF, cursor, 512, true);
+      RecordPage page = source.store.moves().records(HALF, cursor, 512, true);
       apply(source, page);
       cursor = page.next();
     }

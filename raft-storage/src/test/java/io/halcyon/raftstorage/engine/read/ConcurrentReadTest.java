@@ -45,7 +45,7 @@ class ConcurrentReadTest {
           db.store.flush();
         }
         if (round % 30 == 0) {
-          db.store.collectGarbage(timestamp(round - 20), 0);
+          db.store.gc().collectGarbage(timestamp(round - 20), 0);
         }
       }
       done.set(true);

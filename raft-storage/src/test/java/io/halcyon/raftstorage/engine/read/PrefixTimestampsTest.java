@@ -44,6 +44,7 @@ class PrefixTimestampsTest {
         assertThat(
                 fixture
                     .store
+                    .history()
                     .changed(bytes(start), bytes(end), after, now, Integer.MAX_VALUE, _ -> true)
                     .changed())
             .as("%s to %s after %d", start, end, after)

@@ -34,13 +34,13 @@ class SharedIteratorTest {
   void scansShareAnIteratorUntilTheStoreIsWritten(@TempDir Path directory) {
     try (StoreFixture db = new StoreFixture(directory)) {
       db.put(key(7), 1, "a");
-      long before = db.store.iteratorsOpened();
+      long before = db.store.measurements().iteratorsOpened();
 
       ReadScope.sharingIterator(() -> {
         for (int i = 0; i < 20; i++) {
           assertThat(scan(db, i, i + 1, i % 2 == 0, 5)).isEqualTo(i == 7 ? key(7) + "=a" : "");
         }
-        assertThat(db.store.iteratorsOpened() - before).isEqualTo(1);
+        assertThat(db.store.measurements().iteratorsOpened() - before).isEqualTo(1);
         db.put(key(8), 2, "b");
         assertThat(scan(db, 8, 9, false, 5)).isEqualTo(key(8) + "=b");
       });

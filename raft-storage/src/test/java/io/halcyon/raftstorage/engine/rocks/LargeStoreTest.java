@@ -65,8 +65,8 @@ class LargeStoreTest {
         Eventually.holds(
             "the compactions end",
             () ->
-                store.property("rocksdb.compaction-pending") == 0
-                    && store.property("rocksdb.num-running-compactions") == 0);
+                store.measurements().property("rocksdb.compaction-pending") == 0
+                    && store.measurements().property("rocksdb.num-running-compactions") == 0);
       }
 
       assertThat(environment.rocks().ticker(TickerType.COMPACT_WRITE_BYTES))

@@ -58,6 +58,7 @@ class MemtableBudgetTest {
 
   /// A flush that has begun counts.
   private static boolean isFlushed(ShardStore store) {
-    return store.property("rocksdb.num-immutable-mem-table") > 0 || store.stats().sstBytes() > 0;
+    return store.measurements().property("rocksdb.num-immutable-mem-table") > 0
+        || store.measurements().stats().sstBytes() > 0;
   }
 }

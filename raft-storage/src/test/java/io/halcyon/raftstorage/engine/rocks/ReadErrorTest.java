@@ -33,7 +33,7 @@ class ReadErrorTest {
     CHANGES(db -> db.changes("", null, 0, 2, KEYS)),
     HASH(db -> db.store.hasher(() -> 0).step(Long.MAX_VALUE)),
     APPLY(db -> db.put("k1000", 3, "later")),
-    GARBAGE_COLLECTION(db -> db.store.collectGarbage(StoreFixture.seconds(600), 0)),
+    GARBAGE_COLLECTION(db -> db.store.gc().collectGarbage(StoreFixture.seconds(600), 0)),
     /// Loads read nothing; the compaction that they cause does, and the next write learns of it.
     COMPACTION(db -> {
       for (int round = 0; round < 1_000; round++) {

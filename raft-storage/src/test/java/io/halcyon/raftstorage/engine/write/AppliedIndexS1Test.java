@@ -141,7 +141,7 @@ class AppliedIndexS1Test {
   /// All versions and deletions with their sizes, and the newest of each key.
   private static List<String> contents(StoreFixture db) {
     List<String> contents = new ArrayList<>();
-    ChangePage page = db.store.changes(new byte[0], null, 0, Long.MAX_VALUE, 1_000_000);
+    ChangePage page = db.store.history().changes(new byte[0], null, 0, Long.MAX_VALUE, 1_000_000);
     for (Change change : page.changes()) {
       contents.add(
           StoreFixture.text(change.key())

@@ -84,7 +84,7 @@ class WriteAmplificationTest {
           .isBetween(3.0, 5.0);
     }
     assertThat(store.newest(key(TABLE, rows - 1).bytes())).isNotNull();
-    assertThat(store.filesAtLevel(6)).isLessThan(CONFIG.openFilesMax());
+    assertThat(store.measurements().filesAtLevel(6)).isLessThan(CONFIG.openFilesMax());
   }
 
   @Test
@@ -97,7 +97,7 @@ class WriteAmplificationTest {
 
     resolve(prepare(List.of(TABLE), 40, false), false);
 
-    assertThat(store.filesAtLevel(6)).isBetween(2L, 10L);
+    assertThat(store.measurements().filesAtLevel(6)).isBetween(2L, 10L);
   }
 
   @Test
@@ -112,7 +112,7 @@ class WriteAmplificationTest {
 
     assertThat(ticker(TickerType.FLUSH_WRITE_BYTES)).isLessThan(logBytes * 21 / 20);
     assertThat(ticker(TickerType.COMPACT_WRITE_BYTES)).isLessThan(logBytes / 20);
-    assertThat(store.property("rocksdb.live-blob-file-size")).isZero();
+    assertThat(store.measurements().property("rocksdb.live-blob-file-size")).isZero();
   }
 
   /// Prepares one transaction for each table, with their batches interleaved.
@@ -171,14 +171,14 @@ class WriteAmplificationTest {
     Eventually.holds(
         "the compactions end",
         () ->
-            store.property("rocksdb.compaction-pending") == 0
-                && store.property("rocksdb.num-running-compactions") == 0);
+            store.measurements().property("rocksdb.compaction-pending") == 0
+                && store.measurements().property("rocksdb.num-running-compactions") == 0);
   }
 
   private long written() {
     return logBytes
         + ticker(TickerType.FLUSH_WRITE_BYTES)
-        + store.linkedBytes()
+        + store.measurements().linkedBytes()
         + ticker(TickerType.COMPACT_WRITE_BYTES);
   }
 
