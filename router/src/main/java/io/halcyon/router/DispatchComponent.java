@@ -1,0 +1,87 @@
+package io.halcyon.router;
+
+import io.halcyon.core.hlc.ClockConfig;
+import io.halcyon.core.hlc.GuardedClock;
+import io.halcyon.core.hlc.HlcBound;
+import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.router.dispatch.Dispatcher;
+import io.halcyon.router.dispatch.NodeConnections;
+import io.halcyon.router.kv.Admission;
+import io.halcyon.router.kv.KvRequestHandler;
+import io.halcyon.router.metrics.RouterMetrics;
+import io.halcyon.router.txn.Transactions;
+import io.halcyon.router.txn.kv.KvPrograms;
+import io.halcyon.router.txn.kv.ProgramExecutor;
+import io.halcyon.router.txn.kv.TransactionSessions;
+import io.halcyon.router.txn.shard.IntentResolver;
+import io.halcyon.router.txn.shard.TxnShardClient;
+import io.halcyon.rpc.EventLoops;
+import io.halcyon.rpc.FrameConfig;
+import io.halcyon.rpc.HlcExchange;
+import io.halcyon.rpc.memory.MessageMemoryPool;
+import java.util.concurrent.ScheduledExecutorService;
+
+/// A router's way to the shards: its connections, the dispatcher, transactions and key-value
+/// requests.
+record DispatchComponent(
+    Admission admission,
+    HlcExchange hlc,
+    MessageMemoryPool pool,
+    Dispatcher dispatcher,
+    TxnShardClient shards,
+    Transactions transactions,
+    TransactionSessions txnSessions,
+    ProgramExecutor programExecutor,
+    KvRequestHandler kvHandler) {
+
+  static DispatchComponent start(RouterContext context) {
+    RouterConfig config = context.config();
+    GuardedClock clock = context.clock();
+    RouterMetrics metrics = context.metrics();
+    EventLoops loops = context.loops();
+    Admission admission = new Admission(config.admission());
+    HlcExchange hlc = HlcExchange.of(new HlcClock(clock, ClockConfig.DEFAULT, HlcBound.NONE));
+    NodeConnections connections =
+        new NodeConnections(
+            context.view(), config.connectionsPerNode(), FrameConfig.DEFAULT, loops, hlc);
+    context.onClose(connections::close);
+    MessageMemoryPool pool = MessageMemoryPool.ofHeap(clock, loops.next());
+    RouterGauges.register(metrics, pool);
+    Dispatcher dispatcher =
+        new Dispatcher(
+            context.view(), connections, pool, loops.next(), clock, config.retry(), metrics);
+    dispatcher.setLabels(config.labels());
+    ScheduledExecutorService txnTimers = loops.next();
+    TxnShardClient shards =
+        new TxnShardClient(dispatcher, txnTimers, config.transactions().callTimeout());
+    Transactions transactions =
+        new Transactions(shards, txnTimers, clock, config.transactions(), metrics.transactions());
+    TransactionSessions txnSessions =
+        new TransactionSessions(transactions, shards, dispatcher, admission, context.tracing());
+    dispatcher.setBlockerResolver(new IntentResolver(shards));
+    // Runs after the server has closed, so that in-flight transactions can still clean up their
+    // intents and locks.
+    context.onClose(() -> transactions.awaitEnd(config.closeGrace()));
+    ProgramExecutor programExecutor =
+        new ProgramExecutor(transactions, shards, dispatcher, admission, txnTimers);
+    KvRequestHandler kvHandler =
+        new KvRequestHandler(
+            dispatcher,
+            new KvPrograms(programExecutor),
+            admission,
+            transactions.protectedTimestamps(),
+            clock,
+            config.kv(),
+            metrics);
+    return new DispatchComponent(
+        admission,
+        hlc,
+        pool,
+        dispatcher,
+        shards,
+        transactions,
+        txnSessions,
+        programExecutor,
+        kvHandler);
+  }
+}

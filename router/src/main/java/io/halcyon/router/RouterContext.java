@@ -1,0 +1,68 @@
+package io.halcyon.router;
+
+import io.halcyon.core.hlc.GuardedClock;
+import io.halcyon.router.activity.CarrierScheduler;
+import io.halcyon.router.metrics.RouterMetrics;
+import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.rpc.AddressBook;
+import io.halcyon.rpc.EventLoops;
+import io.halcyon.rpc.HostPort;
+import io.halcyon.rpc.monitor.StallMonitor;
+import io.halcyon.rpc.tls.Tls;
+import io.halcyon.rpc.trace.Tracing;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.io.IOException;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What all components of a router use: its settings, clock, event loops and telemetry.
+///
+/// @param closers the router's stack of actions on close, to which only the starting thread adds
+record RouterContext(
+    RouterConfig config,
+    RouterIdentity identity,
+    GuardedClock clock,
+    ClusterView view,
+    @Nullable Tls tls,
+    EventLoops loops,
+    RouterMetrics metrics,
+    Tracing tracing,
+    Deque<Runnable> closers) {
+
+  static RouterContext start(
+      RouterConfig config,
+      RouterIdentity identity,
+      GuardedClock clock,
+      ClusterView view,
+      ChannelFactory<NioSocketChannel> sockets,
+      Deque<Runnable> closers)
+      throws IOException {
+    Tls tls =
+        config.tls().open("router.tls", Tls::router, List.of(config.listen().host())).orElse(null);
+    AddressBook addresses = new AddressBook(Map.of());
+    view.onChange(map -> addresses.update(map.state()));
+    closers.push(StallMonitor.INSTANCE.retain());
+    EventLoops loops = EventLoops.ofServer(tls, addresses, sockets);
+    closers.push(loops::close);
+    RouterMetrics metrics = new RouterMetrics();
+    closers.push(metrics::close);
+    Tracing tracing =
+        Tracing.open(
+            config.traceEndpoint(),
+            config.traceSampleRatio(),
+            "halcyon-router",
+            new HostPort(identity.shownHost(), config.listen().grpcPort()).toString());
+    closers.push(tracing::close);
+    closers.push(CarrierScheduler.watch(loops.next())::close);
+    return new RouterContext(config, identity, clock, view, tls, loops, metrics, tracing, closers);
+  }
+
+  /// Registers an action that runs when the router closes, before those registered earlier. That
+  /// includes a start that fails later.
+  void onClose(Runnable closer) {
+    closers.push(closer);
+  }
+}
