@@ -47,7 +47,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
-import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
@@ -60,12 +59,6 @@ import org.jspecify.annotations.Nullable;
 /// DML statements read a relation that has one more column than the table. That last column is the
 /// row's stored value.
 public final class TableReader implements Tables {
-
-  /// A scan of fewer rows is not pushed down, unless it has to filter them.
-  private static final int SHARD_ROWS_MIN = 5_000;
-
-  /// The number of extra rows in the first read, if some rows may be filtered out or locked.
-  private static final int SPARE_ROWS = 24;
 
   private final StorageTransaction transaction;
   private final LongFunction<TableLayout> layouts;
@@ -286,101 +279,107 @@ public final class TableReader implements Tables {
           counts.scan(layout, path.index(), false, 1, access),
           () -> open(access, AccessPathEnumerator.cheapest(this, access), pushdown, context));
     }
-    IndexLayout index = layout.indexed().scannedIndex(path.index());
-    ScanBounds bounds = ScanBounds.of(layout, path.index(), access, context.executorState());
-    IndexMatch match = bounds.match();
-    KeysetBound keyset = bounds.keyset();
-    KeyRanges keys = KeyRanges.of(match, keyset, context);
-    List<KeyRange> ranges = keys.ranges();
-    // If the ranges are not exact, some of the rows that are read will be filtered out.
-    boolean exact = keys.exact() && access.conditions().size() == match.equal().size();
-    boolean bounded =
-        exact
-            || (access.rowsMax() < Long.MAX_VALUE
-                && keys.exact()
-                && bounds.boundingCount() == access.conditions().size());
-    long wanted = access.rowsMax();
-    long rowsMax = bounded || wanted > Batch.ROWS ? wanted : wanted + SPARE_ROWS;
-    // The leading entries of a lossy key may be those of another value.
-    int rowsEach =
-        exact && !match.equatesLossyKeys()
-            ? Math.clamp(path.rowsEach(), 1, Integer.MAX_VALUE)
-            : Integer.MAX_VALUE;
-    List<KeyRange> inOrder = path.reverse() ? ranges.reversed() : ranges;
-    boolean isPointLookup =
-        index.index().primary() && match.isUnique() && ranges.size() <= access.rowsMax();
-    boolean inAnyOrder = path.ordering().isEmpty() && path.rowsEach() == Long.MAX_VALUE;
-    TermScan scan = isPointLookup ? null : bounds.terms();
-    Function<StorageTransaction, EntrySource> byTerms =
-        scan == null
-            ? null
-            : Postings.opener(
-                scan, ranges, rowsMax, termSearchCostLimit(scan, access, inAnyOrder), context);
-    ScanCounter counter =
-        counts.scan(
-            layout, path.index(), match.isUnbounded() && keyset == null, ranges.size(), access);
-    boolean deferred = requestedLock != null && requestedLock.deferred();
-    // Some of the candidates may be skipped.
-    RangeReadOptions options =
-        new RangeReadOptions(
-            path.reverse(), deferred ? Math.max(rowsMax, SPARE_ROWS) : rowsMax, rowsEach);
-    DoubleSupplier density =
-        () -> BlockReader.density(layout.table(), statistics.of(layout.table().id()));
-    boolean atShards = inAnyOrder && (access.rowsMax() > SHARD_ROWS_MIN || !exact);
-    // With a further predicate the row could fail it, and must then not have been locked.
-    boolean byKeyAlone = isPointLookup && exact && ranges.size() == 1 && !match.equatesLossyKeys();
-    if (requestedLock == null || deferred) {
-      EntrySource entries =
-          byTerms == null
-              ? new EntrySource(reader, inOrder, options, null).expecting(density)
-              : byTerms.apply(reader);
-      if (requestedLock != null && byKeyAlone) {
-        lockFirst(entries, ranges.getFirst(), requestedLock, LockDemand.of(context));
-      }
-      RowSource found =
-          new RowSource(reader, layout, index.entries(), entries, access.locking(null), context)
-              .countedBy(counter)
-              .withIndexFilter(match);
-      if (requestedLock != null && requestedLock.namedOnly()) {
-        found.readLongPages();
-      }
-      if (!atShards || (deferred && wanted < Long.MAX_VALUE)) {
-        return found;
-      }
-      return found.withPushdown(deferred ? PushdownSpec.NONE : pushdown);
-    }
-    RowLock onRead =
-        index.index().primary() && match.isUnique() && byTerms == null
-            ? locks.lockForPoints(requestedLock, ranges.size())
-            : null;
-    if (onRead != null && !exact) {
-      // The rows are few. They are read lazily, because opening a plan must not read them.
-      return BatchSource.ofAll(() -> {
-        EntrySource matching =
-            new EntrySource(
-                transaction, matchingPoints(layout, inOrder, access, context), options, onRead);
-        return BatchCollector.collect(
-            lockingSource(index.entries(), matching, access, context).countedBy(counter),
-            Long.MAX_VALUE,
-            context.expressionMemory());
-      });
-    }
+    IndexScan scan = IndexScan.of(layout, access, path, context);
+    return requestedLock == null || requestedLock.deferred()
+        ? openWithoutLocks(reader, scan, pushdown, context)
+        : openLocking(scan, requestedLock, pushdown, context);
+  }
 
+  /// Opens a scan whose rows are not locked, or only by an operator above it.
+  private BatchSource openWithoutLocks(
+      StorageTransaction reader, IndexScan scan, PushdownSpec pushdown, EvaluationContext context) {
+    TableAccess access = scan.access();
+    RowLock lock = access.lock();
+    Function<StorageTransaction, EntrySource> byTerms = termSearch(scan, context);
+    ScanCounter counter = count(scan);
     EntrySource entries =
-        byTerms == null
-            ? new EntrySource(transaction, inOrder, options, onRead).expecting(density)
-            : byTerms.apply(transaction);
-    if (byKeyAlone) {
-      lockFirst(entries, ranges.getFirst(), requestedLock, () -> true);
+        byTerms == null ? rangeEntries(reader, scan, null) : byTerms.apply(reader);
+    if (lock != null && scan.isByKeyAlone()) {
+      lockFirst(entries, scan.ranges().getFirst(), lock, LockDemand.of(context));
+    }
+    RowSource found =
+        new RowSource(
+                reader,
+                scan.layout(),
+                scan.index().entries(),
+                entries,
+                access.locking(null),
+                context)
+            .countedBy(counter)
+            .withIndexFilter(scan.match());
+    if (lock != null && lock.namedOnly()) {
+      found.readLongPages();
+    }
+    if (!scan.runsAtShards() || (scan.defersLock() && access.rowsMax() < Long.MAX_VALUE)) {
+      return found;
+    }
+    return found.withPushdown(scan.defersLock() ? PushdownSpec.NONE : pushdown);
+  }
+
+  /// Opens a scan that locks the rows that it returns.
+  private BatchSource openLocking(
+      IndexScan scan, RowLock lock, PushdownSpec pushdown, EvaluationContext context) {
+    Function<StorageTransaction, EntrySource> byTerms = termSearch(scan, context);
+    ScanCounter counter = count(scan);
+    RowLock onRead =
+        scan.hasPrimaryKeys() && byTerms == null
+            ? locks.lockForPoints(lock, scan.ranges().size())
+            : null;
+    if (onRead != null && !scan.exact()) {
+      return openMatchingPoints(scan, onRead, counter, context);
+    }
+    EntrySource entries =
+        byTerms == null ? rangeEntries(transaction, scan, onRead) : byTerms.apply(transaction);
+    if (scan.isByKeyAlone()) {
+      lockFirst(entries, scan.ranges().getFirst(), lock, () -> true);
     }
     RowSource rows =
-        lockingSource(index.entries(), entries, access, context)
+        lockingSource(scan.index().entries(), entries, scan.access(), context)
             .countedBy(counter)
-            .withIndexFilter(match);
-    if (requestedLock.namedOnly()) {
+            .withIndexFilter(scan.match());
+    if (lock.namedOnly()) {
       rows.readLongPages();
     }
-    return atShards ? rows.withPushdown(pushdown) : rows;
+    return scan.runsAtShards() ? rows.withPushdown(pushdown) : rows;
+  }
+
+  /// Opens a lookup of primary keys that locks only the rows that satisfy its further predicates.
+  private BatchSource openMatchingPoints(
+      IndexScan scan, RowLock onRead, ScanCounter counter, EvaluationContext context) {
+    // The rows are few. They are read lazily, because opening a plan must not read them.
+    return BatchSource.ofAll(() -> {
+      List<KeyRange> points =
+          matchingPoints(scan.layout(), scan.rangesInScanOrder(), scan.access(), context);
+      EntrySource matching = new EntrySource(transaction, points, scan.readOptions(), onRead);
+      return BatchCollector.collect(
+          lockingSource(scan.index().entries(), matching, scan.access(), context)
+              .countedBy(counter),
+          Long.MAX_VALUE,
+          context.expressionMemory());
+    });
+  }
+
+  private EntrySource rangeEntries(
+      StorageTransaction reader, IndexScan scan, @Nullable RowLock onRead) {
+    TableDescriptor table = scan.layout().table();
+    return new EntrySource(reader, scan.rangesInScanOrder(), scan.readOptions(), onRead)
+        .expecting(() -> BlockReader.density(table, statistics.of(table.id())));
+  }
+
+  /// Returns what opens the scan's search of an inverted index; null if it reads key ranges.
+  private @Nullable Function<StorageTransaction, EntrySource> termSearch(
+      IndexScan scan, EvaluationContext context) {
+    TermScan terms = scan.terms();
+    if (terms == null) {
+      return null;
+    }
+    double costLimit = termSearchCostLimit(terms, scan.access(), scan.isInAnyOrder());
+    return Postings.opener(terms, scan.ranges(), scan.rowsMax(), costLimit, context);
+  }
+
+  private ScanCounter count(IndexScan scan) {
+    return counts.scan(
+        scan.layout(), scan.path().index(), scan.isFullScan(), scan.ranges().size(), scan.access());
   }
 
   /// Lets the read of a row share a request with its lock.
