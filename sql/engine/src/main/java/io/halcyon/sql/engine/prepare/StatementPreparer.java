@@ -19,6 +19,7 @@ import io.halcyon.sql.bind.DmlBinder;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
@@ -68,23 +69,7 @@ public final class StatementPreparer {
     return switch (statement) {
       case Query query when query.intoTable() != null ->
           prepare(Objects.requireNonNull(query.intoTable()));
-      case Query query -> {
-        QueryBinder.Bound bound =
-            QueryBinder.prepare(query.ofNow(), dmlChecker, targets, context, declared);
-        dmlChecker.require(bound.changes());
-        yield new PreparedStatement(
-            statement,
-            declared,
-            transaction.snapshot(),
-            PreparedStatement.BindingKey.of(context),
-            bound.parameters(),
-            ColumnOrigins.of(bound.query(), transaction.snapshot()),
-            true,
-            new PreparedStatement.OfQuery(bound.query(), bound.changes()),
-            dmlChecker.uses(),
-            dmlChecker.tables(),
-            dmlChecker.written());
-      }
+      case Query query -> query(query);
       case RoutineStatement.CallProcedure call -> call(call);
       case DataStatement.Lock lock -> lock(lock);
       case DataStatement.Truncate _ ->
@@ -94,58 +79,11 @@ public final class StatementPreparer {
               statement, declared, transaction.snapshot(), new PreparedStatement.OfAnalyze(vacuum));
       case MaintenanceStatement.ControlJob order ->
           withoutRows(order, List.of(), new PreparedStatement.OfJob(order));
-      case DataStatement change -> {
-        DmlBinder.Bound bound = DmlBinder.prepare(change, dmlChecker, targets, context, declared);
-        dmlChecker.require(bound.dml(), bound.cteChanges());
-        yield new PreparedStatement(
-            statement,
-            declared,
-            transaction.snapshot(),
-            PreparedStatement.BindingKey.of(context),
-            bound.parameters(),
-            bound.dml().returning().columns(),
-            bound.dml().returning().given(),
-            new PreparedStatement.OfDml(bound.dml(), bound.cteChanges()),
-            dmlChecker.uses(),
-            dmlChecker.tables(),
-            dmlChecker.written());
-      }
-      case TableStatement.CreateTableAs as when as.source() instanceof Query query -> {
-        if (!as.withData()) {
-          // A plan reveals the tables' statistics, so EXPLAIN needs the privileges.
-          var _ = explaining ? dmlChecker.withoutPolicies() : dmlChecker.withoutExecution();
-        }
-        QueryBinder.Bound bound =
-            QueryBinder.prepare(query, dmlChecker, targets, context, declared);
-        dmlChecker.require(bound.changes());
-        if (as.materializedView() && !bound.parameters().isEmpty()) {
-          throw new SqlError(
-              SqlState.FEATURE_NOT_SUPPORTED,
-              "materialized views may not be defined using bound parameters");
-        }
-        yield withoutRows(
-            as,
-            bound.parameters(),
-            new PreparedStatement.OfTableAs(as, bound.query(), bound.changes()));
-      }
+      case DataStatement change -> dml(change);
+      case TableStatement.CreateTableAs as when as.source() instanceof Query query ->
+          tableAs(as, query);
       case TableStatement.RefreshView refresh -> refresh(refresh);
-      case MaintenanceStatement.Explain explain -> {
-        ExplainOptions options = ExplainOptions.of(explain);
-        explaining = true;
-        PreparedStatement explained = prepare(explain.statement());
-        yield new PreparedStatement(
-            statement,
-            declared,
-            transaction.snapshot(),
-            PreparedStatement.BindingKey.of(context),
-            explained.parameters(),
-            options.columns(),
-            true,
-            new PreparedStatement.OfExplain(explained, options),
-            dmlChecker.uses(),
-            dmlChecker.tables(),
-            dmlChecker.written());
-      }
+      case MaintenanceStatement.Explain explain -> explain(explain);
       case TableStatement _,
           ObjectStatement _,
           SubscriptionStatement _,
@@ -170,6 +108,59 @@ public final class StatementPreparer {
     };
   }
 
+  private PreparedStatement query(Query query) {
+    QueryBinder.Bound bound =
+        QueryBinder.prepare(query.ofNow(), dmlChecker, targets, context, declared);
+    dmlChecker.require(bound.changes());
+    return prepared(
+        query,
+        bound.parameters(),
+        ColumnOrigins.of(bound.query(), transaction.snapshot()),
+        true,
+        new PreparedStatement.OfQuery(bound.query(), bound.changes()));
+  }
+
+  private PreparedStatement dml(DataStatement change) {
+    DmlBinder.Bound bound = DmlBinder.prepare(change, dmlChecker, targets, context, declared);
+    dmlChecker.require(bound.dml(), bound.cteChanges());
+    return prepared(
+        change,
+        bound.parameters(),
+        bound.dml().returning().columns(),
+        bound.dml().returning().given(),
+        new PreparedStatement.OfDml(bound.dml(), bound.cteChanges()));
+  }
+
+  private PreparedStatement tableAs(TableStatement.CreateTableAs as, Query query) {
+    if (!as.withData()) {
+      // A plan reveals the tables' statistics, so EXPLAIN needs the privileges.
+      var _ = explaining ? dmlChecker.withoutPolicies() : dmlChecker.withoutExecution();
+    }
+    QueryBinder.Bound bound = QueryBinder.prepare(query, dmlChecker, targets, context, declared);
+    dmlChecker.require(bound.changes());
+    if (as.materializedView() && !bound.parameters().isEmpty()) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "materialized views may not be defined using bound parameters");
+    }
+    return withoutRows(
+        as,
+        bound.parameters(),
+        new PreparedStatement.OfTableAs(as, bound.query(), bound.changes()));
+  }
+
+  private PreparedStatement explain(MaintenanceStatement.Explain explain) {
+    ExplainOptions options = ExplainOptions.of(explain);
+    explaining = true;
+    PreparedStatement explained = prepare(explain.statement());
+    return prepared(
+        explain,
+        explained.parameters(),
+        options.columns(),
+        true,
+        new PreparedStatement.OfExplain(explained, options));
+  }
+
   /// Prepares the query of a `CALL`'s arguments. The engine evaluates the arguments; the session
   /// runs the body.
   private PreparedStatement call(RoutineStatement.CallProcedure statement) {
@@ -178,18 +169,12 @@ public final class StatementPreparer {
         transaction.snapshot().routines().of(bound.call().function().id()).descriptor();
     PrivilegeChecker.of(transaction.snapshot(), context).require(Privilege.EXECUTE, procedure.id());
     BoundQuery arguments = bound.arguments(i -> procedure.parameters().get(i).mode().takes());
-    return new PreparedStatement(
+    return prepared(
         statement,
-        declared,
-        transaction.snapshot(),
-        PreparedStatement.BindingKey.of(context),
         bound.parameters(),
         arguments.columns(),
         true,
-        new PreparedStatement.OfQuery(arguments, List.of()),
-        dmlChecker.uses(),
-        dmlChecker.tables(),
-        dmlChecker.written());
+        new PreparedStatement.OfQuery(arguments, List.of()));
   }
 
   private PreparedStatement lock(DataStatement.Lock lock) {
@@ -257,14 +242,24 @@ public final class StatementPreparer {
   /// Returns a prepared statement that returns no rows but depends on name resolution.
   private PreparedStatement withoutRows(
       Statement statement, List<SqlType> parameters, PreparedStatement.BoundForm meaning) {
+    return prepared(statement, parameters, List.of(), false, meaning);
+  }
+
+  /// Returns a prepared statement with the privileges and tables that its binding has recorded.
+  private PreparedStatement prepared(
+      Statement statement,
+      List<SqlType> parameters,
+      List<OutputColumn> columns,
+      boolean returnsRows,
+      PreparedStatement.BoundForm meaning) {
     return new PreparedStatement(
         statement,
         declared,
         transaction.snapshot(),
         PreparedStatement.BindingKey.of(context),
         parameters,
-        List.of(),
-        false,
+        columns,
+        returnsRows,
         meaning,
         dmlChecker.uses(),
         dmlChecker.tables(),
