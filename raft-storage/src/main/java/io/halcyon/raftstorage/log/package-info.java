@@ -3,7 +3,7 @@
 /// Defines the contract for proposals, leadership events, membership changes and checkpoints. Must
 /// not depend on a Raft implementation. Start reading at {@link
 /// io.halcyon.raftstorage.log.ReplicatedLog}; its implementations are `raftstorage.ratis.RatisLog`
-/// (production) and {@link io.halcyon.raftstorage.log.InMemoryLog} (simulation).
+/// and, among the tests, `InMemoryLog`.
 @NullMarked
 package io.halcyon.raftstorage.log;
 
