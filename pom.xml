@@ -59,6 +59,8 @@
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
+    <!-- ThreadCompactionFilter deletes users' data, and depends on RocksDB's memory layout and threading. Neither the
+         compiler nor the linker notices a change: make the checks of docs/adr/0096-purge-by-compaction.md first. -->
     <rocksdb.version>11.8.1</rocksdb.version>
     <hash4j.version>0.31.0</hash4j.version>
     <!-- For its Snowball stemmers and stop words. Indexes hold their results: see StemsTest before raising it. -->
