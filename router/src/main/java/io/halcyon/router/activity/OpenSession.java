@@ -313,7 +313,7 @@ public final class OpenSession implements AutoCloseable {
   private static String idleState(SessionState state) {
     return switch (state) {
       case IDLE -> "idle";
-      case IMPLICIT, EXPLICIT -> "idle in transaction";
+      case AUTOCOMMIT, IMPLICIT, EXPLICIT -> "idle in transaction";
       case FAILED -> "idle in transaction (aborted)";
     };
   }

@@ -285,7 +285,7 @@ final class PostgresConnection implements OpenSession.Control {
               opened.identity().databaseId(),
               server.config().notificationBytesMax(),
               this::disconnect);
-      opened.engine().notifications().deliverTo(notificationSender.listener());
+      opened.engine().commitActions().notifications().deliverTo(notificationSender.listener());
       new MessageLoop(opened, open, client, notificationSender, replication).run();
     } finally {
       session = null;
@@ -501,7 +501,7 @@ final class PostgresConnection implements OpenSession.Control {
     private void sync() {
       extended.onSync();
       client.skipToSync(false);
-      if (session.state() == SessionState.IMPLICIT) {
+      if (session.state().isImplicit()) {
         openSession.endImplicit();
       }
       if (session.state() == SessionState.IDLE) {
@@ -511,7 +511,7 @@ final class PostgresConnection implements OpenSession.Control {
 
     private char state() {
       return switch (session.state()) {
-        case IDLE, IMPLICIT -> 'I';
+        case IDLE, AUTOCOMMIT, IMPLICIT -> 'I';
         case EXPLICIT -> 'T';
         case FAILED -> 'E';
       };

@@ -124,7 +124,7 @@ final class ReplicationSession {
     if (session.settings().mode().isolation() != TransactionMode.Isolation.SNAPSHOT) {
       throw misplaced("use", "must be called in REPEATABLE READ isolation mode transaction");
     }
-    if (session.engine().hasRead()) {
+    if (session.engine().transactions().hasRead()) {
       throw misplaced("use", "must be called before any query");
     }
   }

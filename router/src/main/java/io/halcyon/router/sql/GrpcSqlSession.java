@@ -394,7 +394,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
 
   private static SqlEnd.Transaction transaction(SqlSession session) {
     return switch (session.state()) {
-      case IDLE, IMPLICIT -> SqlEnd.Transaction.TRANSACTION_UNSPECIFIED;
+      case IDLE, AUTOCOMMIT, IMPLICIT -> SqlEnd.Transaction.TRANSACTION_UNSPECIFIED;
       case EXPLICIT -> SqlEnd.Transaction.OPEN;
       case FAILED -> SqlEnd.Transaction.FAILED;
     };

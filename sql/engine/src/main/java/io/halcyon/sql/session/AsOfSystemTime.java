@@ -52,7 +52,7 @@ final class AsOfSystemTime {
   /// Sets the transaction's read timestamp if the statement has `AS OF SYSTEM TIME`.
   static void applyTo(SessionExecutor executor, SessionTransaction transaction, Prepared prepared) {
     Expression time = prepared.asOf();
-    if (time != null && transaction.state() == SessionState.IMPLICIT) {
+    if (time != null && transaction.state().isImplicit()) {
       transaction.changeMode(transaction.defaultMode().asOf(timestamp(executor, time)));
     } else if (time != null) {
       throw SqlError.unsupported("AS OF SYSTEM TIME within a transaction", time.at())

@@ -8,7 +8,8 @@ import io.halcyon.sql.plpgsql.interpreter.PlpgsqlInterpreter;
 import io.halcyon.sql.plpgsql.interpreter.PlpgsqlSqlExecutor;
 import io.halcyon.sql.plpgsql.interpreter.ProcedureCall;
 import io.halcyon.sql.plpgsql.interpreter.RoutineHost;
-import io.halcyon.sql.statement.AutocommitControl;
+import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.statement.RetryControl;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.value.Batch;
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
 /// Runs statements to completion. Retries an autocommit statement after a serialization failure or
 /// deadlock, provided that nothing has been sent to the client. Owned by the session's thread.
 final class AutocommitRetryLoop {
-  private final AutocommitControl engine;
+  private final RetryControl engine;
   private final SessionTransaction transaction;
   private final SessionExecutor executor;
   private final RoutineHost routines;
@@ -27,7 +28,7 @@ final class AutocommitRetryLoop {
   private final RetryPolicy policy;
 
   AutocommitRetryLoop(
-      AutocommitControl engine,
+      RetryControl engine,
       SessionTransaction transaction,
       SessionExecutor executor,
       RoutineHost routines,
@@ -43,31 +44,20 @@ final class AutocommitRetryLoop {
     this.policy = policy;
   }
 
+  /// One run of a statement, from the beginning of its transaction to its command tag.
+  private interface Attempt {
+    void run();
+
+    /// Returns whether the client or other transactions may have seen effects of the failed run.
+    boolean isVisible();
+  }
+
   /// Runs a statement.
   ///
-  /// @param retryable whether it is an autocommit statement, which may be retried
+  /// @param autocommit whether it is an autocommit statement, which may be retried
   /// @param last whether the implicit transaction ends with it
-  void execute(Supplier<Invocation> statement, Client client, boolean retryable, boolean last) {
-    RetryPolicy.Retries retries = policy.beginStatement();
-    while (true) {
-      RetryableResultBuffer rows = new RetryableResultBuffer(client, retryable);
-      try (rows) {
-        transaction.beginImplicit();
-        if (retryable) {
-          engine.markAutocommit();
-        }
-        Invocation invocation = statement.get();
-        // The arguments of EXECUTE and the time of AS OF are evaluated by statements of the same
-        // transaction.
-        if (retryable && last && invocation.prepared().asOf() == null) {
-          engine.commitAfterNextStatement();
-        }
-        runAttempt(invocation, client, rows, last);
-        return;
-      } catch (SqlError e) {
-        prepareRetryOrThrow(e, retryable && !rows.isStreaming(), retries, client);
-      }
-    }
+  void execute(Supplier<Invocation> statement, Client client, boolean autocommit, boolean last) {
+    run(() -> new StatementAttempt(statement, client, autocommit, last), client, autocommit);
   }
 
   /// Runs a `DO` or a `CALL`. It is retried only if it has not ended a transaction itself.
@@ -77,88 +67,145 @@ final class AutocommitRetryLoop {
       RoutineStatement statement,
       List<TypedValue> parameters,
       Client client,
-      boolean retryable,
+      boolean autocommit,
       boolean last) {
+    run(() -> new RoutineAttempt(statement, parameters, client, last), client, autocommit);
+  }
+
+  private void run(Supplier<Attempt> attempts, Client client, boolean autocommit) {
     RetryPolicy.Retries retries = policy.beginStatement();
     while (true) {
-      PlpgsqlEnvironment environment =
+      Attempt attempt = attempts.get();
+      try {
+        attempt.run();
+        return;
+      } catch (SqlError e) {
+        boolean retryable = autocommit && !attempt.isVisible() && retries.isRepeatable();
+        if (retryable && retries.tryRetry(e, transaction::rollBackForRetry)) {
+          continue;
+        }
+        // The replay of a transaction would raise the notices again.
+        if (retryable || RetryPolicy.causeOf(e, true) != RetryPolicy.Cause.CONFLICT) {
+          notices.sendTo(client);
+        }
+        throw e;
+      }
+    }
+  }
+
+  private final class StatementAttempt implements Attempt {
+    private final Supplier<Invocation> statement;
+    private final Client client;
+    private final boolean autocommit;
+    private final boolean last;
+    private final RetryableResultBuffer buffer;
+
+    StatementAttempt(
+        Supplier<Invocation> statement, Client client, boolean autocommit, boolean last) {
+      this.statement = statement;
+      this.client = client;
+      this.autocommit = autocommit;
+      this.last = last;
+      this.buffer = new RetryableResultBuffer(client, autocommit);
+    }
+
+    @Override
+    public void run() {
+      try (buffer) {
+        if (autocommit) {
+          transaction.beginAutocommit();
+        } else {
+          transaction.beginImplicit();
+        }
+        Invocation invocation = statement.get();
+        if (!invocation.prepared().onlyReads()) {
+          client.mayWrite();
+        }
+        try (Rows rows = executor.open(invocation)) {
+          long count = invocation.prepared().returnsRows() ? read(rows, invocation.prepared()) : 0;
+          if (last) {
+            transaction.commitImplicit();
+            Batch committed = rows.afterCommit();
+            if (committed != null) {
+              buffer.add(committed);
+            }
+          }
+          notices.sendTo(client);
+          buffer.flush();
+          client.done(statistics.completed(rows.tag(count)));
+        }
+      }
+    }
+
+    /// Reads all rows into the buffer, and returns their number.
+    private long read(Rows rows, Prepared prepared) {
+      buffer.overflowTo(() -> prepared.mayConflict() ? engine.resultMemory() : null);
+      long count = 0;
+      Batch batch = rows.next();
+      buffer.columns(rows.columns());
+      while (batch != null) {
+        buffer.add(batch);
+        count += batch.size();
+        batch = rows.next();
+      }
+      return count;
+    }
+
+    @Override
+    public boolean isVisible() {
+      return buffer.isStreaming();
+    }
+  }
+
+  private final class RoutineAttempt implements Attempt {
+    private final RoutineStatement statement;
+    private final List<TypedValue> parameters;
+    private final Client client;
+    private final boolean last;
+    private final PlpgsqlEnvironment environment;
+
+    RoutineAttempt(
+        RoutineStatement statement, List<TypedValue> parameters, Client client, boolean last) {
+      this.statement = statement;
+      this.parameters = parameters;
+      this.client = client;
+      this.last = last;
+      this.environment =
           PlpgsqlEnvironment.ofClient(
               routines,
               client,
               transaction.state() == SessionState.IDLE ? transaction::endInRoutine : null);
-      try {
-        transaction.beginImplicit();
-        PlpgsqlSqlExecutor.Result result =
-            engine.runAsUnit(() -> run(statement, parameters, environment));
-        if (last) {
-          transaction.commitImplicit();
-        }
-        notices.sendTo(client);
-        Batch row = result.first();
-        if (row != null) {
-          client.columns(result.columns());
-          client.rows(result.columns(), row);
-        }
-        client.done(statement instanceof RoutineStatement.Do ? "DO" : "CALL");
-        return;
-      } catch (SqlError e) {
-        prepareRetryOrThrow(e, retryable && !environment.hasEndedTransaction(), retries, client);
-      }
     }
-  }
 
-  private static PlpgsqlSqlExecutor.Result run(
-      RoutineStatement statement, List<TypedValue> parameters, PlpgsqlEnvironment environment) {
-    if (statement instanceof RoutineStatement.Do block) {
-      PlpgsqlInterpreter.run(block, environment);
-      return PlpgsqlSqlExecutor.Result.NONE;
-    }
-    return ProcedureCall.of(
-            (RoutineStatement.CallProcedure) statement, environment, parameters, null)
-        .run();
-  }
-
-  /// @param unseen whether it is an autocommit statement of which the client has seen nothing
-  private void prepareRetryOrThrow(
-      SqlError e, boolean unseen, RetryPolicy.Retries retries, Client client) {
-    boolean retryable = unseen && retries.isRepeatable();
-    if (retryable && retries.tryRetry(e, transaction::rollBackForRetry)) {
-      return;
-    }
-    // The replay of a transaction would raise the notices again.
-    if (retryable || RetryPolicy.causeOf(e, true) != RetryPolicy.Cause.CONFLICT) {
-      notices.sendTo(client);
-    }
-    throw e;
-  }
-
-  private void runAttempt(
-      Invocation statement, Client client, RetryableResultBuffer buffer, boolean last) {
-    if (!statement.prepared().onlyReads()) {
-      client.mayWrite();
-    }
-    try (Rows rows = executor.open(statement)) {
-      long count = 0;
-      if (statement.prepared().returnsRows()) {
-        buffer.overflowTo(() -> statement.prepared().mayConflict() ? engine.resultMemory() : null);
-        Batch batch = rows.next();
-        buffer.columns(rows.columns());
-        while (batch != null) {
-          buffer.add(batch);
-          count += batch.size();
-          batch = rows.next();
-        }
-      }
+    @Override
+    public void run() {
+      transaction.beginImplicit();
+      PlpgsqlSqlExecutor.Result result = engine.runAsUnit(this::interpret);
       if (last) {
         transaction.commitImplicit();
-        Batch committed = rows.afterCommit();
-        if (committed != null) {
-          buffer.add(committed);
-        }
       }
       notices.sendTo(client);
-      buffer.flush();
-      client.done(statistics.completed(rows.tag(count)));
+      Batch row = result.first();
+      if (row != null) {
+        client.columns(result.columns());
+        client.rows(result.columns(), row);
+      }
+      client.done(statement instanceof RoutineStatement.Do ? "DO" : "CALL");
+    }
+
+    private PlpgsqlSqlExecutor.Result interpret() {
+      if (statement instanceof RoutineStatement.Do block) {
+        PlpgsqlInterpreter.run(block, environment);
+        return PlpgsqlSqlExecutor.Result.NONE;
+      }
+      return ProcedureCall.of(
+              (RoutineStatement.CallProcedure) statement, environment, parameters, null)
+          .run();
+    }
+
+    @Override
+    public boolean isVisible() {
+      return environment.hasEndedTransaction();
     }
   }
 }

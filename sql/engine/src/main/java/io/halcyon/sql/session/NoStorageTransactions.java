@@ -3,7 +3,7 @@ package io.halcyon.sql.session;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TransactionControl;
-import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.TransactionOptions;
 import java.util.function.Supplier;
 
 /// The transaction control of a session that reads and writes no stored data. Only the session's
@@ -17,7 +17,10 @@ enum NoStorageTransactions implements TransactionControl {
   }
 
   @Override
-  public void begin(TransactionMode mode, boolean implicit) {}
+  public void begin(TransactionOptions options) {}
+
+  @Override
+  public void change(TransactionOptions options) {}
 
   @Override
   public void detach(Rows rows) {}

@@ -3,7 +3,7 @@ package io.halcyon.sql.session;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.statement.AutocommitControl;
+import io.halcyon.sql.statement.RetryControl;
 import io.halcyon.sql.storage.TransactionMode;
 import java.util.Set;
 
@@ -43,16 +43,13 @@ final class RetryPolicy {
           SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
           SqlState.TRANSACTION_TIMEOUT);
 
-  private final AutocommitControl engine;
+  private final RetryControl engine;
   private final SessionStatistics statistics;
   private final Timeouts timeouts;
   private final RecordedInputs inputs;
 
   RetryPolicy(
-      AutocommitControl engine,
-      SessionStatistics statistics,
-      Timeouts timeouts,
-      RecordedInputs inputs) {
+      RetryControl engine, SessionStatistics statistics, Timeouts timeouts, RecordedInputs inputs) {
     this.engine = engine;
     this.statistics = statistics;
     this.timeouts = timeouts;
@@ -100,13 +97,11 @@ final class RetryPolicy {
   /// @param attempt the number of earlier replays for the same step
   void beforeReplay(SqlError conflict, int attempt) {
     statistics.replayed(conflict);
-    engine.markRetry();
     timeouts.backOff(attempt);
   }
 
   /// Starts counting the retries of a statement.
   Retries beginStatement() {
-    engine.markAdvisoryLocks();
     return new Retries();
   }
 
@@ -133,7 +128,6 @@ final class RetryPolicy {
       }
       statistics.retried(error);
       rollBack.run();
-      engine.markRetry();
       timeouts.backOff(attempt++);
       return true;
     }

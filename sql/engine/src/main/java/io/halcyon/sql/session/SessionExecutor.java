@@ -60,7 +60,10 @@ final class SessionExecutor {
   Rows open(Invocation statement) {
     Prepared prepared = statement.prepared();
     AsOfSystemTime.applyTo(this, transaction, prepared);
-    Rows rows = engine.execute(prepared, statement.parameters(), context());
+    Rows rows =
+        transaction.state() == SessionState.AUTOCOMMIT
+            ? engine.executeLast(prepared, statement.parameters(), context())
+            : engine.execute(prepared, statement.parameters(), context());
     return statement.described() ? prepared.asDescribed(rows) : rows;
   }
 

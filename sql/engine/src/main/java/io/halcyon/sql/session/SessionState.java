@@ -1,18 +1,25 @@
 package io.halcyon.sql.session;
 
-/// The transaction state of a session, as its client sees it. A transition returns the next state,
-/// and throws {@link IllegalStateException} if the table has no entry for it.
+import io.halcyon.sql.storage.TransactionOptions.Scope;
+
+/// The transaction state of a session. A transition returns the next state, and throws {@link
+/// IllegalStateException} if the table has no entry for it. The engine keeps no such state machine:
+/// it is told the transaction's {@link #scope}.
 ///
-/// | event | IDLE | IMPLICIT | EXPLICIT | FAILED |
-/// |---|---|---|---|---|
-/// | `beginImplicit` | IMPLICIT | | | |
-/// | `beginExplicit` | EXPLICIT | EXPLICIT | | |
-/// | `fail` | | | FAILED | |
-/// | `rollBackToSavepoint` | | | EXPLICIT | EXPLICIT |
-/// | `end` | | IDLE | IDLE | IDLE |
+/// | event | IDLE | AUTOCOMMIT | IMPLICIT | EXPLICIT | FAILED |
+/// |---|---|---|---|---|---|
+/// | `beginAutocommit` | AUTOCOMMIT | | | | |
+/// | `beginImplicit` | IMPLICIT | | | | |
+/// | `beginExplicit` | EXPLICIT | EXPLICIT | EXPLICIT | | |
+/// | `fail` | | | | FAILED | |
+/// | `rollBackToSavepoint` | | | | EXPLICIT | EXPLICIT |
+/// | `end` | | IDLE | IDLE | IDLE | IDLE |
 public enum SessionState {
   /// No transaction is in progress.
   IDLE,
+
+  /// The only statement of a message is running, in an implicit transaction that ends with it.
+  AUTOCOMMIT,
 
   /// A statement has begun a transaction, which ends with the message or at the first error.
   IMPLICIT,
@@ -27,6 +34,24 @@ public enum SessionState {
   /// Returns whether the client has begun a transaction that it must end.
   public boolean isInTransactionBlock() {
     return this == EXPLICIT || this == FAILED;
+  }
+
+  /// Returns whether a transaction is in progress that ends with its message.
+  public boolean isImplicit() {
+    return this == AUTOCOMMIT || this == IMPLICIT;
+  }
+
+  /// Returns what the current transaction covers.
+  Scope scope() {
+    return switch (this) {
+      case AUTOCOMMIT -> Scope.AUTOCOMMIT;
+      case IMPLICIT -> Scope.IMPLICIT;
+      case IDLE, EXPLICIT, FAILED -> Scope.EXPLICIT;
+    };
+  }
+
+  SessionState beginAutocommit() {
+    return transition(this == IDLE, "beginAutocommit", AUTOCOMMIT);
   }
 
   SessionState beginImplicit() {

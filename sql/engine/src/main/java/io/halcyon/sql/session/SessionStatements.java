@@ -197,6 +197,6 @@ final class SessionStatements {
     engine.lastStatementServices().advisoryLocks().unlockAll();
     engine.lastStatementServices().sequences().forgetValues();
     engine.dropTemporary();
-    engine.notifications().unlistenAll();
+    engine.commitActions().notifications().unlistenAll();
   }
 }

@@ -9,6 +9,8 @@ import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TransactionControl;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.TransactionOptions;
+import io.halcyon.sql.storage.TransactionOptions.Scope;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -39,6 +41,8 @@ final class SessionTransaction {
   private final Listener listener;
   private final TransactionId id = new TransactionId();
   private SessionState state = SessionState.IDLE;
+  // Whether the transaction, or the next one if there is none, repeats one that has met a conflict.
+  private boolean retry;
   // Whether the transaction has failed to commit, and so ends with its error.
   private boolean commitFailed;
   // The conflict of a failed transaction whose savepoints a replay has destroyed.
@@ -152,7 +156,7 @@ final class SessionTransaction {
 
   /// Commits the implicit transaction, if one is in progress. See {@link #commit}.
   void commitImplicit() {
-    if (state == SessionState.IMPLICIT) {
+    if (state.isImplicit()) {
       commit();
     }
   }
@@ -170,20 +174,28 @@ final class SessionTransaction {
   }
 
   boolean endsWithError() {
-    return state == SessionState.IMPLICIT || commitFailed;
+    return state.isImplicit() || commitFailed;
   }
 
+  /// Begins an implicit transaction, unless a transaction is in progress.
   void beginImplicit() {
     if (state == SessionState.IDLE) {
-      begin(defaultMode(), true);
+      begin(defaultMode(), state.beginImplicit());
     }
   }
 
-  void begin(TransactionMode wanted, boolean implicit) {
-    SessionState next = implicit ? state.beginImplicit() : state.beginExplicit();
+  void beginAutocommit() {
+    begin(defaultMode(), state.beginAutocommit());
+  }
+
+  void beginExplicit(TransactionMode wanted) {
+    begin(wanted, state.beginExplicit());
+  }
+
+  private void begin(TransactionMode wanted, SessionState next) {
     // The transaction before it may have ended in the same message.
     transactionMicros = Math.max(transactionMicros, statementMicros);
-    engine.begin(wanted, implicit);
+    engine.begin(new TransactionOptions(wanted, next.scope(), retry));
     settings.begin(wanted, this::changeAtEngine);
     state = next;
   }
@@ -199,7 +211,8 @@ final class SessionTransaction {
   void rollbackTo(String name) {
     engine.rollbackTo(name);
     settings.rollbackTo(name);
-    engine.begin(mode(), false);
+    // Also after a routine's exception handler, the engine treats the rest as a transaction block.
+    engine.change(new TransactionOptions(mode(), Scope.EXPLICIT, retry));
     listener.onRollbackToSavepoint();
   }
 
@@ -211,7 +224,7 @@ final class SessionTransaction {
     boolean readOnly = mode().readOnly();
     settings.release(name);
     if (readOnly != mode().readOnly()) {
-      engine.begin(mode(), state == SessionState.IMPLICIT);
+      engine.change(options(mode()));
     }
   }
 
@@ -236,6 +249,7 @@ final class SessionTransaction {
   }
 
   private void onTransactionEnd(boolean committed) {
+    retry = false;
     commitFailed = false;
     abandonedFor = null;
     endedCount++;
@@ -264,7 +278,11 @@ final class SessionTransaction {
           SqlState.ACTIVE_SQL_TRANSACTION,
           "transaction read-write mode must be set before any query");
     }
-    engine.begin(wanted, state == SessionState.IMPLICIT);
+    engine.change(options(wanted));
+  }
+
+  private TransactionOptions options(TransactionMode mode) {
+    return new TransactionOptions(mode, state.scope(), retry);
   }
 
   /// Turns the implicit transaction into an explicit one.
@@ -287,6 +305,7 @@ final class SessionTransaction {
       var _ = engine.restart();
       onTransactionEnd(false);
     }
+    retry = true;
     transactionMicros = nowMicros.getAsLong();
   }
 
@@ -301,6 +320,7 @@ final class SessionTransaction {
   boolean restart() {
     notices.clear();
     boolean locksKept = engine.restart();
+    retry = true;
     id.onReplay();
     renewedMicros = 0;
     commitFailed = false;
@@ -318,6 +338,7 @@ final class SessionTransaction {
   void abandon(Position position, SqlError conflict) {
     notices.clear();
     engine.rollback();
+    retry = false;
     if (state != SessionState.IDLE) {
       onTransactionEnd(false);
     }
@@ -340,6 +361,6 @@ final class SessionTransaction {
       rollback();
     }
     transactionMicros = nowMicros.getAsLong();
-    begin(end.chain() ? was : defaultMode(), true);
+    begin(end.chain() ? was : defaultMode(), state.beginImplicit());
   }
 }

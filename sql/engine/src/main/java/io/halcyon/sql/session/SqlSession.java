@@ -80,8 +80,8 @@ public final class SqlSession implements AutoCloseable {
     RoutineSession routines =
         new RoutineSession(
             engine,
-            engine,
-            () -> engine,
+            engine.transactions(),
+            engine::commitActions,
             settings,
             identity,
             nowMicros,
@@ -107,16 +107,16 @@ public final class SqlSession implements AutoCloseable {
             cursors,
             notices,
             statistics);
-    RetryPolicy policy = new RetryPolicy(engine, statistics, timeouts, inputs);
+    RetryPolicy policy = new RetryPolicy(engine.retries(), statistics, timeouts, inputs);
     this.retryLoop =
         new AutocommitRetryLoop(
-            engine, transaction, executor, routines, notices, statistics, policy);
+            engine.retries(), transaction, executor, routines, notices, statistics, policy);
     this.replay =
         new TransactionReplay(
             log,
             inputs,
             transaction,
-            engine,
+            engine.retries(),
             executor::context,
             statistics,
             policy,
@@ -235,7 +235,7 @@ public final class SqlSession implements AutoCloseable {
 
   /// Commits the implicit transaction, if one is in progress.
   public void commitImplicit() {
-    if (state() != SessionState.IMPLICIT) {
+    if (!state().isImplicit()) {
       return;
     }
     try (var _ = startStatementTimeout()) {

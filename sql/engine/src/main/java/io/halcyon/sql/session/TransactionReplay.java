@@ -13,7 +13,7 @@ import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.session.RetryPolicy.Cause;
-import io.halcyon.sql.statement.AutocommitControl;
+import io.halcyon.sql.statement.RetryControl;
 import io.halcyon.sql.storage.TransactionMode;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -76,7 +76,7 @@ final class TransactionReplay {
   private final ReplayLog<Step> log;
   private final RecordedInputs inputs;
   private final SessionTransaction transaction;
-  private final AutocommitControl engine;
+  private final RetryControl engine;
   private final Supplier<SessionContext> contexts;
   private final SessionStatistics statistics;
   private final RetryPolicy policy;
@@ -99,7 +99,7 @@ final class TransactionReplay {
       ReplayLog<Step> log,
       RecordedInputs inputs,
       SessionTransaction transaction,
-      AutocommitControl engine,
+      RetryControl engine,
       Supplier<SessionContext> contexts,
       SessionStatistics statistics,
       RetryPolicy policy,
@@ -205,7 +205,7 @@ final class TransactionReplay {
       reset();
       if (kind == Kind.END) {
         TransactionMode mode = transaction.mode();
-        Step chain = newStep(null, SilentClient.INSTANCE, _ -> transaction.begin(mode, false));
+        Step chain = newStep(null, SilentClient.INSTANCE, _ -> transaction.beginExplicit(mode));
         chain.client().begin();
         log.append(chain, chain.client().end(null));
       } else {

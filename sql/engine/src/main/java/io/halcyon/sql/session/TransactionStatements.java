@@ -71,10 +71,10 @@ final class TransactionStatements {
   private void begin(TransactionStatement.Begin begin) {
     switch (transaction.state()) {
       case IDLE -> {
-        transaction.begin(TransactionModes.with(transaction.defaultMode(), begin.modes()), false);
+        transaction.beginExplicit(TransactionModes.with(transaction.defaultMode(), begin.modes()));
         applyAsOf(begin.asOf());
       }
-      case IMPLICIT -> {
+      case AUTOCOMMIT, IMPLICIT -> {
         // The earlier statements of this message become part of the explicit transaction.
         transaction.makeExplicit();
         transaction.changeMode(TransactionModes.with(transaction.mode(), begin.modes()));
@@ -106,7 +106,7 @@ final class TransactionStatements {
       case IDLE ->
           settings.warn(
               client, SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in progress");
-      case IMPLICIT, EXPLICIT -> {
+      case AUTOCOMMIT, IMPLICIT, EXPLICIT -> {
         if (wantsCommit) {
           transaction.commit();
           notices.sendTo(client);
@@ -119,7 +119,7 @@ final class TransactionStatements {
       }
     }
     if (chain) {
-      transaction.begin(was, false);
+      transaction.beginExplicit(was);
     }
     client.done(tag);
   }

@@ -11,8 +11,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every call blocks until it is done, and throws {@link SqlError} if it fails. Owned by the
 /// connection's (virtual) thread; only {@link #cancel} may be called by any thread.
-public interface EngineSession
-    extends StatementExecutor, TransactionControl, CommitActions, AutocommitControl, AutoCloseable {
+public interface EngineSession extends StatementExecutor, AutoCloseable {
+  TransactionControl transactions();
+
+  CommitActions commitActions();
+
+  RetryControl retries();
 
   /// Binds a prepared statement again if the catalog has changed, without running it.
   ///

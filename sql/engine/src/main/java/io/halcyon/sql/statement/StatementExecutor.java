@@ -40,6 +40,14 @@ public interface StatementExecutor {
   /// @param parameters the values, in the physical representation of their types
   Rows execute(Prepared prepared, @Nullable Object[] parameters, SessionContext context);
 
+  /// Like {@link #execute}, for an autocommit statement itself, as opposed to the queries that
+  /// evaluate its arguments. The caller commits next, so the statement may get a cheaper
+  /// transaction.
+  default Rows executeLast(
+      Prepared prepared, @Nullable Object[] parameters, SessionContext context) {
+    return execute(prepared, parameters, context);
+  }
+
   /// Opens a memory budget for a statement that the session runs itself. The budget also reports
   /// cancellation, and the caller closes it.
   MemoryBudget memory();

@@ -1,16 +1,20 @@
 package io.halcyon.sql.statement;
 
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.TransactionOptions;
 import java.util.function.Supplier;
 
 /// Begins and ends a session's transactions and savepoints at the engine. After a failure inside a
 /// transaction, only {@link #rollback} and {@link #rollbackTo} are allowed. Owned by one thread.
 public interface TransactionControl {
-  /// Begins a transaction, or changes the mode of the current one.
+  /// Begins a transaction, or its next attempt after a {@link #restart}.
+  void begin(TransactionOptions options);
+
+  /// Replaces the options of the current transaction. One that has had several statements does not
+  /// become an autocommit transaction again.
   ///
-  /// @param implicit whether it covers only one statement or the statements of one message
-  void begin(TransactionMode mode, boolean implicit);
+  /// @throws io.halcyon.sql.error.SqlError 25001 if it has read, and the snapshot would differ
+  void change(TransactionOptions options);
 
   /// Returns whether the current transaction's snapshot is already fixed.
   boolean hasRead();

@@ -48,6 +48,11 @@ public record TransactionOptions(TransactionMode mode, Scope scope, boolean retr
     return new TransactionOptions(other, scope, retry);
   }
 
+  /// Returns the options of this transaction once it has more than one statement.
+  public TransactionOptions withSeveralStatements() {
+    return isAutocommit() ? withScope(Scope.IMPLICIT) : this;
+  }
+
   public TransactionOptions withScope(Scope other) {
     return new TransactionOptions(mode, other, retry);
   }

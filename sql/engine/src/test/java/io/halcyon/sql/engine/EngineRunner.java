@@ -21,6 +21,8 @@ import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.TransactionOptions;
+import io.halcyon.sql.storage.TransactionOptions.Scope;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.value.Batch;
 import java.time.ZoneOffset;
@@ -166,31 +168,35 @@ public final class EngineRunner {
 
   /// @param meanwhile runs in place of each statement whose text is `meanwhile`
   public List<String> block(Runnable meanwhile, String... statements) {
-    session.begin(TransactionMode.DEFAULT, statements.length == 1);
+    session
+        .transactions()
+        .begin(
+            TransactionOptions.of(
+                TransactionMode.DEFAULT, statements.length == 1 ? Scope.IMPLICIT : Scope.EXPLICIT));
     boolean done = false;
     try {
       List<String> rows = List.of();
       for (String sql : statements) {
         switch (sql) {
           case "meanwhile" -> meanwhile.run();
-          case "savepoint" -> session.savepoint("s");
-          case "rollback to" -> session.rollbackTo("s");
+          case "savepoint" -> session.transactions().savepoint("s");
+          case "rollback to" -> session.transactions().rollbackTo("s");
           default -> rows = rows(sql);
         }
       }
-      session.commit(() -> context);
+      session.transactions().commit(() -> context);
       done = true;
       return rows;
     } finally {
       if (!done) {
-        session.rollback();
+        session.transactions().rollback();
       }
     }
   }
 
   /// Runs a query and leaves it open.
   public Rows open(String sql) {
-    session.begin(TransactionMode.DEFAULT, false);
+    session.transactions().begin(TransactionOptions.of(TransactionMode.DEFAULT, Scope.EXPLICIT));
     Prepared prepared = session.prepare(Parser.parse(sql).getFirst(), List.of(), context);
     return session.execute(prepared, new @Nullable Object[0], context);
   }
@@ -202,7 +208,7 @@ public final class EngineRunner {
 
   /// Rolls back the transaction that {@link #open} began.
   public void rollback() {
-    session.rollback();
+    session.transactions().rollback();
     session.resume();
   }
 

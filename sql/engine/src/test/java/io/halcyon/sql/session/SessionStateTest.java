@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import static io.halcyon.sql.session.SessionState.AUTOCOMMIT;
 import static io.halcyon.sql.session.SessionState.EXPLICIT;
 import static io.halcyon.sql.session.SessionState.FAILED;
 import static io.halcyon.sql.session.SessionState.IDLE;
@@ -18,8 +19,15 @@ class SessionStateTest {
   }
 
   @Test
+  void onlyAnIdleSessionBeginsAnAutocommitStatement() {
+    assertTransitions(SessionState::beginAutocommit, Map.of(IDLE, AUTOCOMMIT));
+  }
+
+  @Test
   void beginAdoptsAnImplicitTransaction() {
-    assertTransitions(SessionState::beginExplicit, Map.of(IDLE, EXPLICIT, IMPLICIT, EXPLICIT));
+    assertTransitions(
+        SessionState::beginExplicit,
+        Map.of(IDLE, EXPLICIT, AUTOCOMMIT, EXPLICIT, IMPLICIT, EXPLICIT));
   }
 
   @Test
@@ -35,7 +43,8 @@ class SessionStateTest {
 
   @Test
   void everyTransactionEndsInIdle() {
-    assertTransitions(SessionState::end, Map.of(IMPLICIT, IDLE, EXPLICIT, IDLE, FAILED, IDLE));
+    assertTransitions(
+        SessionState::end, Map.of(AUTOCOMMIT, IDLE, IMPLICIT, IDLE, EXPLICIT, IDLE, FAILED, IDLE));
   }
 
   /// Asserts that an event has exactly these transitions, and throws in every other state.

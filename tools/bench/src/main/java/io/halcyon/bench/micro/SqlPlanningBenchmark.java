@@ -6,6 +6,7 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
@@ -64,7 +65,9 @@ public class SqlPlanningBenchmark {
             CREATE INDEX ON accounts (owner)
             """);
     EngineSession session = cluster.router().sqlEngine().open(DatabaseDescriptor.FIRST_ID);
-    session.begin(TransactionMode.DEFAULT, true);
+    session
+        .transactions()
+        .begin(TransactionOptions.of(TransactionMode.DEFAULT, TransactionOptions.Scope.IMPLICIT));
     String form = Objects.requireNonNull(QUERIES.get(query));
     open =
         new Open(cluster, session, form.formatted("4711"), prepare(session, form.formatted("$1")));

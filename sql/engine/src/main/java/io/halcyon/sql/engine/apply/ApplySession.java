@@ -143,11 +143,7 @@ final class ApplySession implements AutoCloseable {
   ///
   /// @param last adds the fence and the subscription's state to the transaction
   void commit(Consumer<StorageTransaction> last) {
-    var _ =
-        engine.translatingErrors(() -> {
-          last.accept(transaction().storage());
-          return true;
-        });
+    engine.scope().run(() -> last.accept(transaction().storage()));
     checkingDeferred(() -> run("COMMIT"));
     transaction = null;
   }
@@ -163,7 +159,8 @@ final class ApplySession implements AutoCloseable {
 
   /// Sets whether deferrable constraints wait for the commit. Those that no longer do are checked.
   void deferConstraints(boolean deferred) {
-    checkingDeferred(() -> engine.setConstraints(List.of(), deferred, session.context()));
+    checkingDeferred(
+        () -> engine.commitActions().setConstraints(List.of(), deferred, session.context()));
   }
 
   /// The error of a deferred constraint may quote a row of any table of the transaction.
@@ -177,15 +174,15 @@ final class ApplySession implements AutoCloseable {
 
   /// Runs work, and undoes its writes if it fails for a reason other than a temporary one.
   long atomically(LongSupplier work) {
-    engine.savepoint(SAVEPOINT);
+    engine.transactions().savepoint(SAVEPOINT);
     try {
       long result = work.getAsLong();
-      engine.release(SAVEPOINT);
+      engine.transactions().release(SAVEPOINT);
       return result;
     } catch (SqlError e) {
       if (!ApplyFailure.of(e).isTemporary()) {
-        engine.rollbackTo(SAVEPOINT);
-        engine.release(SAVEPOINT);
+        engine.transactions().rollbackTo(SAVEPOINT);
+        engine.transactions().release(SAVEPOINT);
       }
       throw e;
     }
@@ -194,16 +191,20 @@ final class ApplySession implements AutoCloseable {
   /// Begins a statement, and returns the local table for a published one. DDL on it waits for the
   /// transaction from now on.
   TableDescriptor lock(String schema, String name) {
-    return engine.translatingErrors(() -> {
-      transaction().beginStatement();
-      while (true) {
-        TableDescriptor table = find(schema, name);
-        if (transaction().dmlLocks().lockTables(List.of(table.id()), List.of(table.id()), false)) {
-          usesPinnedTable |= isPinned(table);
-          return table;
-        }
-      }
-    });
+    return engine
+        .scope()
+        .call(() -> {
+          transaction().beginStatement();
+          while (true) {
+            TableDescriptor table = find(schema, name);
+            if (transaction()
+                .dmlLocks()
+                .lockTables(List.of(table.id()), List.of(table.id()), false)) {
+              usesPinnedTable |= isPinned(table);
+              return table;
+            }
+          }
+        });
   }
 
   private TableDescriptor find(String schema, String name) {
@@ -227,19 +228,21 @@ final class ApplySession implements AutoCloseable {
   /// domains are that role's code, which must not get a superuser's privileges or change this
   /// session's settings.
   <R> R writing(TableDescriptor table, Function<EvaluationContext, R> work) {
-    return engine.translatingErrors(() -> {
-      SessionContext own = session.context();
-      try (MemoryBudget budget = engine.memory()) {
-        var frame =
-            new StatementStack.StatementFrame(
-                true, Reach.WRITES, own, new HalloweenProtection(budget));
-        frame.targets(id -> id == table.id());
-        EvaluationContext context =
-            new Executor(transaction().tables(), budget)
-                .context(engine.withServices(own, transaction()), List.of());
-        return transaction().statementStack().run(frame, () -> asOwnerOf(table, context, work));
-      }
-    });
+    return engine
+        .scope()
+        .call(() -> {
+          SessionContext own = session.context();
+          try (MemoryBudget budget = engine.memory()) {
+            var frame =
+                new StatementStack.StatementFrame(
+                    true, Reach.WRITES, own, new HalloweenProtection(budget));
+            frame.targets(id -> id == table.id());
+            EvaluationContext context =
+                new Executor(transaction().tables(), budget)
+                    .context(engine.scope().withServices(own, transaction()), List.of());
+            return transaction().statementStack().run(frame, () -> asOwnerOf(table, context, work));
+          }
+        });
   }
 
   private <R> R asOwnerOf(

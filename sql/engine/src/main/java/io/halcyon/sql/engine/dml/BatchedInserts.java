@@ -12,9 +12,9 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Outcome;
 import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.TransactionControl;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// @param statement the binding of the last execution
 /// @param parameters the parameter values of each execution
 public record BatchedInserts(
-    EngineSession session, PreparedStatement statement, List<@Nullable Object[]> parameters) {
+    TransactionControl control, PreparedStatement statement, List<@Nullable Object[]> parameters) {
   /// A name that no client can use.
   private static final String SAVEPOINT = "\0series";
 
@@ -54,7 +54,7 @@ public record BatchedInserts(
     if (insert == null || (locks && insert.conflict() != null)) {
       return List.of();
     }
-    session.savepoint(SAVEPOINT);
+    control.savepoint(SAVEPOINT);
     List<Rows> each;
     try (Rows all = together.apply(parameters.stream().flatMap(Arrays::stream).toArray())) {
       each = splitResults(all);
@@ -65,21 +65,21 @@ public record BatchedInserts(
       return rollBackAfter(e);
     }
     if (each.isEmpty()) {
-      session.rollbackTo(SAVEPOINT);
+      control.rollbackTo(SAVEPOINT);
     }
-    session.release(SAVEPOINT);
+    control.release(SAVEPOINT);
     return each;
   }
 
   /// @throws SqlError the original error, if it has ended the transaction
   private List<Rows> rollBackAfter(SqlError rowError) {
     try {
-      session.rollbackTo(SAVEPOINT);
+      control.rollbackTo(SAVEPOINT);
     } catch (SqlError rollbackError) {
       rowError.addSuppressed(rollbackError);
       throw rowError;
     }
-    session.release(SAVEPOINT);
+    control.release(SAVEPOINT);
     return List.of();
   }
 

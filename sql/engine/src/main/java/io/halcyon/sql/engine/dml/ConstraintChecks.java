@@ -13,7 +13,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.statement.EngineSession;
+import io.halcyon.sql.statement.CommitActions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,7 +31,7 @@ public record ConstraintChecks(
     run(transaction.tableModifier()::beforeCommit);
   }
 
-  /// See {@link EngineSession#setConstraints}.
+  /// See {@link CommitActions#setConstraints}.
   public void set(List<List<String>> names, boolean deferred) {
     List<Integer> ids =
         names.isEmpty()

@@ -12,7 +12,7 @@ import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.statement.EngineSession;
+import io.halcyon.sql.statement.RetryControl;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -66,9 +66,10 @@ public final class AdvisoryLocks implements AutoCloseable {
   // The transaction-level locks, in acquisition order.
   private final List<AdvisoryLock> ofTransaction = new ArrayList<>();
   private final Savepoints<Integer> savepoints = new Savepoints<>();
-  // The session-level locks acquired since {@link #mark}, and whether the statement must not be
+  // The session-level locks acquired since the transaction began, and whether the statement must
+  // not be
   // retried, for example because it released an earlier lock.
-  private final List<AdvisoryLock> acquiredSinceMark = new ArrayList<>();
+  private final List<AdvisoryLock> acquiredSinceBegin = new ArrayList<>();
   private boolean irreversible;
   private boolean reverted;
 
@@ -233,7 +234,7 @@ public final class AdvisoryLocks implements AutoCloseable {
     HoldCounts counts = held.computeIfAbsent(name, _ -> new HoldCounts());
     counts.add(lock, 1);
     counts.storedAsExclusive |= !lock.shared();
-    (lock.ofTransaction() ? ofTransaction : acquiredSinceMark).add(lock);
+    (lock.ofTransaction() ? ofTransaction : acquiredSinceBegin).add(lock);
     if (!renewing) {
       renewing = true;
       Thread.ofVirtual().name("halcyon-sql-advisory-locks").start(this::renew);
@@ -312,30 +313,30 @@ public final class AdvisoryLocks implements AutoCloseable {
       return false;
     }
     known.add(lock, -1);
-    irreversible |= !acquiredSinceMark.remove(lock);
+    irreversible |= !acquiredSinceBegin.remove(lock);
     releaseUnused(name, known);
     return true;
   }
 
-  /// See {@link EngineSession#markAdvisoryLocks}.
-  public void mark() {
-    acquiredSinceMark.clear();
+  /// Starts to track the session-level locks of a transaction, for {@link #revert}.
+  public void onTransactionBegin() {
+    acquiredSinceBegin.clear();
     irreversible = false;
     reverted = false;
   }
 
-  /// See {@link EngineSession#revertAdvisoryLocks}.
+  /// See {@link RetryControl#revertAdvisoryLocks}.
   public boolean revert() {
     if (!irreversible) {
-      reverted |= !acquiredSinceMark.isEmpty();
-      List.copyOf(acquiredSinceMark).forEach(this::unlock);
+      reverted |= !acquiredSinceBegin.isEmpty();
+      List.copyOf(acquiredSinceBegin).forEach(this::unlock);
     }
     return !irreversible;
   }
 
   public synchronized void unlockAll() {
     irreversible |= !held.isEmpty();
-    acquiredSinceMark.clear();
+    acquiredSinceBegin.clear();
     Map.copyOf(held)
         .forEach((name, known) -> {
           known.exclusive = 0;

@@ -19,21 +19,11 @@ import io.halcyon.sql.engine.transaction.WriteAccess;
 import io.halcyon.sql.table.backfill.BackfillPlan;
 import io.halcyon.sql.text.PosixZone;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /// Runs a session's DDL statements. An autocommit statement that processes many rows leaves its
 /// transaction and becomes a job; any other runs in the transaction. Owned by the session's thread.
-///
-/// @param state supplies the session's current state
-/// @param discardTransaction rolls back the storage transaction, without ending the session's
 record DdlRunner(
-    Backfills backfills,
-    Jobs jobs,
-    Sources sources,
-    int database,
-    Supplier<TransactionState> state,
-    Runnable discardTransaction,
-    BooleanSupplier cancelled) {
+    Backfills backfills, Jobs jobs, Sources sources, int database, CurrentTransaction current) {
   private record Applied(CatalogSnapshot before, DdlExecutor.DdlResult result) {}
 
   /// Waits for other DDL on the objects that a statement names, before it is bound and before it
@@ -61,6 +51,7 @@ record DdlRunner(
   String run(Statement statement, EngineTransaction transaction, SessionContext context) {
     SchemaChangeRunner runner = new SchemaChangeRunner(backfills, transaction, statement);
     WriteAccess.require(transaction, statement);
+    BooleanSupplier cancelled = current::isCancelled;
     Applied applied =
         transaction
             .ddlLocks()
@@ -70,17 +61,17 @@ record DdlRunner(
                     transaction.snapshot(),
                     runner.applyToCatalog(
                         context,
-                        state.get().isImplicit(),
+                        current.options().isImplicit(),
                         () ->
                             StorageIdAllocator.allocateForSequence(
                                 transaction.engineStorage(), transaction.snapshot().database()))));
     CatalogSnapshot before = applied.before();
     DdlExecutor.DdlResult changed = applied.result();
     // A function that the statement has just called may have added statements to the transaction.
-    boolean autocommit = state.get().isAutocommit();
+    boolean autocommit = current.options().isAutocommit();
     TablespaceMove move = TablespaceMove.of(statement, before, transaction.snapshot(), changed);
     if (move != null && autocommit) {
-      discardTransaction.run();
+      current.discard();
       move.run(jobs, statement, context, cancelled);
       return changed.tag();
     }
@@ -94,7 +85,7 @@ record DdlRunner(
             || transaction.engineStorage().clusterVersion() >= CatalogVersionGate.POSIX_ZONES;
     if (autocommit && resumable && backfill != null && runner.isOnline(backfill)) {
       // The job has transactions of its own.
-      discardTransaction.run();
+      current.discard();
       jobs.run(statement, backfill, Job.Submitter.of(context, database), cancelled);
     } else {
       new SubscriptionSetup(sources, jobs, transaction, context, cancelled)

@@ -7,6 +7,7 @@ import io.halcyon.sql.engine.prepare.StatementPreparer;
 import io.halcyon.sql.engine.transaction.CachedTableWrites;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.function.Function;
@@ -14,10 +15,13 @@ import java.util.function.Function;
 /// Binds a session's statements against the catalog of a transaction. Owned by the session's
 /// thread.
 final class StatementBinding {
+  private final CurrentTransaction current;
   private final StatementScope scope;
   private final OpenStatements openStatements;
 
-  StatementBinding(StatementScope scope, OpenStatements openStatements) {
+  StatementBinding(
+      CurrentTransaction current, StatementScope scope, OpenStatements openStatements) {
+    this.current = current;
     this.scope = scope;
     this.openStatements = openStatements;
   }
@@ -48,17 +52,15 @@ final class StatementBinding {
   /// Binds a statement and takes its shared metadata locks, rebinding if the catalog changes
   /// meanwhile.
   PreparedStatement bindAndLockTables(
-      CachedStatement cached,
-      EngineTransaction transaction,
-      SessionContext sessionContext,
-      TransactionState state) {
+      CachedStatement cached, EngineTransaction transaction, SessionContext sessionContext) {
     while (true) {
       PreparedStatement statement = bind(cached, transaction, sessionContext);
       transaction.actAs(sessionContext);
       // A read-only statement in an implicit transaction needs no protection from DDL. If more
       // statements may follow, the transaction still needs its database's lock.
-      if ((state.isImplicit() && statement.onlyReads())
-          ? state.isAutocommit() || transaction.dmlLocks().lockTables(List.of(), List.of(), false)
+      TransactionOptions options = current.options();
+      if ((options.isImplicit() && statement.onlyReads())
+          ? options.isAutocommit() || transaction.dmlLocks().lockTables(List.of(), List.of(), false)
           : transaction
               .dmlLocks()
               .lockTables(statement.tables(), statement.written(), statement.nowait())) {
@@ -69,21 +71,41 @@ final class StatementBinding {
 
   /// Like {@link #bindAndLockTables}, and first locks the cached tables that the statement writes.
   PreparedStatement bindToExecute(
-      CachedStatement cached,
-      EngineTransaction transaction,
-      SessionContext sessionContext,
-      TransactionState state) {
+      CachedStatement cached, EngineTransaction transaction, SessionContext sessionContext) {
     while (transaction.snapshot().hasCachedTables()
         && CachedTableWrites.lockUpFront(
             transaction, bind(cached, transaction, sessionContext).cachedTargets())) {
       // The catalog changed, so a name may now resolve to another table.
     }
-    return bindAndLockTables(cached, transaction, sessionContext, state);
+    return bindAndLockTables(cached, transaction, sessionContext);
+  }
+
+  /// Runs a catalog lookup in the current transaction, or in a temporary one if there is none.
+  <T> T withCatalog(Function<EngineTransaction, T> lookup) {
+    return scope.call(() -> {
+      if (current.mayBeginQuery()) {
+        // Only the bound statement shows which kind of transaction it needs.
+        try {
+          return retryWithNewestCatalog(current.beginQuery(), lookup);
+        } finally {
+          current.discard();
+        }
+      }
+      if (current.hasBegun()) {
+        return retryWithNewestCatalog(current.getOrBegin(), lookup);
+      }
+      EngineTransaction transaction = current.beginDetached();
+      try {
+        return retryWithNewestCatalog(transaction, lookup);
+      } finally {
+        transaction.end();
+      }
+    });
   }
 
   /// Runs a catalog lookup. If it fails, retries with the newest catalog, because the cached one
   /// may lack a recent change.
-  <T> T retryWithNewestCatalog(
+  private <T> T retryWithNewestCatalog(
       EngineTransaction transaction, Function<EngineTransaction, T> lookup) {
     try {
       return lookup.apply(transaction);

@@ -27,6 +27,7 @@ import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.plan.explain.ExecutionProfile;
 import io.halcyon.sql.statement.Outcome;
 import io.halcyon.sql.statement.Rows;
+import io.halcyon.sql.statement.StatementOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// Dispatches a session's bound statements to the runner for their kind. The caller has taken their
 /// metadata locks. Owned by the session's thread.
 record StatementDispatcher(
-    StatementScope session,
+    StatementScope scope,
     DdlRunner ddl,
     AnalyzeRunner analyzer,
     JobControl jobs,
@@ -49,17 +50,14 @@ record StatementDispatcher(
   /// What the session has decided about one execution of a statement.
   ///
   /// @param context the statement's context, with the engine's services
-  /// @param implicit whether the statement is outside an explicit transaction
-  /// @param autocommit whether it is an autocommit statement
   /// @param mayWriteBlindly whether it may skip reads, if it is a DML statement
   record Execution(
       EngineTransaction transaction,
       SessionContext context,
-      boolean implicit,
-      boolean autocommit,
+      StatementOptions options,
       boolean mayWriteBlindly) {
     Execution in(SessionContext other) {
-      return new Execution(transaction, other, implicit, autocommit, mayWriteBlindly);
+      return new Execution(transaction, other, options, mayWriteBlindly);
     }
   }
 
@@ -74,11 +72,7 @@ record StatementDispatcher(
       Supplier<Rows> start = () -> start(execution, statement, parameters, budget, sessionContext);
       return execution.transaction().hasSnapshotPerStatement()
           ? StatementRestarts.run(
-              session,
-              execution.transaction(),
-              statement,
-              sessionContext.services().inputs(),
-              start)
+              scope, execution.transaction(), statement, sessionContext.services().inputs(), start)
           : start.get();
     }
     return asOwner(
@@ -87,7 +81,7 @@ record StatementDispatcher(
         sessionContext,
         owner ->
             start(
-                execution.in(session.withServices(owner, execution.transaction())),
+                execution.in(scope.withServices(owner, execution.transaction())),
                 statement,
                 parameters,
                 budget,
@@ -109,7 +103,7 @@ record StatementDispatcher(
           .roleSwitch()
           .confinedTo(transaction.snapshot().owner(view).name(), sessionContext, work);
     } finally {
-      var _ = session.withServices(sessionContext, transaction);
+      var _ = scope.withServices(sessionContext, transaction);
     }
   }
 
@@ -149,11 +143,13 @@ record StatementDispatcher(
         .tables()
         .setReadOnly(
             transaction.mode().readOnly()
-                || (execution.implicit() && statement.isQuery() && allowed != Reach.WRITES));
+                || (execution.options().isImplicit()
+                    && statement.isQuery()
+                    && allowed != Reach.WRITES));
     boolean call = statement.statement() instanceof RoutineStatement.CallProcedure;
     // Later snapshots must not show other transactions' changes to the rows that this statement
     // modifies.
-    if (!execution.autocommit()
+    if (!execution.options().isAutocommit()
         || call
         || statement.writesInSteps()
         || (transaction.hasSnapshotPerStatement() && statement.hasFunctionsReadingItsWrites())) {
@@ -167,7 +163,7 @@ record StatementDispatcher(
         () ->
             transaction
                 .statementStack()
-                .run(frame, () -> run(execution, statement, parameters, budget, frame));
+                .run(frame, () -> runByKind(execution, statement, parameters, budget, frame));
     return transaction.hasSnapshotPerStatement()
             && statement.modifiesRows()
             && (statement.locksRows() || statement.callsWriters())
@@ -175,7 +171,7 @@ record StatementDispatcher(
         : work.get();
   }
 
-  private Rows run(
+  private Rows runByKind(
       Execution execution,
       PreparedStatement statement,
       @Nullable Object[] parameters,
@@ -211,8 +207,7 @@ record StatementDispatcher(
       case PreparedStatement.OfQuery(var query, _) -> {
         executor.locks().setResultQuery(query);
         QueryRows rows = new QueryRows(statement.columns(), executor.open(query, evaluation));
-        yield new ErrorTranslatingRows(
-            session, transaction, frame, new LockingRows(rows, executor.locks()));
+        yield new ScopedRows(scope, transaction, frame, new LockingRows(rows, executor.locks()));
       }
       case PreparedStatement.OfDml(var dml, var modifyingCtes) -> {
         WriteAccess.require(transaction, statement.statement());
@@ -226,16 +221,26 @@ record StatementDispatcher(
       case PreparedStatement.OfTableAs as -> {
         WriteAccess.require(transaction, statement.statement());
         yield new MaterializeRunner(
-                transactions, counters, transaction, budget, execution.autocommit(), values)
+                transactions,
+                counters,
+                transaction,
+                budget,
+                execution.options().isAutocommit(),
+                values)
             .create(as, executor, evaluation);
       }
       case PreparedStatement.OfRefresh view -> {
         WriteAccess.require(transaction, statement.statement());
         yield new MaterializeRunner(
-                transactions, counters, transaction, budget, execution.autocommit(), values)
+                transactions,
+                counters,
+                transaction,
+                budget,
+                execution.options().isAutocommit(),
+                values)
             .refresh(view, executor, evaluation);
       }
-      case PreparedStatement.OfLock _ when execution.implicit() ->
+      case PreparedStatement.OfLock _ when execution.options().isImplicit() ->
           throw new SqlError(
               SqlState.NO_ACTIVE_SQL_TRANSACTION,
               "LOCK TABLE can only be used in transaction blocks");

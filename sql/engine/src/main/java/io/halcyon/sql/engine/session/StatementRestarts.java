@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class StatementRestarts {
   private static final int RESTARTS_MAX = 100;
 
-  private final StatementScope session;
+  private final StatementScope scope;
   private final EngineTransaction transaction;
   private final Supplier<Rows> start;
   private final RecordedInputs inputs;
@@ -28,11 +28,11 @@ final class StatementRestarts {
   private int restarts;
 
   private StatementRestarts(
-      StatementScope session,
+      StatementScope scope,
       EngineTransaction transaction,
       RecordedInputs inputs,
       Supplier<Rows> start) {
-    this.session = session;
+    this.scope = scope;
     this.transaction = transaction;
     this.start = start;
     this.inputs = inputs;
@@ -42,16 +42,16 @@ final class StatementRestarts {
 
   /// @param start starts the statement
   static Rows run(
-      StatementScope session,
+      StatementScope scope,
       EngineTransaction transaction,
       PreparedStatement statement,
       RecordedInputs inputs,
       Supplier<Rows> start) {
     if (statement.modifiesRows()) {
-      return new StatementRestarts(session, transaction, inputs, start).open();
+      return new StatementRestarts(scope, transaction, inputs, start).open();
     }
     return statement.locksRows() || (statement.usesCachedTables() && statement.isQuery())
-        ? new StatementRestarts(session, transaction, inputs, start).new RestartableQuery()
+        ? new StatementRestarts(scope, transaction, inputs, start).new RestartableQuery()
         : start.get();
   }
 
@@ -99,7 +99,7 @@ final class StatementRestarts {
           return first;
         } catch (SqlError e) {
           rows =
-              session.translatingErrors(() -> {
+              scope.call(() -> {
                 restartOrThrow(e);
                 rows.close();
                 return open();

@@ -1,18 +1,74 @@
 package io.halcyon.sql.engine.session;
 
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.engine.services.DistributedSessionServices;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.error.SqlError;
 import java.util.function.Supplier;
 
-/// What a statement needs of its session when it starts, and when its rows are read after other
-/// statements have run. Owned by the session's thread.
-interface StatementScope {
+/// The surroundings in which a session's statement starts, and in which its rows are read after
+/// other statements have run. Owned by the session's thread.
+public final class StatementScope {
+  private final CurrentTransaction current;
+  private final DistributedSessionServices services;
+  private final FailureHandler failures;
+  private int unitDepth;
+
+  StatementScope(
+      CurrentTransaction current, DistributedSessionServices services, FailureHandler failures) {
+    this.current = current;
+    this.services = services;
+    this.failures = failures;
+  }
+
   /// Returns a session's context with the engine's services, attached to a transaction.
-  SessionContext withServices(SessionContext sessionContext, EngineTransaction transaction);
+  public SessionContext withServices(SessionContext sessionContext, EngineTransaction transaction) {
+    return services.attachTo(sessionContext, transaction, current::markUsed);
+  }
 
   /// Restores a statement's context and privileges when it resumes after other statements have run.
-  void restoreContext(SessionContext sessionContext);
+  void restoreContext(SessionContext sessionContext) {
+    EngineTransaction transaction = current.attempt();
+    if (transaction != null && !services.isAttachedTo(sessionContext)) {
+      var _ = withServices(sessionContext, transaction);
+    }
+  }
 
-  /// Runs `work`, and translates storage failures to SQL errors.
-  <T> T translatingErrors(Supplier<T> work);
+  /// Runs work in this scope: as a unit, and with its failures passed to {@link FailureHandler}.
+  ///
+  /// @throws SqlError the error for the client, in place of any storage failure
+  public <T> T call(Supplier<T> work) {
+    try {
+      return runAsUnit(work);
+    } catch (HalcyonException e) {
+      throw failures.onStorageFailure(e);
+    } catch (SqlError e) {
+      throw failures.onError(e);
+    }
+  }
+
+  /// Like {@link #call}, for work without a result.
+  public void run(Runnable work) {
+    var _ =
+        call(() -> {
+          work.run();
+          return true;
+        });
+  }
+
+  /// Runs work during which the session does not wait for its client. The sequence values that it
+  /// has reserved and not used are given up when the outermost unit ends.
+  <T> T runAsUnit(Supplier<T> work) {
+    unitDepth++;
+    try {
+      return work.get();
+    } finally {
+      if (--unitDepth == 0 && current.isCancelled()) {
+        services.reservations().discard();
+      } else if (unitDepth == 0) {
+        services.reservations().returnUnused();
+      }
+    }
+  }
 }

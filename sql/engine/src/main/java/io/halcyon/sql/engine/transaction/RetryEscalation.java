@@ -41,7 +41,6 @@ public final class RetryEscalation {
 
   private final PhysicalClock clock;
   private final Set<Integer> tables = new LinkedHashSet<>();
-  private boolean isRetry;
   private boolean lostToContention;
 
   private int conflicts;
@@ -58,19 +57,13 @@ public final class RetryEscalation {
     this.clock = clock;
   }
 
-  /// Marks the next transaction as a retry.
-  public void markRetry() {
-    isRetry = true;
+  /// Records that an attempt has ended, and another follows.
+  public void onRestart() {
     lostToContention = false;
   }
 
-  /// Returns whether the current transaction is a retry.
-  public boolean isRetry() {
-    return isRetry;
-  }
-
   /// Records the start of a transaction, and resets the state unless it is a retry.
-  public void onBegin() {
+  public void onBegin(boolean isRetry) {
     if (!isRetry) {
       tables.clear();
       conflicts = 0;
@@ -84,13 +77,9 @@ public final class RetryEscalation {
     begunNanos = clock.monotonicNanos();
   }
 
-  /// See {@link io.halcyon.sql.statement.AutocommitControl#hasLostToContention}.
+  /// See {@link io.halcyon.sql.statement.RetryControl#hasLostToContention}.
   public boolean hasLostToContention() {
     return lostToContention;
-  }
-
-  public void onEnd() {
-    isRetry = false;
   }
 
   /// Records a failure of the current transaction, and returns its error, with a hint if a scan
@@ -148,10 +137,10 @@ public final class RetryEscalation {
         && (pause.isZero() || since(pausedNanos).compareTo(pause) >= 0);
   }
 
-  /// Before a statement, unless the attempt has taken locks, blocks the writers of the contended
-  /// tables if escalation is due.
+  /// Before a statement of a retry, unless the attempt has taken locks, blocks the writers of the
+  /// contended tables if escalation is due.
   public void escalateIfDue(EngineTransaction transaction, SessionContext context) {
-    if (!isRetry || !isDue() || transaction.mayHoldLocks()) {
+    if (!isDue() || transaction.mayHoldLocks()) {
       return;
     }
 

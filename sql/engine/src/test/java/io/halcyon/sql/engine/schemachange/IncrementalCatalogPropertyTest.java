@@ -140,6 +140,7 @@ class IncrementalCatalogPropertyTest {
     try {
       SessionContext session =
           ((DistributedEngineSession) admin.session)
+              .scope()
               .withServices(EngineRunner.CONTEXT, transaction);
       transaction.tableModifier().beginStatement(Executor.contextWithoutTables(session));
       for (String sql : statements) {

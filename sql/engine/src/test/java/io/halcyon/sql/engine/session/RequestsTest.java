@@ -12,6 +12,8 @@ import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.TransactionOptions;
+import io.halcyon.sql.storage.TransactionOptions.Scope;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -42,7 +44,7 @@ class RequestsTest {
   @Test
   void aSeriesOfInsertsAsksOnce() {
     runner.run("create table t (id int primary key)");
-    session.begin(TransactionMode.DEFAULT, false);
+    session.transactions().begin(TransactionOptions.of(TransactionMode.DEFAULT, Scope.EXPLICIT));
     Prepared insert = prepare("insert into t values ($1)");
     session.execute(insert, new Object[] {0}, CONTEXT).close();
 
@@ -52,7 +54,7 @@ class RequestsTest {
         .isOne();
     assertThat(session.executeEach(insert, ids(100, 110), CONTEXT)).as("one is there").isEmpty();
 
-    session.commit(() -> CONTEXT);
+    session.transactions().commit(() -> CONTEXT);
     assertThat(runner.run("select count(*) from t")).containsExactly("101");
   }
 
@@ -97,14 +99,14 @@ class RequestsTest {
   @Test
   void aKeyThatIsDrawnAtRandomIsNotLookedFor() {
     runner.run("create table log (line text)");
-    session.begin(TransactionMode.DEFAULT, false);
+    session.transactions().begin(TransactionOptions.of(TransactionMode.DEFAULT, Scope.EXPLICIT));
     Prepared insert = prepare("insert into log values ('a')");
     Runnable run = () -> session.execute(insert, new Object[0], CONTEXT).close();
 
     run.run();
     assertThat(requests(run)).isZero();
 
-    session.commit(() -> CONTEXT);
+    session.transactions().commit(() -> CONTEXT);
     assertThat(runner.run("select count(*) from log")).containsExactly("2");
   }
 
@@ -113,7 +115,7 @@ class RequestsTest {
     runner.run("create table t (id int primary key)");
     CachedStatement query = (CachedStatement) prepare("select * from t");
     runner.run("alter table t add n int");
-    session.begin(TransactionMode.DEFAULT, false);
+    session.transactions().begin(TransactionOptions.of(TransactionMode.DEFAULT, Scope.EXPLICIT));
 
     session.execute(query, new Object[0], CONTEXT).close();
     PreparedStatement bound = query.latest();

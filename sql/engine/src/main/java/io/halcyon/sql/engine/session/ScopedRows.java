@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Rows that are read in their statement's context, with storage failures translated to SQL errors.
-record ErrorTranslatingRows(
-    StatementScope session,
+/// Rows that are read in their statement's context and {@link StatementScope}.
+record ScopedRows(
+    StatementScope scope,
     EngineTransaction transaction,
     StatementStack.StatementFrame statement,
     Rows rows)
@@ -41,8 +41,8 @@ record ErrorTranslatingRows(
   }
 
   private <T> T inStatementContext(Supplier<T> work) {
-    return session.translatingErrors(() -> {
-      session.restoreContext(statement.context());
+    return scope.call(() -> {
+      scope.restoreContext(statement.context());
       return transaction.statementStack().run(statement, work);
     });
   }
@@ -60,6 +60,6 @@ record ErrorTranslatingRows(
   @Override
   public void takeSnapshot() {
     // Any read will do: the first one gives a statement its snapshot.
-    var _ = session.translatingErrors(() -> CatalogStore.peekVersion(transaction.storage()));
+    var _ = scope.call(() -> CatalogStore.peekVersion(transaction.storage()));
   }
 }

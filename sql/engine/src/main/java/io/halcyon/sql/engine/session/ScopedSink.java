@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/// A row sink that translates storage failures to SQL errors.
-record ErrorTranslatingSink(
-    StatementScope session,
+/// A row sink that is written in its statement's frame and {@link StatementScope}.
+record ScopedSink(
+    StatementScope scope,
     StatementStack statementStack,
     StatementStack.StatementFrame statement,
     RowSink sink)
@@ -23,7 +23,7 @@ record ErrorTranslatingSink(
   @Override
   public void add(Batch rows, IntFunction<String> places) {
     var _ =
-        translatingErrors(() -> {
+        inStatement(() -> {
           sink.add(rows, places);
           return true;
         });
@@ -31,10 +31,10 @@ record ErrorTranslatingSink(
 
   @Override
   public long finish() {
-    return translatingErrors(sink::finish);
+    return inStatement(sink::finish);
   }
 
-  private <T> T translatingErrors(Supplier<T> work) {
-    return session.translatingErrors(() -> statementStack.run(statement, work));
+  private <T> T inStatement(Supplier<T> work) {
+    return scope.call(() -> statementStack.run(statement, work));
   }
 }
