@@ -205,6 +205,17 @@ class LosingStatementTest implements Timeouts {
   }
 
   @Test
+  void aRetryKeepsTheAdvisoryLocksOfEarlierTransactions() {
+    session.query("begin; select pg_advisory_lock(7); commit", owner);
+    loseAfter(400);
+
+    session.query(SCANS, owner);
+
+    assertThat(attempts).isEqualTo(4);
+    assertThat(owner.run("select pg_try_advisory_lock(7)")).containsExactly("f");
+  }
+
+  @Test
   void whatHasGivenAnAdvisoryLockAwayIsNotRunAgain() {
     session.query("select pg_advisory_lock(1)", owner);
     loseAfter(400);
