@@ -14,7 +14,7 @@ create view shown as select id, n + 1 as next from item where n > 1 and n < 5;
 create view counted as select count(*) from item;
 create sequence counter;
 create function stamp() returns trigger language plpgsql as 'begin return new; end';
-create function hidden.twice(a int default 1) returns int language sql as 'select a * 2';
+create function hidden.twice(a int default 1) returns int return a * 2;
 create trigger stamped before insert on item for each row when (new.n > 1) execute function stamp();
 create trigger instead instead of update or delete on counted for each row execute function stamp();
 create type hidden.shade as enum ('dark');

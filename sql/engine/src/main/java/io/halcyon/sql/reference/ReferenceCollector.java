@@ -110,6 +110,17 @@ final class ReferenceCollector implements ReferenceListener {
   }
 
   @Override
+  public void constraint(RelationDescriptor relation, String name, Position at) {
+    IndexDescriptor index =
+        catalog.find((int) relation.id()) instanceof TableDescriptor table
+            ? table.index(name)
+            : null;
+    if (index != null) {
+      add(Kind.INDEX, (int) relation.id(), index.id(), at.offset());
+    }
+  }
+
+  @Override
   public void type(SqlType type, Position at) {
     addType(Kind.TYPE, type, at);
   }

@@ -3,6 +3,8 @@ package io.halcyon.sql.reference;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.bind.BodyBinder;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bound.BoundExpression;
@@ -102,6 +104,13 @@ public final class TextBinder {
             ((FunctionDescriptor) text.owner()).parameters().get(text.slot().position());
         addValue(parameter.name(), parameter.type(), -1);
       }
+      case ROUTINE_BODY -> {
+        List<SqlType> types =
+            Lists.map(((FunctionDescriptor) text.owner()).argumentTypes(), catalog::type);
+        for (Statement statement : Parser.storedScript(text.sql())) {
+          new BodyBinder(names, SESSION).bindStored(statement, types, expressions::add);
+        }
+      }
     }
   }
 
@@ -109,6 +118,9 @@ public final class TextBinder {
   private List<Integer> relationsById() {
     if (text.kind() == StoredText.Kind.QUERY) {
       return Dependencies.needs((Relation) text.owner());
+    }
+    if (text.kind() == StoredText.Kind.ROUTINE_BODY) {
+      return RegclassIds.mentionedIn(text.sql());
     }
     List<Integer> ids = new ArrayList<>(RegclassIds.relationsIn(text.sql()));
     if (text.kind() == StoredText.Kind.POLICY_USING

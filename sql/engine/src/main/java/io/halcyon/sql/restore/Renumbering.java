@@ -196,7 +196,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         id(old.rowsOf()),
         old.returnsSet(),
         old.language(),
-        old.body(),
+        old.bound() ? RegclassIds.renumbered(old.body(), this::id) : old.body(),
         old.volatility(),
         old.strict(),
         old.settings(),
@@ -207,7 +207,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         old.definer(),
         old.restricted(),
         old.overloads(),
-        aggregate(old.aggregate()));
+        aggregate(old.aggregate()),
+        old.bound());
   }
 
   private @Nullable AggregateDefinition aggregate(@Nullable AggregateDefinition old) {

@@ -113,6 +113,7 @@ public final class AnswerCorpus {
           "guards",
           "correlations",
           "bodies",
+          "bound-bodies",
           "definitions",
           "inverted",
           "acting",

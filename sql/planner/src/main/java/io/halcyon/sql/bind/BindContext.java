@@ -39,6 +39,10 @@ final class BindContext {
   SystemColumns systemColumns = new SystemColumns(false);
   // Records the functions that calls and operators resolve to; null if they are not needed.
   @Nullable ResolvedFunctions resolutions;
+  // Set while the body of a routine is bound as its author wrote it.
+  @Nullable ExplicitForms explicitForms;
+  // Whether the variables of the routine that is running are in scope.
+  boolean seesVariables = true;
 
   /// Creates the context of a statement without DML.
   ///
@@ -86,9 +90,18 @@ final class BindContext {
   /// See {@link io.halcyon.sql.context.RoutineScope#variable}. Variables are visible only in a
   /// statement's own text, not in a view, a default or a check.
   @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
-    return targets == null || view != 0
-        ? null
-        : session.services().routineScope().variable(name, required, at);
+    if (!isOwnText()) {
+      return null;
+    }
+    if (explicitForms != null) {
+      return required ? explicitForms.parameter(name, at) : null;
+    }
+    return seesVariables ? session.services().routineScope().variable(name, required, at) : null;
+  }
+
+  /// Returns the recorder for the text that is being bound; null unless that is a routine's body.
+  @Nullable ExplicitForms explicitForms() {
+    return view == 0 ? explicitForms : null;
   }
 
   /// Records the function that a call or an operator resolves to.
@@ -108,7 +121,7 @@ final class BindContext {
 
   /// Returns the transition table with this name, or null. It is visible only where variables are.
   BoundQuery.@Nullable TransitionTable transitionTable(List<String> name) {
-    return targets == null || view != 0 || name.size() > 1
+    return !isOwnText() || !seesVariables || name.size() > 1
         ? null
         : session.services().routineScope().transitionTable(name.getFirst());
   }

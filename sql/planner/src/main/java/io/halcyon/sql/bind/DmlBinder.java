@@ -227,6 +227,26 @@ public final class DmlBinder {
     }
   }
 
+  /// Reports the columns for which an `INSERT` without a column list has values.
+  void onImpliedColumns(Object insert, InsertedColumns columns, int values) {
+    ExplicitForms forms = context.explicitForms();
+    if (forms != null) {
+      forms.onColumnList(insert, columns.names(values));
+    }
+  }
+
+  /// Reports the target of an `ON CONFLICT` clause, which is about to be bound in `scope`.
+  void onConflictTarget(DataStatement.OnConflict conflict, ResolvedTarget table, Scope scope) {
+    String constraint = conflict.constraint();
+    if (constraint != null) {
+      context.references.constraint(table.target().relation(), constraint, conflict.at());
+    }
+    ExplicitForms forms = context.explicitForms();
+    if (forms != null) {
+      forms.onConflictTarget(scope);
+    }
+  }
+
   PolicyBinder policies(ResolvedTarget resolvedTarget) {
     return new PolicyBinder(
         context, resolvedTarget.target().relation(), resolvedTarget.named().innermostViewId());
@@ -268,7 +288,7 @@ public final class DmlBinder {
     if (items.isEmpty()) {
       return Returning.NONE;
     }
-    SelectList list = SelectList.of(items, expressions(scope, Clause.RETURNING), scope, context);
+    SelectList list = SelectList.of(items, expressions(scope, Clause.RETURNING), scope);
     list.resolveUnknowns((_, unknown) -> text(unknown));
     return new Returning(true, list.columns(), list.expressions());
   }

@@ -125,13 +125,7 @@ final class ExpressionBinder {
   List<BoundExpression> bindFields(List<Expression> fields) {
     List<BoundExpression> bound = new ArrayList<>(fields.size());
     for (Expression field : fields) {
-      Expression starred = RowFields.starred(field);
-      List<Scope.Named> columns =
-          field instanceof Expression.ColumnRef reference
-                  && reference.star()
-                  && !reference.parts().isEmpty()
-              ? star(reference)
-              : starred == null ? null : RowFields.all(bind(starred));
+      List<Scope.Named> columns = expanded(field);
       if (columns == null) {
         bound.add(bind(field));
       } else {
@@ -142,14 +136,36 @@ final class ExpressionBinder {
     return bound;
   }
 
-  /// Returns the columns of a `FROM` item or the fields of a variable, or null if the reference
-  /// names neither.
-  private @Nullable List<Scope.Named> star(Expression.ColumnRef reference) {
-    context.references.resolvingColumns(reference.at());
-    List<Scope.Named> columns = scope.star(reference.parts(), reference.at());
-    BoundExpression row =
-        columns == null ? context.variable(reference.parts(), true, reference.at()) : null;
-    return row == null ? columns : RowFields.all(row);
+  /// Returns the columns of `*`, `item.*`, `variable.*` or `(row).*`. Returns null for any other
+  /// expression, and if no item or variable has the name.
+  @Nullable List<Scope.Named> expanded(Expression written) {
+    ExplicitForms forms = context.explicitForms();
+    BoundExpression row;
+    if (written instanceof Expression.ColumnRef reference && reference.star()) {
+      context.references.resolvingColumns(reference.at());
+      List<Scope.Named> columns = scope.star(reference.parts(), reference.at());
+      if (columns != null) {
+        if (forms != null) {
+          forms.onStar(reference, columns, scope);
+        }
+        return columns;
+      }
+      row = context.variable(reference.parts(), true, reference.at());
+    } else {
+      Expression starred = RowFields.starred(written);
+      row = starred == null ? null : bind(starred);
+    }
+    if (row == null) {
+      return null;
+    }
+    List<Scope.Named> fields = RowFields.all(row);
+    for (int i = 0; i < fields.size(); i++) {
+      context.references.field(row.type(), i, written.at());
+    }
+    if (forms != null) {
+      forms.onFields(written, fields);
+    }
+    return fields;
   }
 
   BoundExpression bind(Expression expression) {
@@ -363,10 +379,17 @@ final class ExpressionBinder {
               at)
           .withDetail("It could refer to either a PL/pgSQL variable or a table column.");
     }
+    ExplicitForms forms = context.explicitForms();
     if (column != null) {
+      if (forms != null) {
+        forms.onColumn(reference, column, scope);
+      }
       return context.expansion.countCopy(column);
     }
     if (variable != null) {
+      if (forms != null) {
+        forms.onParameter(reference);
+      }
       return variable;
     }
     // System columns are resolved last, because user columns and variables may have the same names.
@@ -394,9 +417,13 @@ final class ExpressionBinder {
       var arguments =
           new Expression.Arguments(
               Expression.CallQuantifier.NONE, List.of(row), false, List.of(), false);
-      return calls.bind(
+      var call =
           new Expression.Call(
-              at, new QualifiedName(at, List.of(parts.getLast())), arguments, null, null));
+              at, new QualifiedName(at, List.of(parts.getLast())), arguments, null, null);
+      if (forms != null) {
+        forms.replace(reference, call);
+      }
+      return calls.bind(call);
     }
     String name = parts.size() == 1 ? "\"" + parts.getFirst() + "\"" : String.join(".", parts);
     SqlError error =

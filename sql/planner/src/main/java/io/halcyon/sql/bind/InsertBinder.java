@@ -55,6 +55,9 @@ final class InsertBinder {
     resolvedTarget
         .named()
         .reportWrites(Command.INSERT, ordinals.places().subList(0, source.columns().size()));
+    if (insert.columns().isEmpty()) {
+      dmlBinder.onImpliedColumns(insert, ordinals, source.columns().size());
+    }
     if (isPlain(insert.source())
         && !PartialColumnInsert.isUsedBy(insert)
         && source instanceof BoundQuery.Rows one
@@ -244,6 +247,9 @@ final class InsertBinder {
           insert.columns().get(given.size()).at());
     }
     resolvedTarget.named().reportWrites(Command.INSERT, named.places().subList(0, given.size()));
+    if (insert.columns().isEmpty()) {
+      dmlBinder.onImpliedColumns(insert, named, given.size());
+    }
     ExpressionBinder expressions = dmlBinder.expressions(scope, Clause.VALUES);
     boolean user = insert.overriding() == DataStatement.Overriding.USER;
     List<@Nullable BoundExpression> values = new ArrayList<>();
@@ -312,6 +318,7 @@ final class InsertBinder {
           "there is no unique or exclusion constraint matching the ON CONFLICT specification");
     }
     Scope own = new Scope(null);
+    dmlBinder.onConflictTarget(conflict, resolvedTarget, own);
     // Index expressions refer to the table by its real name.
     resolvedTarget.named().addTo(own, null, resolvedTarget.target().relation());
     if (insert.alias() != null && !own.hasSource(insert.alias())) {

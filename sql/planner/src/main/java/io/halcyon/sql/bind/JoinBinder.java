@@ -106,7 +106,10 @@ record JoinBinder(
                 .distinct()
                 .toList()
             : join.using().columns();
-
+    ExplicitForms forms = context.explicitForms();
+    if (forms != null && join.natural()) {
+      forms.onColumnList(join, names);
+    }
     List<BoundExpression> conditions = new ArrayList<>();
     for (String name : names) {
       if (names.indexOf(name) < conditions.size()) {

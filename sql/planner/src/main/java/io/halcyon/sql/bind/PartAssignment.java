@@ -63,6 +63,9 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
             isField(step)
                 ? fieldIndex(part, step)
                 : isSlice(step) ? -subscripts.size() : subscripts.size();
+        if (isField(step)) {
+          context.references.field(part, head, column.at());
+        }
         arguments.add(new BoundExpression.Constant(column.at(), Types.INT4, -1, head));
         arguments.addAll(subscripts);
         part = afterStep(part, step);

@@ -146,7 +146,7 @@ public final class QueryBinder {
   private BoundQuery body(Query query, @Nullable Scope outer) {
     return switch (query.body()) {
       case Query.Select select -> select(query, select, outer);
-      case Query.Table table -> select(query, allOf(table.relation(), table.at()), outer);
+      case Query.Table table -> select(query, table.asSelect(), outer);
       case Query.Values values when query.orderBy().isEmpty() || !query.locking().isEmpty() ->
           ordered(query, rows(values, new Scope(outer)), outer);
       case Query.Values values -> {

@@ -60,7 +60,7 @@ final class SelectBinder {
   BoundQuery bind(Query query, Query.Select select) {
     refuse(select);
     BoundQuery from = new FromBinder(context, queries, scope, query).bind(select.from());
-    SelectList list = SelectList.of(select.items(), expressions(Clause.SELECT), scope, context);
+    SelectList list = SelectList.of(select.items(), expressions(Clause.SELECT), scope);
     if (GroupingSetBinder.hasSets(select.groupBy())) {
       list.separateEqualColumns();
     }
@@ -119,7 +119,7 @@ final class SelectBinder {
 
   /// Binds an ungrouped query against the existing scope, ignoring its `FROM` clause.
   Parts parts(Query query, Query.Select select) {
-    SelectList list = SelectList.of(select.items(), expressions(Clause.SELECT), scope, context);
+    SelectList list = SelectList.of(select.items(), expressions(Clause.SELECT), scope);
     order(query.orderBy(), list).forEach(item -> list.place(item.value()));
     list.resolveUnknowns(unknowns);
     Expression where = select.where();
@@ -209,7 +209,10 @@ final class SelectBinder {
             : null;
     boolean hides = input != null && (written.at().stored() || !OuterReferences.in(input));
     BoundExpression output = hides ? null : list.find(written, clause);
-
+    ExplicitForms forms = context.explicitForms();
+    if (forms != null && output != null && clause == Clause.GROUP_BY) {
+      forms.onOutputName(written, list.indexOf(output));
+    }
     return output == null ? expressions(clause).bind(written) : output;
   }
 

@@ -1,6 +1,5 @@
 package io.halcyon.sql.bind;
 
-import io.halcyon.sql.ast.Accessor;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bound.BoundExpression;
@@ -22,11 +21,10 @@ final class SelectList {
   private boolean separate;
 
   /// Binds the items and expands each `*`.
-  static SelectList of(
-      List<Query.Item> items, ExpressionBinder binder, Scope scope, BindContext context) {
+  static SelectList of(List<Query.Item> items, ExpressionBinder binder, Scope scope) {
     SelectList list = new SelectList();
     for (Query.Item item : items) {
-      for (Scope.Named column : columnsOf(item, binder, scope, context)) {
+      for (Scope.Named column : columnsOf(item, binder, scope)) {
         list.add(column.name(), column.expression());
       }
       Limits.requireSelectList(list.size(), item.at());
@@ -35,41 +33,24 @@ final class SelectList {
   }
 
   private static List<Scope.Named> columnsOf(
-      Query.Item item, ExpressionBinder binder, Scope scope, BindContext context) {
-    if (item.expression() instanceof Expression.ColumnRef reference && reference.star()) {
-      return star(reference, scope, context);
-    }
-    if (item.expression() instanceof Expression.Indirection(var at, var base, var path)
-        && path.getLast() instanceof Accessor.AllFields) {
-      List<Accessor> before = path.subList(0, path.size() - 1);
-      BoundExpression row =
-          binder.bind(before.isEmpty() ? base : new Expression.Indirection(at, base, before));
-      List<Scope.Named> fields = RowFields.all(row);
-      for (int i = 0; i < fields.size(); i++) {
-        context.references.field(row.type(), i, at);
-      }
-      return fields;
-    }
-    BoundExpression value = binder.bind(item.expression());
-    return List.of(new Scope.Named(ColumnNames.of(item), value, ""));
-  }
-
-  private static List<Scope.Named> star(
-      Expression.ColumnRef reference, Scope scope, BindContext context) {
-    if (reference.parts().isEmpty() && scope.isEmpty()) {
+      Query.Item item, ExpressionBinder binder, Scope scope) {
+    Expression.ColumnRef star =
+        item.expression() instanceof Expression.ColumnRef reference && reference.star()
+            ? reference
+            : null;
+    if (star != null && star.parts().isEmpty() && scope.isEmpty()) {
       throw new SqlError(
-          SqlState.SYNTAX_ERROR, "SELECT * with no tables specified is not valid", reference.at());
+          SqlState.SYNTAX_ERROR, "SELECT * with no tables specified is not valid", star.at());
     }
-    context.references.resolvingColumns(reference.at());
-    List<Scope.Named> columns = scope.star(reference.parts(), reference.at());
+    List<Scope.Named> columns = binder.expanded(item.expression());
     if (columns != null) {
       return columns;
     }
-    BoundExpression row = context.variable(reference.parts(), true, reference.at());
-    if (row == null) {
-      throw scope.noItem(reference.parts().getLast(), reference.at());
+    if (star != null) {
+      throw scope.noItem(star.parts().getLast(), star.at());
     }
-    return RowFields.all(row);
+    BoundExpression value = binder.bind(item.expression());
+    return List.of(new Scope.Named(ColumnNames.of(item), value, ""));
   }
 
   /// Treats equal columns as distinct from now on, because grouping sets may give them different

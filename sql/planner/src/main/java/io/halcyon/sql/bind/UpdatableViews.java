@@ -1,7 +1,6 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bound.BoundExpression;
@@ -120,7 +119,7 @@ public final class UpdatableViews {
       return new Refusal(relation, kind);
     }
     Query.Select select =
-        query.body() instanceof Query.Table table ? all(table) : (Query.Select) query.body();
+        query.body() instanceof Query.Table table ? table.asSelect() : (Query.Select) query.body();
     return queries.withinView(relation.id(), () -> simple(relation, query, select));
   }
 
@@ -143,21 +142,6 @@ public final class UpdatableViews {
           null;
       case Query.Body _ -> NOT_ONE_TABLE;
     };
-  }
-
-  private static Query.Select all(Query.Table table) {
-    Expression star = new Expression.ColumnRef(NOWHERE, List.of(), true);
-    return new Query.Select(
-        NOWHERE,
-        Query.Distinct.NONE,
-        List.of(new Query.Item(NOWHERE, star, null)),
-        null,
-        List.of(table.relation()),
-        null,
-        null,
-        null,
-        null,
-        List.of());
   }
 
   private Finding simple(RelationDescriptor view, Query query, Query.Select select) {

@@ -25,6 +25,11 @@ public interface ReferenceListener {
   /// @param at the position of the indirection that selects it
   default void field(SqlType row, int index, Position at) {}
 
+  /// Called for `ON CONFLICT ON CONSTRAINT`.
+  ///
+  /// @param at the position of the `ON CONFLICT` clause
+  default void constraint(RelationDescriptor table, String name, Position at) {}
+
   default void type(SqlType type, Position at) {}
 
   default void collation(Collation collation, Position at) {}

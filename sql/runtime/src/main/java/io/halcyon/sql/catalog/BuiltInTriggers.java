@@ -44,7 +44,8 @@ public final class BuiltInTriggers {
         false,
         false,
         false,
-        null);
+        null,
+        false);
   }
 
   public static boolean has(int id) {

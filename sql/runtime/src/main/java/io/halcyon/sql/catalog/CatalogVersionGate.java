@@ -196,6 +196,7 @@ public final class CatalogVersionGate {
   /// Returns the minimum cluster version that is stored with an object; 0 if it needs none.
   static int requiredVersion(Descriptor object) {
     return switch (object) {
+      case FunctionDescriptor function when function.bound() -> RECORDED_REFERENCES;
       case TableDescriptor table
           when table.colocated()
               || !table.placement().equals(Placement.DEFAULT)

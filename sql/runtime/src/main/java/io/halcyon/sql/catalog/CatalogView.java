@@ -78,6 +78,12 @@ public final class CatalogView implements Catalog {
     return new CatalogView(snapshot, searchPath, virtual, inside, true, trusted, references);
   }
 
+  /// Returns this resolver with another search path.
+  public CatalogView along(List<String> path) {
+    return new CatalogView(
+        snapshot, withSystem(path, snapshot), virtual, inside, sealed, trusted, references);
+  }
+
   /// Returns the resolver for a role's DDL, whose expressions may call the operators that it
   /// trusts.
   public CatalogView trusting(Predicate<OperatorDescriptor> operators) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A user-defined function or procedure (docs/adr/0072, docs/internals/sql-execution.md#functions).
-/// Its body is stored as text, and names in it are resolved when it runs.
+/// Its body is stored as text. Unless it is `bound`, names in it are resolved when it runs.
 ///
 /// @param result OID of the return type; `record` for several columns
 /// @param rowsOf id of the relation whose columns it returns; 0 if its parameters define them
@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// @param overloads whether it overloads built-in functions of the same name in other functions'
 ///   bodies; false if it predates that feature, since indexes may store those functions' results
 /// @param aggregate null unless it is an aggregate, which has no body
+/// @param bound whether the body is a `RETURN` or `BEGIN ATOMIC` body in stored form, whose names
+///   were resolved when it was created (docs/internals/catalog-and-ddl.md#bound-bodies)
 public record FunctionDescriptor(
     int id,
     int schema,
@@ -43,10 +45,11 @@ public record FunctionDescriptor(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean definer,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restricted,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean overloads,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable AggregateDefinition aggregate)
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable AggregateDefinition aggregate,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean bound)
     implements Descriptor {
-  /// The comment that marks the text of a `RETURN` or `BEGIN ATOMIC` body whose parameters can have
-  /// collations. Unlike a field, it is kept by dumps and can be read by all releases.
+  /// The comment that marks a `RETURN` or `BEGIN ATOMIC` body that is not bound, if its parameters
+  /// can have collations. Unlike a field, it is kept by dumps and can be read by all releases.
   public static final String STANDARD_BODY = "/* SQL-standard body */ ";
 
   /// The language of a body.
@@ -129,7 +132,7 @@ public record FunctionDescriptor(
   /// Returns whether its parameters take the collation of each call, instead of those of their
   /// types.
   boolean takesCollation() {
-    return !body.startsWith(STANDARD_BODY);
+    return !bound && !body.startsWith(STANDARD_BODY);
   }
 
   /// Returns whether it has output parameters.
@@ -175,7 +178,8 @@ public record FunctionDescriptor(
         definer,
         restricted,
         overloads,
-        aggregate);
+        aggregate,
+        bound);
   }
 
   public FunctionDescriptor with(
@@ -203,7 +207,8 @@ public record FunctionDescriptor(
         definer,
         restricted,
         overloads,
-        aggregate);
+        aggregate,
+        bound);
   }
 
   public FunctionDescriptor secured(boolean asDefiner, boolean isRestricted) {
@@ -227,7 +232,8 @@ public record FunctionDescriptor(
         asDefiner,
         isRestricted,
         overloads,
-        aggregate);
+        aggregate,
+        bound);
   }
 
   /// Returns a copy with equivalent SQL for its parameter defaults and its body.
@@ -246,12 +252,13 @@ public record FunctionDescriptor(
         strict,
         settings,
         reach,
-        calls,
+        newBody.equals(body) ? calls : FunctionBodySummary.of(newBody).calls(),
         comment,
         procedure,
         definer,
         restricted,
         overloads,
-        aggregate);
+        aggregate,
+        bound);
   }
 }

@@ -30,7 +30,9 @@ public record StoredText(Descriptor owner, Slot slot, String sql) {
     /// By constraint id.
     DOMAIN_CHECK,
     /// By position among the parameters.
-    PARAMETER_DEFAULT
+    PARAMETER_DEFAULT,
+    /// The statements of a {@linkplain FunctionDescriptor#bound bound} body.
+    ROUTINE_BODY
   }
 
   /// Identifies a text within its owner, also after it has been rewritten.

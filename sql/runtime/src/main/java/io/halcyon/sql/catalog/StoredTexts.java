@@ -155,6 +155,8 @@ public final class StoredTexts {
           new FunctionDescriptor.Parameter(
               each.name(), each.mode(), each.type(), optional(slot, each.defaultText())));
     }
-    return changed ? function.withTexts(parameters, function.body()) : function;
+    String body =
+        function.bound() ? text(Slot.of(Kind.ROUTINE_BODY, 0), function.body()) : function.body();
+    return changed ? function.withTexts(parameters, body) : function;
   }
 }

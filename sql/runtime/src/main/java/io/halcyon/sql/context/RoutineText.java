@@ -19,6 +19,9 @@ public interface RoutineText {
   /// Returns the text after `RETURNS`; null for a procedure.
   @Nullable String result();
 
+  /// Returns the `RETURN` or `BEGIN ATOMIC` clause; null if the body is a string.
+  @Nullable String sqlBody();
+
   /// Returns the `CREATE` statement, as `pg_get_functiondef` does.
   String definition();
 }

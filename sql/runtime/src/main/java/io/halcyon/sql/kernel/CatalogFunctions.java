@@ -83,8 +83,7 @@ final class CatalogFunctions {
         own -> own.arguments(false),
         CatalogFunctions::arguments);
     ofFunction(table, "pg_get_functiondef", RoutineText::definition, _ -> null);
-    // All function bodies are stored as strings.
-    table.any("pg_get_function_sqlbody", (_, _) -> null);
+    ofFunction(table, "pg_get_function_sqlbody", RoutineText::sqlBody, _ -> null);
     table.any("pg_trigger_depth", (_, session) -> session.services().functions().triggerDepth());
     table.any("oidvectortypes", (a, session) -> typeNames((SqlArray) of(a[0]), session));
     table.any(

@@ -96,7 +96,23 @@ public record Query(
   public record Values(Position at, List<List<Expression>> rows) implements Body {}
 
   /// `TABLE name`.
-  public record Table(Position at, TableRef.Relation relation) implements Body {}
+  public record Table(Position at, TableRef.Relation relation) implements Body {
+    /// Returns the equivalent `SELECT * FROM name`.
+    public Select asSelect() {
+      Item all = new Item(at, new Expression.ColumnRef(at, List.of(), true), null);
+      return new Select(
+          at,
+          Distinct.NONE,
+          List.of(all),
+          null,
+          List.of(relation),
+          null,
+          null,
+          null,
+          null,
+          List.of());
+    }
+  }
 
   /// `left UNION right`.
   public record SetOperation(

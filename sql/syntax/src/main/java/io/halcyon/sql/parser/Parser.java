@@ -39,6 +39,11 @@ public final class Parser {
     return script(new Parser(ParserConfig.DEFAULT).grammar(sql, true)).statements().getFirst();
   }
 
+  /// Reads statements that are stored in the catalog as one text.
+  public static List<Statement> storedScript(String sql) {
+    return script(new Parser(ParserConfig.DEFAULT).grammar(sql, true)).statements();
+  }
+
   private static Script script(Grammar grammar) {
     Cursor cursor = grammar.cursor;
     List<Script.Part> parts = new ArrayList<>(1);

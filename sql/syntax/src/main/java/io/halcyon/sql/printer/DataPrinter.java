@@ -64,7 +64,7 @@ final class DataPrinter {
     out.raw("INSERT INTO ")
         .name(out.spelling().relation(insert.table()))
         .name(" AS ", insert.alias());
-    out.listIn(" (", insert.columns(), this::target);
+    out.listIn(" (", out.spelling().insertedColumns(insert, insert.columns()), this::target);
     overriding(insert.overriding());
     if (insert.source() == null) {
       out.raw(" DEFAULT VALUES");
@@ -132,7 +132,8 @@ final class DataPrinter {
         assignments(update.assignments());
       }
       case DataStatement.MergeInsert insert -> {
-        out.raw("INSERT").listIn(" (", insert.columns(), this::target);
+        out.raw("INSERT")
+            .listIn(" (", out.spelling().insertedColumns(insert, insert.columns()), this::target);
         overriding(insert.overriding());
         out.when(insert.values().isEmpty(), " DEFAULT VALUES");
         out.listIn(" VALUES (", insert.values(), expressions::print);

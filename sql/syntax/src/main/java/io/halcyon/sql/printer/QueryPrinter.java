@@ -43,7 +43,7 @@ final class QueryPrinter {
   void print(Query query) {
     int around = common.size();
     with(query.with());
-    body(query.body());
+    body(out.spelling().body(query.body()));
     expressions.orderBy(" ", query.orderBy());
     if (query.limit() != null) {
       limit(query.limit());
@@ -221,7 +221,7 @@ final class QueryPrinter {
       case TableRef.Functions functions -> functions(functions);
       case TableRef.Join join -> {
         out.when(join.alias() != null, "(");
-        join(join);
+        join(out.spelling().join(join));
         out.when(join.alias() != null, ")");
         alias(join.alias());
       }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.printer;
 
+import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.QualifiedName;
@@ -59,6 +60,22 @@ public interface Spelling {
   /// Returns the qualified name of a column.
   default List<String> column(List<String> parts) {
     return parts;
+  }
+
+  /// Returns the replacement for the body of a query.
+  default Query.Body body(Query.Body body) {
+    return body;
+  }
+
+  /// Returns the replacement for a join, which must have the same alias.
+  default TableRef.Join join(TableRef.Join join) {
+    return join;
+  }
+
+  /// Returns the column list of an `INSERT`, or of the `INSERT` action of a `MERGE`.
+  default List<DataStatement.Target> insertedColumns(
+      Object insert, List<DataStatement.Target> written) {
+    return written;
   }
 
   /// Returns the select list of a query.

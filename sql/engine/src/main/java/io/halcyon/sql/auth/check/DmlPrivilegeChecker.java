@@ -1,6 +1,7 @@
 package io.halcyon.sql.auth.check;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.auth.check.StatementParts.PartValue;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
@@ -54,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 /// A user who may read a view may read its tables through it, as long as the view's owner may. The
 /// owner also determines which policies of those tables apply.
 public final class DmlPrivilegeChecker implements Catalog {
-  private final CatalogView catalog;
+  private CatalogView catalog;
   private final PrivilegeChecker privilegeChecker;
   private final SessionContext session;
   private final AuditAndQuotaHook log;
@@ -75,6 +76,7 @@ public final class DmlPrivilegeChecker implements Catalog {
   private @Nullable PrivilegeChecker policyRole;
 
   private boolean willExecute = true;
+  private boolean checksSchemas = true;
   private boolean policiesApplied;
   private boolean namesRowType;
 
@@ -103,6 +105,21 @@ public final class DmlPrivilegeChecker implements Catalog {
     return withoutPolicies();
   }
 
+  /// Notes the statement that is about to be bound. If it is of a bound body, its author has looked
+  /// up its names, so neither the user's search path nor privileges on schemas matter.
+  public void begin(Statement statement) {
+    if (statement.at().stored()) {
+      catalog = catalog.along(SessionContext.FOR_TEXTS.searchPath());
+      checksSchemas = false;
+    }
+  }
+
+  private void requireSchemaOf(RelationDescriptor relation) {
+    if (checksSchemas) {
+      privilegeChecker.requireSchemaOf((int) relation.id());
+    }
+  }
+
   /// Marks the statement as the query of a materialized view, so that the policies for the view's
   /// owner apply.
   public DmlPrivilegeChecker forRefreshOf(int view) {
@@ -120,7 +137,10 @@ public final class DmlPrivilegeChecker implements Catalog {
     audited(
         privilege,
         relation,
-        () -> privilegeChecker.requireOn(privilege, (int) relation.id(), List.of()));
+        () -> {
+          requireSchemaOf(relation);
+          privilegeChecker.requireColumns(privilege, (int) relation.id(), List.of());
+        });
     uses.add(new TableUse(privilege, relation.schema() + "." + relation.name()));
   }
 
@@ -354,8 +374,7 @@ public final class DmlPrivilegeChecker implements Catalog {
   public void require(List<BoundQuery.DmlCte> changes) {
     for (PartValue<RelationDescriptor> each : read) {
       RelationDescriptor relation = each.value();
-      audited(
-          Privilege.SELECT, relation, () -> privilegeChecker.requireSchemaOf((int) relation.id()));
+      audited(Privilege.SELECT, relation, () -> requireSchemaOf(relation));
     }
     if (!willExecute) {
       return;
@@ -396,8 +415,7 @@ public final class DmlPrivilegeChecker implements Catalog {
       require(dml);
     } else {
       List<Target.View> views = dml.target().views();
-      privilegeChecker.requireSchemaOf(
-          (int) (views.isEmpty() ? dml.target().relation() : views.getFirst().relation()).id());
+      requireSchemaOf(views.isEmpty() ? dml.target().relation() : views.getFirst().relation());
     }
     require(dataModifyingCtes);
   }
@@ -485,7 +503,7 @@ public final class DmlPrivilegeChecker implements Catalog {
 
   private void requireSchemaOf(List<String> function) {
     List<FunctionDescriptor> own = catalog.userFunctions(function);
-    if (!own.isEmpty()) {
+    if (checksSchemas && !own.isEmpty()) {
       privilegeChecker.require(Privilege.USAGE, own.getFirst().schema());
     }
   }
@@ -504,7 +522,9 @@ public final class DmlPrivilegeChecker implements Catalog {
   @Override
   public void chosen(io.halcyon.sql.function.Function function, Position at) {
     FunctionDescriptor resolved = catalog.snapshot().routines().of(function.id()).descriptor();
-    privilegeChecker.require(Privilege.USAGE, resolved.schema());
+    if (checksSchemas) {
+      privilegeChecker.require(Privilege.USAGE, resolved.schema());
+    }
     recordCall(resolved);
     calls.put(at.offset(), resolved.schema());
   }

@@ -12,9 +12,11 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.dependency.DependentPolicies;
 import io.halcyon.sql.ddl.dependency.DependentViews;
@@ -227,6 +229,19 @@ final class TypeChanger {
           .withDetail(
               "rule _RETURN on %s depends on column \"%s\""
                   .formatted(views.getFirst().described(), column.name()));
+    }
+    CatalogSnapshot catalog = editor.snapshot();
+    for (StoredText text : catalog.references().textsUsing(table.id())) {
+      if (text.owner() instanceof FunctionDescriptor function
+          && Lists.any(
+              catalog.references().of(text), each -> each.isColumn(table.id(), column.id()))) {
+        throw new SqlError(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "cannot alter type of a column used by a function or procedure")
+            .withDetail(
+                "function %s depends on column \"%s\""
+                    .formatted(catalog.routines().described(function), column.name()));
+      }
     }
   }
 

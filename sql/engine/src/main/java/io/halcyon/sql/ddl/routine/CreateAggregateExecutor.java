@@ -250,7 +250,8 @@ public final class CreateAggregateExecutor {
             false,
             old != null && old.restricted(),
             CreateFunctionExecutor.isBuiltIn(name),
-            definition);
+            definition,
+            false);
     if (old != null) {
       new FunctionChecks(editor).requireCompatibleSignature(old, created);
     }

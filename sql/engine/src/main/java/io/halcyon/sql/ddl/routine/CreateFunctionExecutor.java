@@ -12,19 +12,17 @@ import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.UserCalls;
-import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionBodySummary;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Language;
 import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
-import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
-import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.RelationSchemas;
 import io.halcyon.sql.ddl.expression.StoredSql;
@@ -33,14 +31,12 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
-import io.halcyon.sql.plpgsql.FunctionBodySummary;
 import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Executes `CREATE FUNCTION` and `CREATE PROCEDURE` (docs/adr/0072).
@@ -83,10 +79,14 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
       @Nullable FunctionDescriptor old, SchemaDescriptor place, List<Parameter> parameters) {
     FunctionAttributes attributes =
         new FunctionAttributes(editor, create.attributes(), null, create.procedure());
-    String body =
-        create.body() == null ? body(attributes) : standard(body(attributes), parameters, old);
-    FunctionBodySummary summary = FunctionBodySummary.of(body);
+    String written = body(attributes);
     Result result = result(parameters);
+    Language language = language(attributes);
+    StandardBody.Stored body =
+        create.body() == null
+            ? new StandardBody.Stored(written, false)
+            : new StandardBody(editor, create, place, parameters).stored(old);
+    FunctionBodySummary summary = FunctionBodySummary.of(body.text());
     TypeName returns = create.returns();
     return new FunctionDescriptor(
         old == null ? editor.newId() : old.id(),
@@ -96,8 +96,8 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
         result.type(),
         result.rowsOf(),
         !create.returnsTable().isEmpty() || (returns != null && returns.setOf()),
-        language(attributes),
-        body,
+        language,
+        body.text(),
         attributes.volatility,
         attributes.strict,
         attributes.settings,
@@ -109,7 +109,8 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
         old != null && old.restricted(),
         isBuiltIn(create.name().last())
             && editor.storage().clusterVersion() >= CatalogVersionGate.OVERLOADS,
-        null);
+        null,
+        body.bound());
   }
 
   private Language language(FunctionAttributes attributes) {
@@ -128,8 +129,7 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
     };
   }
 
-  /// Returns the body as text. A SQL-standard body (`RETURN` or `BEGIN ATOMIC`) is stored like a
-  /// quoted one.
+  /// Returns the text of the body as it was written.
   private String body(FunctionAttributes attributes) {
     if ((attributes.body == null) == (create.body() == null)) {
       throw invalid(
@@ -140,26 +140,6 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
     return create.body() == null
         ? Objects.requireNonNull(attributes.body)
         : StandardBody.text(create.body(), Spelling.AS_WRITTEN);
-  }
-
-  /// Returns the stored text of a SQL-standard body, with a mark if collations matter to it. An
-  /// unchanged function of an earlier release keeps its behavior while a table stores its results.
-  private String standard(
-      String written, List<Parameter> parameters, @Nullable FunctionDescriptor old) {
-    CatalogSnapshot catalog = editor.snapshot();
-    if (old != null
-        && old.body().equals(written)
-        && Lists.any(
-            catalog.ofKind(TableDescriptor.class),
-            table -> new PinnedFunctions(catalog).of(table, Set.of()).contains(old))) {
-      return written;
-    }
-    String body =
-        StandardBody.text(Objects.requireNonNull(create.body()), new StandardBody(editor.view()));
-    List<SqlType> types = Lists.map(parameters, each -> catalog.type(each.type()));
-    return !Lists.any(types, SqlType::collatable) || Lists.any(types, Polymorphism::isPolymorphic)
-        ? body
-        : FunctionDescriptor.STANDARD_BODY + body;
   }
 
   List<Parameter> parameters() {

@@ -66,6 +66,7 @@ public final class StatementPreparer {
 
   /// @throws SqlError if the statement cannot be bound, or the user may not run it
   public PreparedStatement prepare(Statement statement) {
+    dmlChecker.begin(statement);
     return switch (statement) {
       case Query query when query.intoTable() != null ->
           prepare(Objects.requireNonNull(query.intoTable()));

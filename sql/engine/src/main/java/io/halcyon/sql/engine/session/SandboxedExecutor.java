@@ -82,6 +82,7 @@ final class SandboxedExecutor implements StatementExecutor {
     var sandboxed = new SandboxedServices(catalog, sessionContext);
     SessionContext context = sessionContext.with(sandboxed);
     DmlPrivilegeChecker dmlChecker = new DmlPrivilegeChecker(sandboxed.lastCatalogView(), context);
+    dmlChecker.begin(statement);
     QueryBinder.Bound bound =
         QueryBinder.prepare(
             query.ofNow(),

@@ -6,6 +6,8 @@ import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.SpecialForm;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.bind.BodyBinder;
 import io.halcyon.sql.bind.ResolvedFunctions;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
@@ -65,6 +67,18 @@ final class ExtensionNameQualifier implements Spelling {
     ResolvedFunctions resolved = ResolvedFunctions.of(query, reader, session);
     return Printer.print(
         query, new ExtensionNameQualifier(reader.snapshot(), reader.searchPath(), resolved));
+  }
+
+  /// Prints a statement of a routine's bound body.
+  static String ofBody(Statement statement, List<SqlType> parameters, CatalogView reader) {
+    if (allAreOn(reader.searchPath(), reader.snapshot())) {
+      return Printer.print(statement);
+    }
+    ResolvedFunctions resolved =
+        new BodyBinder(SystemTables.viewForStoredSql(reader.snapshot()), SessionContext.FOR_TEXTS)
+            .functions(statement, parameters);
+    return Printer.print(
+        statement, new ExtensionNameQualifier(reader.snapshot(), reader.searchPath(), resolved));
   }
 
   /// Qualifies a stored expression.

@@ -130,15 +130,11 @@ public record FunctionDeparser(FunctionDescriptor function, CatalogView reader)
       throw new SqlError(
           SqlState.WRONG_OBJECT_TYPE, "\"%s\" is an aggregate function".formatted(function.name()));
     }
-    String quote = "$" + function.kind();
-    while (function.body().contains(quote)) {
-      quote += "x";
-    }
     String attributes =
         (function.volatility() == Function.Volatility.VOLATILE ? "" : " " + function.volatility())
             + (function.strict() ? " STRICT" : "")
             + (function.definer() ? " SECURITY DEFINER" : "");
-    return "CREATE OR REPLACE %s %s(%s)\n%s LANGUAGE %s\n%sAS %s$%s%7$s$\n"
+    return "CREATE OR REPLACE %s %s(%s)\n%s LANGUAGE %s\n%s%s\n"
         .formatted(
             function.kind().toUpperCase(Locale.ROOT),
             wholeName(),
@@ -146,7 +142,19 @@ public record FunctionDeparser(FunctionDescriptor function, CatalogView reader)
             function.procedure() ? "" : " RETURNS " + result() + "\n",
             function.language().name().toLowerCase(Locale.ROOT),
             (attributes.isEmpty() ? "" : attributes + "\n") + settings(),
-            quote,
-            function.body());
+            function.bound() ? sqlBody() : "AS " + quotedBody());
+  }
+
+  @Override
+  public @Nullable String sqlBody() {
+    return function.bound() ? new BodyDeparser(function, reader).clause() : null;
+  }
+
+  private String quotedBody() {
+    String quote = "$" + function.kind();
+    while (function.body().contains(quote)) {
+      quote += "x";
+    }
+    return quote + "$" + function.body() + quote + "$";
   }
 }

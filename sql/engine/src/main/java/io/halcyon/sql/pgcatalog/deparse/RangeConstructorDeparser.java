@@ -47,6 +47,11 @@ record RangeConstructorDeparser(Function function, CatalogView reader) implement
   }
 
   @Override
+  public @Nullable String sqlBody() {
+    return null;
+  }
+
+  @Override
   public String definition() {
     return """
     CREATE OR REPLACE FUNCTION %s(%s)

@@ -26,6 +26,7 @@ import io.halcyon.sql.pgcatalog.RecordedRows;
 import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
+import io.halcyon.sql.pgcatalog.deparse.BodyDeparser;
 import io.halcyon.sql.pgcatalog.deparse.DeclaredType;
 import io.halcyon.sql.pgcatalog.deparse.DefaultValueDeparser;
 import io.halcyon.sql.type.RangeType;
@@ -139,7 +140,8 @@ final class PgFunctions {
                 named ? SqlArray.of(Types.TEXT, all.stream().map(Parameter::name).toList()) : null)
             .set("proargdefaults", defaults.isEmpty() ? null : defaults)
             .set("proconfig", DatabaseRows.config(function.settings()))
-            .set("prosrc", function.body());
+            .set("prosrc", BodyDeparser.source(function, catalog))
+            .set("prosqlbody", function.bound() ? function.body() : null);
     if (function.aggregate() != null) {
       var _ = rows.set("prolang", INTERNAL).set("procost", 1.0).set("prosrc", "aggregate_dummy");
     }
@@ -184,7 +186,9 @@ final class PgFunctions {
               .all("NO", "as_locator", "is_udt_dependent")
               .set("dtd_identifier", function.procedure() ? null : "0")
               .set("routine_body", sql ? "SQL" : "EXTERNAL")
-              .set("routine_definition", user.owns(function.id()) ? function.body() : null)
+              .set(
+                  "routine_definition",
+                  user.owns(function.id()) ? BodyDeparser.source(function, catalog) : null)
               .set("external_language", aggregate ? "INTERNAL" : function.language().name())
               .set(
                   "is_deterministic",

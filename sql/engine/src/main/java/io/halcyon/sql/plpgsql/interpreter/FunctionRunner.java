@@ -18,6 +18,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.plpgsql.FunctionBodyParser;
 import io.halcyon.sql.plpgsql.PlpgsqlParser;
 import io.halcyon.sql.plpgsql.Step;
@@ -52,15 +53,20 @@ public final class FunctionRunner {
   /// A parsed function body.
   ///
   /// @param block null for a SQL function
-  private record Body(Step.@Nullable Block block, Map<String, List<Statement>> statements) {}
+  private record Body(Step.@Nullable Block block, Map<String, List<Statement>> statements) {
+    static Body of(FunctionDescriptor function) {
+      Map<String, List<Statement>> statements = new ConcurrentHashMap<>();
+      if (function.bound()) {
+        statements.put(function.body(), Parser.storedScript(function.body()));
+      }
+      return new Body(FunctionBodyParser.block(function), statements);
+    }
+  }
 
   private FunctionRunner(PlpgsqlEnvironment environment, Routine routine, MemoryBudget memory) {
     this.routine = routine;
     this.memory = memory;
-    this.body =
-        BODIES.computeIfAbsent(
-            routine.descriptor(),
-            function -> new Body(FunctionBodyParser.block(function), new ConcurrentHashMap<>()));
+    this.body = BODIES.computeIfAbsent(routine.descriptor(), Body::of);
     this.variables = new Variables(memory, body.block() == null);
     this.sqlExecutor = new PlpgsqlSqlExecutor(environment, variables, body.statements());
   }

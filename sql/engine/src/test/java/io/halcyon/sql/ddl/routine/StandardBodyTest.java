@@ -2,7 +2,9 @@ package io.halcyon.sql.ddl.routine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.engine.SessionRunner;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,5 +31,95 @@ class StandardBodyTest {
 
     assertThat(sql.run("select f()")).containsExactly("1");
     assertThat(sql.run("table t")).containsExactly("2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "return a + nextval('s.numbers') * 0",
+        "return (select count(*) from s.t natural join s.u)",
+        "begin atomic select count(*) from (table s.t) x, s.u where x.n = a and m = 2; end",
+        "begin atomic insert into s.t values (a) on conflict (abs(n)) where n > 0 do nothing;"
+            + " select count(*) from s.t; end",
+        "begin atomic with gone as (delete from s.u where n < 0 returning *)"
+            + " update s.t set n = n returning *; end"
+      })
+  void theDefinitionRecreatesTheFunction(String body) {
+    sql.run(
+        """
+        create schema s; create sequence s.numbers;
+        create table s.t as select 1 as n; create table s.u as select 1 as n, 2 as m;
+        create unique index on s.t (abs(n)) where n > 0;
+        """);
+    sql.run("create function f(a int) returns bigint " + body);
+    sql.run("alter table s.t add m int, add a int");
+    String definition = definition();
+
+    sql.run("drop function f; set search_path = ''; " + definition + "; reset search_path");
+
+    assertThat(sql.notices).isEmpty();
+    assertThat(definition()).isEqualTo(definition).doesNotContain("$function$", "pg_catalog");
+    assertThat(sql.run("select f(1)")).containsExactly("1");
+    assertThat(sql.sqlState("drop schema s")).isEqualTo("2BP01");
+  }
+
+  private String definition() {
+    return sql.run("select pg_get_functiondef('f'::regproc)").getFirst();
+  }
+
+  @Test
+  void aDumpNamesTheSchemaOfAnExtensionsOperator() {
+    sql.run("create extension citext; create function f(a citext) returns boolean return a = 'X'");
+    sql.run("set search_path = ''");
+
+    assertThat(sql.run("select pg_get_function_sqlbody('public.f'::regproc)"))
+        .containsExactly("RETURN $1 OPERATOR(public.=) 'X'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "(a anyelement) returns anyelement return a",
+        "(a int) returns int begin atomic set local lock_timeout = 0; select a; end",
+        "(a int) returns int return (select n from later)",
+        "(a int) returns int return (select n from passing)",
+        "(a int) returns int return case when a = 0 then 0 else 1 + f(a - 1) end"
+      })
+  void aBodyThatCannotBeBoundIsBoundAtEachCall(String rest) {
+    sql.run("create temp table passing as select 1 as n");
+
+    sql.run("create function f" + rest);
+
+    assertThat(sql.notices).singleElement().asString().contains("will be bound at each call");
+    sql.run("create table later as select 1 as n");
+    assertThat(sql.run("select f(1)")).containsExactly("1");
+    assertThat(definition()).contains("AS $function$");
+  }
+
+  @Test
+  void anAuthorCannotBindATableInASchemaThatItMayNotUse() {
+    sql.run(
+        """
+        create schema closed; create table closed.t (n int); create role author;
+        grant all on closed.t to author; grant create on schema public to author; set role author;
+        create procedure p() begin atomic with x as (delete from closed.t) select 1; end;
+        """);
+
+    assertThat(sql.sqlState("call p()")).isEqualTo("42501");
+  }
+
+  @Test
+  void aBodyIsBoundOnceTheUpgradeIsFinalizedAndItIsReplaced() {
+    String create = "create or replace function f() returns int return (select n from t)";
+    sql.storage.level = CatalogVersionGate.RECORDED_REFERENCES - 1;
+    sql.run("create table t as select 1 as n; " + create);
+    assertThat(sql.notices).singleElement().asString().contains("will be bound at each call");
+
+    sql.storage.level = CatalogVersionGate.RECORDED_REFERENCES;
+    assertThat(sql.run("select f(), prosqlbody is null from pg_proc where proname = 'f'"))
+        .containsExactly("1,t");
+
+    sql.run(create);
+    assertThat(definition()).endsWith("RETURN (SELECT t.n FROM public.t)\n");
   }
 }

@@ -1,4 +1,4 @@
-package io.halcyon.sql.plpgsql;
+package io.halcyon.sql.catalog;
 
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.lexer.Lexer;
