@@ -2,10 +2,16 @@ package io.halcyon.sql.context;
 
 /// Observes a user's table accesses, for auditing and request quotas. It never receives values or
 /// statement text. Thread-safe.
-@FunctionalInterface
 public interface AuditAndQuotaHook {
-  /// A hook that does nothing.
-  AuditAndQuotaHook NONE = (_, _, _) -> {};
+  /// Records nothing, and sets no quota.
+  AuditAndQuotaHook NONE =
+      new AuditAndQuotaHook() {
+        @Override
+        public void onAccess(String operation, String object, boolean allowed) {}
+
+        @Override
+        public void beforeStatement() {}
+      };
 
   /// @param operation for instance `SELECT`
   /// @param object the object that is accessed
@@ -15,5 +21,5 @@ public interface AuditAndQuotaHook {
   /// Called before a statement runs.
   ///
   /// @throws io.halcyon.sql.error.SqlError 53400 if the user's quota is exhausted
-  default void beforeStatement() {}
+  void beforeStatement();
 }

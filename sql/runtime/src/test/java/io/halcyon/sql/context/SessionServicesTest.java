@@ -26,6 +26,7 @@ class SessionServicesTest {
 
     assertThat(services).containsAll(CHECKING);
     assertThat(defaultsOf(SessionServices.class)).isEmpty();
+    assertThat(defaultsOf(AuditAndQuotaHook.class)).isEmpty();
     assertThat(services.stream().flatMap(SessionServicesTest::defaultsOf)).isEmpty();
   }
 

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.engine.EngineRunner;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +17,15 @@ class AuditHookTest {
   private final EngineRunner alice =
       owner.as(
           "alice",
-          (operation, object, allowed) ->
-              told.add(operation + " " + object + (allowed ? "" : " denied")));
+          new AuditAndQuotaHook() {
+            @Override
+            public void onAccess(String operation, String object, boolean allowed) {
+              told.add(operation + " " + object + (allowed ? "" : " denied"));
+            }
+
+            @Override
+            public void beforeStatement() {}
+          });
 
   @BeforeEach
   void make() {
