@@ -60,7 +60,7 @@ record SandboxedServices(CatalogSnapshot catalog, SessionContext context)
 
   @Override
   public ClusterVersionCheck clusterVersion() {
-    return ClusterVersionCheck.ALREADY_CHECKED;
+    return context.services().clusterVersion();
   }
 
   @Override
