@@ -423,6 +423,19 @@ class CoordinatorTest {
   }
 
   @Test
+  void keepAliveRestartsTheIdleTimeout() {
+    Session waiting = cluster.begin(Isolation.SERIALIZABLE);
+    waiting.say(lock("a1"));
+    long mostOfTheTimeout = CoordinatorConfig.DEFAULT.idleTimeoutMillis() * 2 / 3;
+
+    cluster.pass(mostOfTheTimeout);
+    assertThat(waiting.say(new TxnCommand.KeepAlive())).isInstanceOf(TxnResult.Done.class);
+    cluster.pass(mostOfTheTimeout);
+
+    assertThat(waiting.say(commit())).isInstanceOf(TxnResult.Committed.class);
+  }
+
+  @Test
   void aLockIsWaitedForNoLongerThanAllowed() {
     CoordinatorConfig hasty =
         new CoordinatorConfig(
