@@ -1,9 +1,9 @@
 package io.halcyon.sql.table.scan;
 
-import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.storage.TransactionOptions;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;

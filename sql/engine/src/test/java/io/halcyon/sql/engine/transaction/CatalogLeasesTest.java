@@ -2,8 +2,6 @@ package io.halcyon.sql.engine.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.sql.storage.TransactionOptions.Scope;
-import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
@@ -27,6 +25,8 @@ import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.TransactionOptions;
+import io.halcyon.sql.storage.TransactionOptions.Scope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -128,7 +128,9 @@ class CatalogLeasesTest {
   private SchemaBoundTransaction begin() {
     return new SchemaBoundTransaction(
         new CachedTableTransaction(
-            storage.begin(TransactionMode.DEFAULT), tables, TransactionOptions.of(TransactionMode.DEFAULT, Scope.EXPLICIT)),
+            storage.begin(TransactionMode.DEFAULT),
+            tables,
+            TransactionOptions.of(TransactionMode.DEFAULT, Scope.EXPLICIT)),
         DatabaseDescriptor.FIRST_ID,
         leases,
         CatalogLeasesTest::layouts,
