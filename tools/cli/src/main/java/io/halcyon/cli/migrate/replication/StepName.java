@@ -13,7 +13,7 @@ record StepName(int position, String kind, String label) {
     return new StepName(Integer.parseInt(fields[0]), fields[1], fields[2]);
   }
 
-  /// Returns the stored form, which sorts by position. Migrations under way have it too.
+  /// Returns the stored form, which sorts by position. Migrations of earlier releases have it too.
   String stored() {
     return String.format(Locale.ROOT, "%08d\t%s\t%s", position, kind, label);
   }
