@@ -105,6 +105,11 @@ public final class DdlExecutor {
   /// @param autocommit whether it runs in autocommit mode, and so may use several transactions
   public DdlResult run(Statement statement, boolean autocommit) {
     DdlTransaction transaction = editor.transaction();
+    CatalogSnapshot shared = transaction.temporary().overlaid();
+    if (shared != null) {
+      // Later versions derive from this one, and would otherwise be bound again.
+      var _ = ReferenceRecorder.complete(shared);
+    }
     CatalogSnapshot before = ReferenceRecorder.complete(editor.snapshot());
     String tag = dispatch(statement, autocommit);
     PartitionInheritance.propagate(editor, statement, before);
@@ -122,12 +127,12 @@ public final class DdlExecutor {
     transaction.temporary().defined(transaction.edit().requireWithinSizeLimit());
     transaction.catalogChanged();
     List<DescriptorDiff> differences = DescriptorDiff.between(before, editor.snapshot());
-    ReferenceRecorder.complete(editor.snapshot());
+    ReferenceRecorder.update(editor.snapshot(), differences);
     ColumnCountLimits.validate(differences);
     SessionLifetimes.validate(differences, editor.snapshot(), editor.storage().clusterVersion());
     UniqueNames.validate(before, editor.snapshot(), differences);
     RangeDdlExecutor.requireDistinctConstructors(differences, editor.snapshot());
-    new DependencyValidator(editor).validate(before, differences);
+    new DependencyValidator(editor).validate(before, differences, onlyRenames(statement));
     List<BackfillPlan> backfills =
         plans.stream()
             .map(plan -> plan.toBackfillPlan(editor.snapshot()))
@@ -137,6 +142,12 @@ public final class DdlExecutor {
     return plans.size() == 1 && backfills.size() == 1 && !rewritesUsers
         ? new DdlResult(tag, backfills.getFirst(), List.of())
         : new DdlResult(tag, null, backfills);
+  }
+
+  private static boolean onlyRenames(Statement statement) {
+    return statement instanceof ObjectStatement.Rename
+        || statement instanceof ObjectStatement.SetSchema
+        || statement instanceof ObjectStatement.RenameEnumValue;
   }
 
   /// Applies a statement to the catalog, and returns its command tag.

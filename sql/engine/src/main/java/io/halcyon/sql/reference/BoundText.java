@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.error.SqlError;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -13,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param occurrences in the order of binding; only those before the error, if there is one
 /// @param literals its string literals
+/// @param systemRelations the names of the system tables and views that it reads
 /// @param expressions the nodes of its bound form, including those of the views that it reads
 /// @param error null if it binds
 public record BoundText(
     StoredText text,
     List<Occurrence> occurrences,
     List<Literal> literals,
+    Set<String> systemRelations,
     List<BoundExpression> expressions,
     @Nullable SqlError error) {
   /// A reference, and the syntax that makes it.

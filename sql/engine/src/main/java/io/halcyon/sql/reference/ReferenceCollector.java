@@ -23,6 +23,7 @@ import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +38,7 @@ final class ReferenceCollector implements ReferenceListener {
   private final CatalogSnapshot catalog;
   private final Set<Occurrence> occurrences = new LinkedHashSet<>();
   private final Map<Integer, Literal> literals = new LinkedHashMap<>();
+  private final Set<String> systemRelations = new HashSet<>();
   private int columnsOffset;
   private boolean inOtherText;
 
@@ -51,6 +53,10 @@ final class ReferenceCollector implements ReferenceListener {
 
   List<Literal> literals() {
     return List.copyOf(literals.values());
+  }
+
+  Set<String> systemRelations() {
+    return Set.copyOf(systemRelations);
   }
 
   /// Adds a relation that the text or its descriptor has by id.
@@ -70,6 +76,8 @@ final class ReferenceCollector implements ReferenceListener {
   public void relation(RelationDescriptor relation, Position at) {
     if (relation.kind() != RelationDescriptor.Kind.VIRTUAL) {
       add(Kind.RELATION, (int) relation.id(), 0, at.offset());
+    } else if (!inOtherText) {
+      systemRelations.add(relation.name());
     }
   }
 
@@ -165,7 +173,8 @@ final class ReferenceCollector implements ReferenceListener {
 
   @Override
   public boolean takesObjectName(SqlType type, String name, Position at) {
-    if (!Types.namesObjects(type) || SearchObjects.kindOf(type) != null) {
+    SqlType element = type.isArray() ? Types.elementOf(type) : type;
+    if (!Types.namesObjects(element) || SearchObjects.kindOf(element) != null) {
       return false;
     }
     // Stored SQL has other relations by id.

@@ -66,6 +66,7 @@ public final class TextBinder {
         text,
         binder.collector.occurrences(),
         binder.collector.literals(),
+        binder.collector.systemRelations(),
         List.copyOf(binder.expressions),
         error);
   }
@@ -123,8 +124,7 @@ public final class TextBinder {
       return RegclassIds.mentionedIn(text.sql());
     }
     List<Integer> ids = new ArrayList<>(RegclassIds.relationsIn(text.sql()));
-    if (text.kind() == StoredText.Kind.POLICY_USING
-        || text.kind() == StoredText.Kind.POLICY_CHECK) {
+    if (text.kind().isPolicy()) {
       policyCondition().names().values().stream().map(Policy.Used::id).sorted().forEach(ids::add);
     }
     return ids;

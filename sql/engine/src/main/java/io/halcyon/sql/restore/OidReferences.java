@@ -1,9 +1,9 @@
 package io.halcyon.sql.restore;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RegclassIds;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
@@ -52,7 +52,7 @@ final class OidReferences {
     this.existingIds = existingIds;
     objects.forEach(object -> restored.addAll(TableSelection.ids(object)));
     for (Descriptor object : objects) {
-      for (String text : Dependencies.texts(object)) {
+      for (String text : StoredTexts.sqlOf(object)) {
         for (int id : RegclassIds.relationsIn(text)) {
           if (!existingIds.containsKey(id)) {
             var _ = changes(id, databaseOf(object), "an expression of " + name(object));

@@ -67,6 +67,7 @@ public final class AnswerCorpus {
           "row-identifiers",
           "redundant-updates",
           "extension-users",
+          "exact-drops",
           "null-guards",
           "long-paths",
           "tpch",

@@ -160,7 +160,14 @@ final class Coercion {
                 ? custom.casts().find(Types.elementOf(from), Types.elementOf(type))
                 : custom.casts().find(from, type);
         if (defined != null) {
-          chosen(defined.id(), to.at());
+          custom.chosen(defined.id(), to.at());
+          // A cast WITH INOUT may only repeat what happens without it.
+          boolean redundant =
+              defined.pathway() instanceof Pathway.InputOutput
+                  && pathway.equals(Casts.pathway(from, type, context, UserCasts.NONE));
+          if (!redundant) {
+            references.customObject(defined.id(), to.at());
+          }
         }
         yield to.along(pathway, value);
       }

@@ -56,16 +56,6 @@ public final class ResolvedFunctions {
         : Extension.of(own.getFirst());
   }
 
-  /// Returns the ids of the user-defined functions that are called.
-  public List<Integer> userFunctions() {
-    return byOffset.values().stream()
-        .flatMap(List::stream)
-        .filter(Function::isOfUsers)
-        .map(Function::id)
-        .distinct()
-        .toList();
-  }
-
   /// Returns whether any function of an extension is called.
   public boolean uses(Extension extension) {
     return byOffset.values().stream()

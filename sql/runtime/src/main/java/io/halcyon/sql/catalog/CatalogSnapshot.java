@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -482,14 +481,12 @@ public final class CatalogSnapshot {
     return relation == 0 ? definitionOf(oid) : find(relation);
   }
 
-  /// Returns the types and functions of a database that the SQL texts may reference, by id.
-  List<Descriptor> namedIn(List<String> texts, int database) {
-    Map<Integer, Descriptor> found = new TreeMap<>();
-    for (String word : Words.in(texts)) {
-      lookUp(Lookup.NAME_WORD, Lookup.hash(database, word))
-          .forEach(each -> found.put(each.id(), each));
-    }
-    return found.values().stream().filter(each -> databaseOf(each) == database).toList();
+  /// Returns the objects that an index by database and name has under a name, and perhaps others.
+  List<Descriptor> lookUp(Lookup lookup, String name) {
+    List<Descriptor> found = new ArrayList<>();
+    visibleDatabases()
+        .forEach(database -> found.addAll(lookUp(lookup, Lookup.hash(database, name))));
+    return found;
   }
 
   /// Returns a type that must exist.

@@ -166,6 +166,12 @@ public final class CatalogVersionGate {
     }
   }
 
+  /// Returns the SQL that every router must be able to bind. That of a function fails only its
+  /// calls.
+  static List<String> gatedSql(Descriptor object) {
+    return object instanceof FunctionDescriptor ? List.of() : StoredTexts.sqlOf(object);
+  }
+
   private static boolean suppressesUpdates(Relation relation) {
     return Lists.any(
         relation.triggers(), each -> each.function() == BuiltInTriggers.SUPPRESS_REDUNDANT_UPDATES);
@@ -248,8 +254,7 @@ public final class CatalogVersionGate {
       case FunctionDescriptor function when function.aggregate() != null -> AGGREGATES;
       case Descriptor _ when nestsTypes(object) -> NESTED_TYPES;
       case FunctionDescriptor function when function.overloads() -> OVERLOADS;
-      case Descriptor _ when Lists.any(Dependencies.texts(object), Parser::hasLongChain) ->
-          LONG_CHAINS;
+      case Descriptor _ when Lists.any(gatedSql(object), Parser::hasLongChain) -> LONG_CHAINS;
       case RoleDescriptor role when !role.forgone().isEmpty() -> FORGONE;
       case TableDescriptor table
           when Lists.any(table.indexes(), index -> !index.declared().isEmpty()) ->
@@ -348,7 +353,7 @@ public final class CatalogVersionGate {
     return object instanceof CollationDescriptor
         || !CollationDescriptor.in(object).isEmpty()
         || Lists.any(
-            CollationDescriptor.namesIn(Dependencies.texts(object)),
+            CollationDescriptor.namesIn(gatedSql(object)),
             name -> !name.getLast().matches("C|POSIX|default|ucs_basic"));
   }
 

@@ -52,15 +52,13 @@ public record CollationDescriptor(
         .toList();
   }
 
-  public boolean namedIn(List<String> texts, CatalogSnapshot catalog) {
-    return namesIn(texts).contains(List.of(catalog.schemaName(schema), name));
-  }
-
   public boolean matches(@Nullable Collation collation) {
     return collation != null && collation.oid() == id;
   }
 
-  public boolean usedBy(Descriptor object, CatalogSnapshot catalog) {
-    return Lists.any(in(object), this::matches) || namedIn(Dependencies.texts(object), catalog);
+  /// Returns whether an object has this collation for a column, a field, an index part or its
+  /// values.
+  public boolean isDeclaredBy(Descriptor object) {
+    return Lists.any(in(object), this::matches);
   }
 }

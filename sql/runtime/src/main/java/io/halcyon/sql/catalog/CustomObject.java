@@ -1,7 +1,5 @@
 package io.halcyon.sql.catalog;
 
-import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.lexer.QuotedName;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -42,21 +40,5 @@ public sealed interface CustomObject extends Descriptor
       case SearchConfigurationDescriptor _ -> "pg_ts_config";
       case SearchDictionaryDescriptor _ -> "pg_ts_dict";
     };
-  }
-
-  /// Returns whether stored SQL, which qualifies the name with the schema, appears to name it.
-  default boolean namedIn(List<String> texts, CatalogSnapshot catalog) {
-    String schema = catalog.schemaName(namespace());
-    List<String> forms =
-        switch (this) {
-          case CastDescriptor _ -> List.of();
-          case OperatorDescriptor _ ->
-              Lists.map(
-                  List.of(schema, QuotedName.always(schema)),
-                  each -> "OPERATOR(" + each + "." + name() + ")");
-          case SearchConfigurationDescriptor _, SearchDictionaryDescriptor _ ->
-              List.of("'" + QuotedName.joined(List.of(schema, name())).replace("'", "''") + "'");
-        };
-    return Lists.any(texts, text -> Lists.any(forms, text::contains));
   }
 }

@@ -10,25 +10,18 @@ import io.halcyon.sql.function.UserCasts;
 import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The {@link CustomObject}s of one catalog version, indexed for the binder. Thread-safe.
 public final class CustomObjects implements UserCasts {
-  /// Matches a use of `regconfig` that is not the cast of a literal, and so may yield any
-  /// configuration.
-  private static final Pattern ANY_CONFIGURATION =
-      Pattern.compile(
-          "(?i)(?<!'::|' AS |'::pg_catalog\\.|' AS pg_catalog\\.)\\bregconfig\\b(?! ')");
-
   private final CatalogSnapshot catalog;
   private final List<OperatorDescriptor> operators;
   private final Map<List<Integer>, CastDescriptor> casts = new LinkedHashMap<>();
@@ -65,6 +58,10 @@ public final class CustomObjects implements UserCasts {
 
   public boolean hasOperatorsOrCasts() {
     return !operators.isEmpty() || !casts.isEmpty();
+  }
+
+  List<CustomObject> searchObjects() {
+    return List.copyOf(searchObjects);
   }
 
   public boolean hasSearchObjects() {
@@ -120,7 +117,7 @@ public final class CustomObjects implements UserCasts {
             .toList());
   }
 
-  /// Returns the objects that a function's body may use. The body is not bound for this.
+  /// Returns the objects that the names in a function's body may resolve to when it runs.
   List<CustomObject> usedBy(FunctionDescriptor function) {
     if (!hasOperatorsOrCasts() && searchObjects.isEmpty()) {
       return List.of();
@@ -129,17 +126,29 @@ public final class CustomObjects implements UserCasts {
   }
 
   private List<CustomObject> search(FunctionDescriptor function) {
-    List<String> texts = new ArrayList<>(function.settings().values());
-    texts.add(function.body());
-    function.parameters().forEach(each -> texts.add(Objects.toString(each.defaultText(), "")));
-    Set<Integer> reached = new Dependencies(catalog).of(List.of(function.id()));
-    Predicate<Descriptor> hasType =
-        occurringIn(signatureOf(function), texts).or(type -> reached.contains(type.id()));
-    List<CustomObject> used = new ArrayList<>(searchObjectsIn(texts));
+    UnboundNames names = UnboundNames.of(function);
+    List<SqlType> types = new ArrayList<>(signatureOf(function));
+    for (String name : names.names()) {
+      for (Descriptor named : catalog.lookUp(Lookup.UNQUALIFIED_NAME, name)) {
+        if (named.name().equals(name)) {
+          types.addAll(
+              named instanceof FunctionDescriptor callee
+                  ? signatureOf(callee)
+                  : List.of(catalog.type(named.id())));
+        }
+      }
+    }
+    Predicate<Descriptor> hasType = occurringIn(types).or(type -> names.hasType(type.name()));
+    List<CustomObject> used = new ArrayList<>();
+    for (CustomObject each : searchObjects) {
+      if (names.hasInString(each.name())
+          || (names.computesConfiguration() && each instanceof SearchConfigurationDescriptor)) {
+        used.add(each);
+      }
+    }
     for (OperatorDescriptor operator : operators) {
       boolean overloads = !Operators.named(operator.name(), operator.left() == 0).isEmpty();
-      if (function.body().contains(operator.name())
-          && (!overloads || mayApply(operator, hasType))) {
+      if (names.hasOperator(operator) && (!overloads || mayApply(operator, hasType))) {
         used.add(operator);
       }
     }
@@ -159,18 +168,19 @@ public final class CustomObjects implements UserCasts {
     return Lists.map(Dependencies.userTypes(function), catalog::type);
   }
 
-  /// Returns a test whether a type is among some types, those that texts name, or their members. It
-  /// judges by name, so the given types may be those of a backup.
-  Predicate<Descriptor> occurringIn(List<SqlType> types, List<String> texts) {
-    List<SqlType> outermost = new ArrayList<>(types);
-    for (int database : catalog.visibleDatabases()) {
-      CatalogSnapshot.only(UserDefinedType.class, catalog.namedIn(texts, database))
-          .forEach(named -> outermost.add(catalog.type(named.id())));
+  /// Returns a test whether a type is among some types or their members. It judges by name, so the
+  /// given types may be those of a backup.
+  static Predicate<Descriptor> occurringIn(List<SqlType> types) {
+    Set<String> names = new HashSet<>();
+    for (SqlType type : types) {
+      for (SqlType member : type.withMembers()) {
+        names.add(member.name());
+        if (member.domain() != null) {
+          names.add(member.domain().name());
+        }
+      }
     }
-    Set<String> words = Words.in(texts);
-    outermost.forEach(
-        type -> type.withMembers().forEach(member -> words.add(Words.key(member.name()))));
-    return type -> words.contains(Words.key(type.name()));
+    return type -> names.contains(type.name()) || names.contains("_" + type.name());
   }
 
   /// Returns whether an operator or cast has only built-in types, or a user-defined type that
@@ -191,39 +201,24 @@ public final class CustomObjects implements UserCasts {
     return relation == 0 ? catalog.definitionOf(oid) : catalog.find(relation);
   }
 
-  static boolean mayComputeConfiguration(List<String> texts) {
-    return Lists.any(texts, text -> ANY_CONFIGURATION.matcher(text).find());
-  }
-
-  /// Returns the configurations and dictionaries that SQL texts may use.
-  List<CustomObject> searchObjectsIn(List<String> texts) {
-    if (searchObjects.isEmpty()) {
-      return List.of();
-    }
-    boolean any = mayComputeConfiguration(texts);
-    Set<String> words = Words.in(texts);
-    return Lists.filter(
-        searchObjects,
-        each ->
-            (any && each instanceof SearchConfigurationDescriptor)
-                || words.contains(Words.key(each.name())));
-  }
-
-  /// Returns a fingerprint of what determines an object's results. It contains no ids.
+  /// Returns a fingerprint of an object's name and definition. It contains no ids.
   String meaning(CustomObject object) {
-    String definition =
-        switch (object) {
-          case SearchConfigurationDescriptor configuration ->
-              new SearchObjects(catalog, List.of()).compiled(configuration.id()).encoded();
-          case SearchDictionaryDescriptor dictionary -> dictionary.compiled().toString();
-          case OperatorDescriptor operator -> functionName(operator.function());
-          case CastDescriptor cast -> functionName(cast.function()) + " " + cast.context();
-        };
     return catalog.schemaName(object.namespace())
         + " "
         + object.described(catalog)
         + " "
-        + definition;
+        + definition(object);
+  }
+
+  /// Returns a fingerprint of what determines an object's results. It contains no ids.
+  String definition(CustomObject object) {
+    return switch (object) {
+      case SearchConfigurationDescriptor configuration ->
+          new SearchObjects(catalog, List.of()).compiled(configuration.id()).encoded();
+      case SearchDictionaryDescriptor dictionary -> dictionary.compiled().toString();
+      case OperatorDescriptor operator -> functionName(operator.function());
+      case CastDescriptor cast -> functionName(cast.function()) + " " + cast.context();
+    };
   }
 
   private String functionName(int id) {

@@ -8,14 +8,11 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/// Finds the dependencies of catalog objects. Expressions and queries are stored as text, so an
-/// apparent reference counts as a dependency. Immutable.
+/// Finds what catalog objects depend on: the ids in their descriptors, and the {@link References}
+/// of their SQL, which must have been recorded. Immutable.
 public final class Dependencies {
   private final CatalogSnapshot catalog;
 
@@ -32,50 +29,6 @@ public final class Dependencies {
     Stream<Integer> mentioned =
         RegclassIds.mentionedIn(query).stream().filter(id -> id != view.id());
     return Stream.concat(view.uses().stream(), mentioned).distinct().toList();
-  }
-
-  /// Returns whether an object's stored SQL appears to name a type.
-  public static boolean names(Descriptor object, UserDefinedType type) {
-    return texts(object).stream().anyMatch(text -> names(text, type));
-  }
-
-  /// Returns whether a text appears to name a type.
-  public static boolean names(String text, UserDefinedType type) {
-    String name = type.name().replace("\"", "\"\"");
-    return text.contains(name)
-        && Pattern.compile("(?<![\\w$'])%s(?![\\w$'])".formatted(Pattern.quote(name)))
-            .matcher(text)
-            .find();
-  }
-
-  /// Returns whether an object's stored SQL appears to call a function, judged by name.
-  /// User-defined functions are stored schema-qualified.
-  public static boolean calls(
-      Descriptor object, FunctionDescriptor function, CatalogSnapshot catalog) {
-    return texts(object).stream().anyMatch(text -> calls(text, function, catalog));
-  }
-
-  /// Returns whether a text appears to call a function.
-  public static boolean calls(String text, FunctionDescriptor function, CatalogSnapshot catalog) {
-    String name = function.name().replace("\"", "\"\"");
-    if (!text.contains(name)) {
-      return false;
-    }
-    String schema = catalog.schemaName(function.schema()).replace("\"", "\"\"");
-    String call = "(?<![\\w$'\"])%s\\.%s\\(".formatted(written(schema), written(name));
-    // Quoted text contains no calls.
-    return Pattern.compile("(" + call + ")|'[^']*'|\"[^\"]*\"")
-        .matcher(text)
-        .results()
-        .anyMatch(found -> found.group(1) != null);
-  }
-
-  /// Returns the pattern for a name. A name such as `t WHERE ` must be quoted, or it would match
-  /// text that is not a call.
-  private static String written(String name) {
-    String bare = Pattern.quote(name);
-    String quoted = '"' + bare + '"';
-    return name.matches("[\\w$\\P{ASCII}]+") ? "(?:%s|%s)".formatted(quoted, bare) : quoted;
   }
 
   /// Returns `ids` and their transitive dependencies, apart from foreign keys.
@@ -105,8 +58,8 @@ public final class Dependencies {
     return reached;
   }
 
-  /// Returns the ids of an object's container and of the objects that it references by id, except
-  /// types and foreign keys.
+  /// Returns the ids of an object's container and of the objects that its descriptor has by id,
+  /// except types and foreign keys.
   static List<Integer> byId(Descriptor object) {
     List<Integer> ids = new ArrayList<>();
     if (object instanceof Relation relation) {
@@ -152,9 +105,6 @@ public final class Dependencies {
     if (object instanceof SequenceDescriptor sequence && sequence.ownerTable() != 0) {
       ids.add(sequence.ownerTable());
     }
-    for (String text : texts(object)) {
-      ids.addAll(RegclassIds.relationsIn(text));
-    }
     if (object instanceof FunctionDescriptor function) {
       ids.add(function.schema());
       ids.addAll(function.relations());
@@ -182,17 +132,7 @@ public final class Dependencies {
         ids.add(RowTypes.relation(oid));
       }
     }
-    List<String> texts = texts(object);
-    for (Descriptor other : catalog.namedIn(texts, catalog.databaseOf(object))) {
-      if ((other instanceof FunctionDescriptor function
-              && Lists.any(texts, text -> calls(text, function, catalog)))
-          || (other instanceof CollationDescriptor collation && collation.namedIn(texts, catalog))
-          || (other instanceof CustomObject custom && custom.namedIn(texts, catalog))
-          || (other instanceof UserDefinedType type
-              && Lists.any(texts, text -> names(text, type)))) {
-        ids.add(other.id());
-      }
-    }
+    catalog.references().of(object).forEach(each -> ids.add(each.id()));
     return ids;
   }
 
@@ -224,30 +164,5 @@ public final class Dependencies {
               function.parameters().stream().map(FunctionDescriptor.Parameter::type));
       default -> Stream.empty();
     };
-  }
-
-  /// Returns the expressions of an object, and its query if it has one.
-  public static List<String> texts(Descriptor object) {
-    List<@Nullable String> texts = new ArrayList<>();
-    if (object instanceof Relation relation) {
-      texts.add(relation.query());
-    }
-    if (object instanceof TableDescriptor table) {
-      table.columns().forEach(column -> texts.add(column.defaultText()));
-      table.checks().forEach(check -> texts.add(check.condition()));
-      table.triggers().forEach(trigger -> texts.add(trigger.condition()));
-      for (Policy policy : table.security().policies()) {
-        policy.conditions().forEach(condition -> texts.add(condition.text()));
-      }
-      table.indexes().forEach(index -> texts.addAll(index.texts()));
-      if (table.partitionKey() != null) {
-        texts.addAll(table.partitionKey().texts());
-      }
-    }
-    if (object instanceof DomainDescriptor domain) {
-      texts.add(domain.defaultText());
-      domain.checks().stream().map(CheckDescriptor::condition).forEach(texts::add);
-    }
-    return texts.stream().filter(Objects::nonNull).toList();
   }
 }

@@ -3,7 +3,6 @@ package io.halcyon.sql.catalog;
 import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /// The secondary indexes of {@link CatalogObjects}, and the keys that an object has in each. Keys
 /// that are hashes can collide, so callers check what they find.
@@ -14,11 +13,11 @@ enum Lookup {
   KIND,
   /// By the hash of an {@link ObjectName}.
   NAME,
-  /// Types and functions, by the hash of their database and the {@link Words#key} of their name.
-  NAME_WORD,
-  /// By the hash of a database and a word of the object's texts, or {@link #MANY_WORDS}.
-  TEXT_WORD,
-  /// By the id or type OID of what the object is in or refers to, other than by a foreign key.
+  /// Types and functions, by the hash of their database and their name.
+  UNQUALIFIED_NAME,
+  /// Functions, by the hash of their database and each of their {@link FunctionDescriptor#calls}.
+  CALLED_NAME,
+  /// By the id or type OID of what the object is in or its descriptor has, except foreign keys.
   REFERENCE,
   /// Tables, by the tables that their foreign keys refer to.
   FOREIGN_KEY,
@@ -26,11 +25,6 @@ enum Lookup {
   PART,
   /// Cached tables, all under 0.
   CACHED;
-
-  /// Stands for the words of an object that has too many, which bounds the index's memory.
-  static final String MANY_WORDS = "*";
-
-  private static final int WORDS_MAX = 128;
 
   static int hash(int within, String name) {
     return name.hashCode() + within * 0x9E3779B9;
@@ -44,19 +38,14 @@ enum Lookup {
               ? List.of()
               : List.of(hash(database, object.getClass().getName()));
       case NAME -> Lists.map(ObjectName.of(object), each -> hash(each.within(), each.name()));
-      case NAME_WORD ->
-          object instanceof UserDefinedType
-                  || object instanceof FunctionDescriptor
-                  || object instanceof CollationDescriptor
-                  || (object instanceof CustomObject && !(object instanceof CastDescriptor))
-              ? List.of(hash(database, Words.key(object)))
+      case UNQUALIFIED_NAME ->
+          object instanceof UserDefinedType || object instanceof FunctionDescriptor
+              ? List.of(hash(database, object.name()))
               : List.of();
-      case TEXT_WORD -> {
-        Set<String> words = Words.in(object);
-        yield words.size() > WORDS_MAX
-            ? List.of(hash(database, MANY_WORDS))
-            : words.stream().map(word -> hash(database, word)).toList();
-      }
+      case CALLED_NAME ->
+          object instanceof FunctionDescriptor function
+              ? function.calls().stream().map(name -> hash(database, name)).toList()
+              : List.of();
       case REFERENCE -> references(object);
       case FOREIGN_KEY ->
           object instanceof TableDescriptor table

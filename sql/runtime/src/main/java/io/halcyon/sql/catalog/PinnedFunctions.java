@@ -2,16 +2,18 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.function.Operators;
-import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,188 +21,136 @@ import org.jspecify.annotations.Nullable;
 /// and their transitive callees. These functions must not change while their results are stored
 /// (docs/internals/catalog-and-ddl.md#stored-expressions).
 ///
-/// The SQL is not bound for this, so every overload of a called name counts.
+/// The calls of a table and of a bound body are their recorded {@link References}. In a quoted
+/// body, every overload of a called name counts.
 ///
 /// @param catalog of one database
 public record PinnedFunctions(CatalogSnapshot catalog) {
-  /// An index, a partition key or a generated column.
-  ///
-  /// @param id the id of the index or partitioned table, or the negated id of the column
-  /// @param what a description for messages
-  private record Stored(int id, String what, List<String> texts) {}
-
-  private static List<Stored> stored(TableDescriptor table) {
-    List<Stored> all = new ArrayList<>();
-    if (table.partitionKey() != null) {
-      all.add(
-          new Stored(
-              table.id(),
-              "the partition key of table " + table.name(),
-              table.partitionKey().texts()));
-    }
-    for (IndexDescriptor index : table.indexes()) {
-      all.add(new Stored(index.id(), "index " + index.name(), index.texts()));
-    }
-    for (ColumnDescriptor column : table.columns()) {
-      String text = column.defaultText();
-      if (column.generated() == ColumnDescriptor.Generated.STORED && text != null) {
-        all.add(
-            new Stored(
-                -column.id(),
-                "column %s of table %s".formatted(column.name(), table.name()),
-                List.of(text)));
-      }
-    }
-    return Lists.filter(all, each -> !each.texts().isEmpty());
-  }
-
   /// Returns the functions that a table pins.
-  ///
-  /// @param called the ids of the functions in its bound expressions, which show the casts in use
-  public List<FunctionDescriptor> of(TableDescriptor table, Set<Integer> called) {
-    List<FunctionDescriptor> all = new ArrayList<>(namedBy(table));
-    all.addAll(functionsOf(Lists.filter(casts(table), each -> called.contains(each.function()))));
-    return all;
+  public List<FunctionDescriptor> of(TableDescriptor table) {
+    return StoredResult.of(table, catalog).stream()
+        .flatMap(each -> pinnedBy(each).stream())
+        .distinct()
+        .toList();
   }
 
-  private List<FunctionDescriptor> namedBy(TableDescriptor table) {
-    return calledBy(stored(table).stream().flatMap(each -> each.texts().stream()).toList());
+  private List<FunctionDescriptor> pinnedBy(StoredResult result) {
+    return withCallees(catalog.routines().calledThrough(result.references()));
   }
 
-  private List<FunctionDescriptor> functionsOf(List<CastDescriptor> casts) {
-    return withCallees(catalog.customObjects().functionsOf(casts));
-  }
-
-  private List<FunctionDescriptor> calledBy(List<String> texts) {
-    return texts.isEmpty() ? List.of() : withCallees(catalog.routines().calledIn(texts));
-  }
-
-  private List<FunctionDescriptor> withCallees(List<FunctionDescriptor> functions) {
-    Set<FunctionDescriptor> found = new LinkedHashSet<>();
-    for (FunctionDescriptor function : functions) {
-      found.add(function);
-      found.addAll(catalog.routines().calledBy(function));
+  /// Returns some functions and all that they may call, directly or not.
+  List<FunctionDescriptor> withCallees(List<FunctionDescriptor> functions) {
+    Set<FunctionDescriptor> found = new LinkedHashSet<>(functions);
+    Deque<FunctionDescriptor> left = new ArrayDeque<>(found);
+    for (FunctionDescriptor caller = left.poll(); caller != null; caller = left.poll()) {
+      calleesOf(caller).stream().filter(found::add).forEach(left::add);
     }
-    // A temporary function only shares the name of a callee: no other session could call it.
-    found.removeIf(each -> SchemaDescriptor.isTemporary(each) && !functions.contains(each));
     return List.copyOf(found);
   }
 
-  /// Returns a fingerprint of everything that determines the results of a table's pinned functions.
-  /// It is equal in all catalogs where they are the same.
-  public Set<String> meaning(TableDescriptor table) {
-    Set<String> meaning = meaning(namedBy(table));
-    for (Stored each : stored(table)) {
-      searchObjects(table, each)
-          .forEach(used -> meaning.add(catalog.customObjects().meaning(used)));
+  private List<FunctionDescriptor> calleesOf(FunctionDescriptor caller) {
+    Routines routines = catalog.routines();
+    if (caller.bound()) {
+      return routines.calledThrough(catalog.references().of(caller));
     }
-    return meaning;
+    // A temporary function only shares the name of a callee: no other session could call it.
+    return routines.namesCalledBy(caller).stream()
+        .flatMap(name -> routines.named(name).stream())
+        .filter(each -> !SchemaDescriptor.isTemporary(each))
+        .toList();
   }
 
-  /// Returns the text search objects that an index or a partition key uses directly. A generated
-  /// column pins none: as in PostgreSQL, it keeps its values until their rows are updated.
-  private List<CustomObject> searchObjects(TableDescriptor table, Stored stored) {
-    CustomObjects custom = catalog.customObjects();
-    if (stored.id() < 0 || custom.all().isEmpty()) {
-      return List.of();
-    }
-    boolean computed = CustomObjects.mayComputeConfiguration(stored.texts());
-    return Lists.filter(
-        custom.all(),
-        each ->
-            (computed && each instanceof SearchConfigurationDescriptor)
-                || (!(each instanceof OperatorDescriptor) && each.namedIn(stored.texts(), catalog))
-                || Lists.any(
-                    columns(table, stored),
-                    column -> each.getClass().equals(SearchObjects.kindOf(column.sqlType()))));
-  }
-
-  private static List<ColumnDescriptor> columns(TableDescriptor table, Stored stored) {
-    Set<String> words = Words.in(stored.texts());
-    return Lists.filter(table.columns(), each -> words.contains(Words.key(each.name())));
-  }
-
-  /// Returns a fingerprint of each cast that a table's stored expressions may use.
-  public Set<String> castMeanings(TableDescriptor table) {
-    return new TreeSet<>(Lists.map(casts(table), this::meaning));
-  }
-
-  private String meaning(CastDescriptor cast) {
-    return cast.described(catalog)
-        + " "
-        + meaning(functionsOf(List.of(cast)))
-        + (cast.function() < CatalogSnapshot.FIRST_USER_ID ? cast.function() : "");
-  }
-
-  private List<CastDescriptor> casts(TableDescriptor table) {
-    return stored(table).stream().flatMap(each -> casts(table, each).stream()).distinct().toList();
-  }
-
-  /// Returns the casts with functions that a stored expression may use.
-  private List<CastDescriptor> casts(TableDescriptor table, Stored stored) {
-    CustomObjects custom = catalog.customObjects();
-    List<CastDescriptor> casts = Lists.filter(custom.casts(), each -> each.function() != 0);
-    if (casts.isEmpty()) {
-      return casts;
-    }
-    List<SqlType> types =
-        new ArrayList<>(Lists.map(columns(table, stored), ColumnDescriptor::sqlType));
-    if (stored.id() < 0) {
-      types.add(table.columnById(-stored.id()).sqlType());
-    }
-    calledBy(stored.texts()).forEach(each -> types.addAll(custom.signatureOf(each)));
-    Predicate<Descriptor> occurs = custom.occurringIn(types, stored.texts());
-    return Lists.filter(casts, each -> custom.mayApply(each, occurs));
-  }
-
-  /// Returns whether an object that a stored expression uses directly works differently in another
-  /// catalog. A cast that has been dropped was not in use, or has taken the expression with it.
-  private boolean hasChanged(TableDescriptor table, Stored stored, PinnedFunctions theirs) {
-    CustomObjects ours = catalog.customObjects();
-    CustomObjects other = theirs.catalog.customObjects();
-    return Lists.any(
-            searchObjects(table, stored),
-            each ->
-                !(theirs.catalog.find(each.id()) instanceof CustomObject same
-                    && ours.meaning(each).equals(other.meaning(same))))
-        || Lists.any(
-            casts(table, stored),
-            each ->
-                theirs.catalog.find(each.id()) != null
-                    && !meaning(functionsOf(List.of(each)))
-                        .equals(theirs.meaning(theirs.functionsOf(List.of(each)))));
-  }
-
-  private Set<String> meaning(List<FunctionDescriptor> functions) {
-    Set<String> meaning = new TreeSet<>();
+  /// Returns what determines a result. The names of the objects that it refers to do not.
+  ///
+  /// @param renamed whether the catalogs differ only in names, and in the SQL that follows them
+  private Set<Object> fingerprint(TableDescriptor table, StoredResult result, boolean renamed) {
+    Set<Object> parts = new HashSet<>();
+    List<FunctionDescriptor> functions = pinnedBy(result);
     for (FunctionDescriptor each : functions) {
-      meaning.add(
+      parts.add(
           List.of(
-                  catalog.schemaName(each.schema()),
-                  catalog.routines().described(each),
-                  Lists.map(each.parameters(), given -> given.name() + "=" + given.defaultText()),
-                  fields(each),
-                  each.strict(),
-                  overloadsFor(each, functions),
-                  each.volatility(),
-                  new TreeMap<>(each.settings()),
-                  each.aggregate() == null ? each.body() : each.aggregate())
-              .toString());
-      CustomObjects custom = catalog.customObjects();
-      for (CustomObject used : custom.usedBy(each)) {
-        boolean trusted =
-            used instanceof OperatorDescriptor operator
-                && !Operators.named(operator.name(), operator.left() == 0).isEmpty()
-                && custom.isTrustedIn(each, operator);
-        meaning.add(custom.meaning(used) + " " + trusted);
-      }
+              each.id(),
+              each.strict(),
+              overloadsFor(each, functions),
+              each.volatility(),
+              each.settings(),
+              Lists.map(each.parameters(), FunctionDescriptor.Parameter::name),
+              renamed ? List.of() : StoredTexts.sqlOf(each),
+              each.bound() ? ofBoundBody(each) : ofQuotedBody(each)));
     }
-    return meaning;
+    for (CustomObject used : result.searchObjects(table, catalog, result::refersTo)) {
+      parts.add(List.of(used.id(), catalog.customObjects().definition(used)));
+    }
+    return parts;
+  }
+
+  /// Returns what a bound body refers to.
+  private List<Object> ofBoundBody(FunctionDescriptor function) {
+    List<Reference> references = catalog.references().of(function);
+    boolean computed = UnboundNames.of(function).computesConfiguration();
+    CustomObjects custom = catalog.customObjects();
+    List<CustomObject> searchObjects =
+        Lists.filter(
+            custom.searchObjects(),
+            each -> computed || Lists.any(references, used -> used.id() == each.id()));
+    return List.of(
+        Set.copyOf(references),
+        Lists.map(composites(function), this::fields),
+        Lists.map(searchObjects, custom::definition));
+  }
+
+  /// Returns a quoted body with all that its names may resolve to.
+  private List<Object> ofQuotedBody(FunctionDescriptor function) {
+    UnboundNames names = UnboundNames.of(function);
+    List<Descriptor> named = new ArrayList<>(calleesOf(function));
+    named.addAll(Lists.filter(composites(function), type -> names.hasType(type.name())));
+    // A body may qualify its parameters with the function's name.
+    if (names.names().contains(function.name())) {
+      named.add(function);
+    }
+    return List.of(
+        function.aggregate() == null ? function.body() : function.aggregate(),
+        Set.copyOf(Lists.map(named, this::qualifiedName)),
+        Lists.map(composites(function), this::fields),
+        customMeanings(function));
+  }
+
+  private List<Object> qualifiedName(Descriptor object) {
+    return List.of(
+        object.id(), catalog.schemaName(Math.abs(ObjectName.within(object))), object.name());
+  }
+
+  private List<Object> fields(CompositeDescriptor type) {
+    List<Object> fields = new ArrayList<>(List.of(type.id()));
+    for (TypeDetails.Field field : catalog.type(type.id()).fields()) {
+      fields.add(
+          List.of(
+              field.name(),
+              field.number(),
+              field.type().declaredOid(),
+              field.modifier(),
+              String.valueOf(field.type().collation())));
+    }
+
+    return fields;
+  }
+
+  /// Returns a fingerprint of each operator, cast and text search object that a body may use.
+  Set<String> customMeanings(FunctionDescriptor function) {
+    CustomObjects custom = catalog.customObjects();
+    Set<String> meanings = new TreeSet<>();
+    for (CustomObject used : custom.usedBy(function)) {
+      boolean trusted =
+          used instanceof OperatorDescriptor operator
+              && !Operators.named(operator.name(), operator.left() == 0).isEmpty()
+              && custom.isTrustedIn(function, operator);
+      meanings.add(custom.meaning(used) + " " + trusted);
+    }
+    return meanings;
   }
 
   /// Returns the ids of the callers in whose bodies `function` may overload a built-in name.
-  private List<Integer> overloadsFor(
-      FunctionDescriptor function, List<FunctionDescriptor> callers) {
+  List<Integer> overloadsFor(FunctionDescriptor function, List<FunctionDescriptor> callers) {
     return callers.stream()
         .filter(caller -> catalog.routines().mayOverload(function, caller))
         .map(FunctionDescriptor::id)
@@ -208,17 +158,12 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
         .toList();
   }
 
-  /// Returns the fields of the composite types that a function takes, returns or appears to name.
-  private Set<String> fields(FunctionDescriptor function) {
-    Set<String> fields = new TreeSet<>();
-    for (CompositeDescriptor type : catalog.ofKind(CompositeDescriptor.class)) {
-      if (function.has(type)
-          || Dependencies.names(function.body().toLowerCase(Locale.ROOT), type)
-          || Dependencies.names(function.body(), type)) {
-        fields.add(catalog.type(type.id()).fields().toString());
-      }
-    }
-    return fields;
+  /// Returns the composite types that a function takes, returns or may name.
+  List<CompositeDescriptor> composites(FunctionDescriptor function) {
+    UnboundNames names = UnboundNames.of(function);
+    return Lists.filter(
+        catalog.ofKind(CompositeDescriptor.class),
+        type -> function.has(type) || names.hasType(type.name()));
   }
 
   /// Returns the functions whose behavior a catalog difference may change directly.
@@ -253,27 +198,34 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
         : change.versions().filter(FunctionDescriptor.class::isInstance);
   }
 
-  /// Describes a stored expression that exists in both catalogs but would be computed differently
-  /// in `other`; null if there is none.
-  public @Nullable String outdatedIn(CatalogSnapshot other) {
+  /// Describes a stored result that exists in both catalogs but would be computed differently in
+  /// `other`; null if there is none. The references of both must have been recorded.
+  ///
+  /// @param renamed whether they differ only in names, and in the SQL that follows them
+  public @Nullable String outdatedIn(CatalogSnapshot other, boolean renamed) {
     List<Descriptor> functions =
         DescriptorDiff.between(catalog, other).stream()
             .<Descriptor>flatMap(this::functionsChangedBy)
             .toList();
-    return outdatedIn(other, new Dependents(catalog).transitive(functions));
+    return outdatedIn(other, new Dependents(catalog).transitive(functions), renamed);
   }
 
-  /// As {@link #outdatedIn(CatalogSnapshot)}, for the tables among some objects of this catalog.
-  public @Nullable String outdatedIn(CatalogSnapshot other, Collection<Descriptor> objects) {
+  /// As {@link #outdatedIn(CatalogSnapshot, boolean)}, for the tables among some objects of this
+  /// catalog.
+  public @Nullable String outdatedIn(
+      CatalogSnapshot other, Collection<Descriptor> objects, boolean renamed) {
     PinnedFunctions theirs = new PinnedFunctions(other);
     for (Descriptor object : objects) {
       if (object instanceof TableDescriptor table
           && other.find(table.id()) instanceof TableDescriptor same) {
-        Set<Integer> kept = Set.copyOf(Lists.map(stored(same), Stored::id));
-        for (Stored each : Lists.filter(stored(table), each -> kept.contains(each.id()))) {
-          if (!meaning(calledBy(each.texts())).equals(theirs.meaning(theirs.calledBy(each.texts())))
-              || hasChanged(table, each, theirs)) {
-            return each.what();
+        Map<Integer, StoredResult> kept = new HashMap<>();
+        StoredResult.of(same, other).forEach(each -> kept.put(each.id(), each));
+        for (StoredResult each : StoredResult.of(table, catalog)) {
+          StoredResult now = kept.get(each.id());
+          if (now != null
+              && !fingerprint(table, each, renamed)
+                  .equals(theirs.fingerprint(same, now, renamed))) {
+            return each.described();
           }
         }
       }

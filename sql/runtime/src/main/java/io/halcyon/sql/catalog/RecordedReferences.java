@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /// The references of one object's stored SQL, as they were when it was bound. Stored as JSON.
@@ -7,7 +8,12 @@ import java.util.List;
 /// @param object the id of the object
 public record RecordedReferences(int object, List<OfText> texts) {
   /// The references of one text. Texts without any are left out.
-  public record OfText(StoredText.Slot slot, List<Reference> references) {
+  ///
+  /// @param partial whether the text did not bind, and so may have more
+  public record OfText(
+      StoredText.Slot slot,
+      List<Reference> references,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean partial) {
     public OfText {
       references = List.copyOf(references);
     }

@@ -1,6 +1,9 @@
 package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,6 +52,31 @@ public final class References {
         .flatMap(owner -> StoredTexts.of(owner).stream())
         .filter(text -> uses(text, target))
         .toList();
+  }
+
+  /// Returns the texts that refer to a column of a relation, also as a field of its rows.
+  ///
+  /// @throws SqlError 55000 if a view may read it but did not bind
+  public List<StoredText> textsReading(int relation, int column) {
+    List<StoredText> reading = new ArrayList<>();
+    for (StoredText text : textsUsing(relation)) {
+      if (Lists.any(of(text), each -> each.isColumn(relation, column))) {
+        reading.add(text);
+      } else if (text.kind() == StoredText.Kind.QUERY && isPartial(text)) {
+        throw new SqlError(
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "cannot tell which columns %s reads"
+                    .formatted(((Relation) text.owner()).described()))
+            .withHint("Drop the view, or replace it with a query that works with any search_path.");
+      }
+    }
+    return reading;
+  }
+
+  private boolean isPartial(StoredText text) {
+    RecordedReferences recorded = objects.references().byObject().find(text.owner().id());
+    return recorded != null
+        && Lists.any(recorded.texts(), each -> each.partial() && each.slot().equals(text.slot()));
   }
 
   /// Returns whether a text refers to an object or to one of its parts.

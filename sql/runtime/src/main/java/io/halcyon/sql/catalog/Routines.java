@@ -32,7 +32,7 @@ public final class Routines {
   private final Map<String, List<FunctionDescriptor>> byName = new ConcurrentHashMap<>();
 
   private final Map<Integer, Routine> resolved = new ConcurrentHashMap<>();
-  private final Map<String, List<Integer>> inConditions = new ConcurrentHashMap<>();
+  private final Map<Integer, List<Integer>> inConditions = new ConcurrentHashMap<>();
   private final Map<Integer, List<Integer>> inPartitions = new ConcurrentHashMap<>();
 
   Routines(CatalogSnapshot catalog) {
@@ -57,29 +57,31 @@ public final class Routines {
   /// Returns the functions with a name in any schema.
   public List<FunctionDescriptor> named(String name) {
     return byName.computeIfAbsent(
-        name, _ -> Lists.filter(namedIn(List.of(name)), each -> each.name().equals(name)));
+        name,
+        _ -> Lists.filter(under(Lookup.UNQUALIFIED_NAME, name), each -> each.name().equals(name)));
   }
 
-  /// Returns the functions that stored SQL appears to call.
-  public List<FunctionDescriptor> calledIn(List<String> texts) {
-    CustomObjects custom = catalog.customObjects();
-    List<FunctionDescriptor> called =
-        new ArrayList<>(
-            custom.functionsOf(
-                Lists.filter(custom.operators(), each -> each.namedIn(texts, catalog))));
-    called.addAll(
-        Lists.filter(
-            namedIn(texts),
-            each -> Lists.any(texts, text -> Dependencies.calls(text, each, catalog))));
+  /// Returns the functions whose bodies call a name.
+  List<FunctionDescriptor> calling(String name) {
+    return Lists.filter(under(Lookup.CALLED_NAME, name), each -> each.calls().contains(name));
+  }
+
+  private List<FunctionDescriptor> under(Lookup lookup, String name) {
+    return CatalogSnapshot.only(FunctionDescriptor.class, catalog.lookUp(lookup, name));
+  }
+
+  /// Returns the functions that stored SQL calls by name, by an operator or by a cast.
+  public List<FunctionDescriptor> calledThrough(List<Reference> references) {
+    List<FunctionDescriptor> called = new ArrayList<>();
+    for (Reference reference : references) {
+      switch (catalog.find(reference.id())) {
+        case FunctionDescriptor function -> called.add(function);
+        case CustomObject custom ->
+            called.addAll(catalog.customObjects().functionsOf(List.of(custom)));
+        case null, default -> {}
+      }
+    }
     return called;
-  }
-
-  private List<FunctionDescriptor> namedIn(List<String> texts) {
-    return CatalogSnapshot.only(
-        FunctionDescriptor.class,
-        catalog.visibleDatabases().stream()
-            .flatMap(database -> catalog.namedIn(texts, database).stream())
-            .toList());
   }
 
   /// Returns the function with a name and argument types; null if there is none.
@@ -158,10 +160,26 @@ public final class Routines {
       if (condition != null) {
         ids.addAll(
             inConditions.computeIfAbsent(
-                condition, text -> Lists.map(calledIn(List.of(text)), FunctionDescriptor::id)));
+                trigger.id(),
+                _ -> Lists.map(inCondition(table, trigger.id(), condition), Descriptor::id)));
       }
     }
     return ids;
+  }
+
+  /// DML must not wait for a table's references to be recorded, so until then it judges by name.
+  private List<FunctionDescriptor> inCondition(TableDescriptor table, int trigger, String sql) {
+    RecordedReferences recorded = catalog.references().current(table.id());
+    if (recorded != null) {
+      return calledThrough(
+          recorded.in(StoredText.Slot.of(StoredText.Kind.TRIGGER_CONDITION, trigger)));
+    }
+    UnboundNames names = new UnboundNames(List.of(sql));
+    CustomObjects custom = catalog.customObjects();
+    List<FunctionDescriptor> called =
+        new ArrayList<>(custom.functionsOf(Lists.filter(custom.operators(), names::hasOperator)));
+    names.names().forEach(name -> called.addAll(named(name)));
+    return called;
   }
 
   /// Returns a function's name for messages: `add(integer,integer)`.
@@ -265,7 +283,7 @@ public final class Routines {
         : Objects.requireNonNull(Functions.find(id));
   }
 
-  private Collection<String> namesCalledBy(FunctionDescriptor function) {
+  Collection<String> namesCalledBy(FunctionDescriptor function) {
     CustomObjects custom = catalog.customObjects();
     return function.aggregate() == null
         ? Stream.concat(

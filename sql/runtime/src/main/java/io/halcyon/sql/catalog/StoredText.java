@@ -32,7 +32,15 @@ public record StoredText(Descriptor owner, Slot slot, String sql) {
     /// By position among the parameters.
     PARAMETER_DEFAULT,
     /// The statements of a {@linkplain FunctionDescriptor#bound bound} body.
-    ROUTINE_BODY
+    ROUTINE_BODY;
+
+    public boolean isPolicy() {
+      return this == POLICY_USING || this == POLICY_CHECK;
+    }
+
+    public boolean isIndex() {
+      return this == INDEX_EXPRESSION || this == INDEX_PREDICATE;
+    }
   }
 
   /// Identifies a text within its owner, also after it has been rewritten.
@@ -47,5 +55,10 @@ public record StoredText(Descriptor owner, Slot slot, String sql) {
 
   public Kind kind() {
     return slot.kind();
+  }
+
+  /// Returns whether another text is this one, perhaps in another catalog version.
+  public boolean isSameAs(StoredText other) {
+    return owner.id() == other.owner.id() && slot.equals(other.slot);
   }
 }

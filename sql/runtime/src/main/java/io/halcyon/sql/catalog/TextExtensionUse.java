@@ -25,7 +25,7 @@ final class TextExtensionUse {
             && Lists.any(schema.extensions(), NAMES::contains))
         || Dependencies.types(object)
             .anyMatch(oid -> oid == Types.HSTORE.oid() || oid == Types.HSTORE.arrayOid())
-        || Lists.any(Dependencies.texts(object), TextExtensionUse::in);
+        || Lists.any(CatalogVersionGate.gatedSql(object), TextExtensionUse::in);
   }
 
   private static boolean in(String text) {

@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
+import io.halcyon.sql.catalog.RecordedReferences;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -53,6 +54,12 @@ final class CatalogChange {
       }
     }
     CatalogSnapshot both = other.at(after.version(), after.storedBytes, written, removed);
+    for (Descriptor object : written) {
+      RecordedReferences references = after.references().current(object.id());
+      if (references != null) {
+        both.references().record(references, !after.references().unstored().contains(object.id()));
+      }
+    }
     if (Lists.any(changes, CatalogChange::addsToRole)) {
       other.roles().forEach(role -> requireMembershipsAllowed(role, both));
     }

@@ -6,9 +6,11 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.IdSet;
 import io.halcyon.sql.catalog.PinnedFunctions;
+import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.reference.ReferenceRecorder;
 import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.StorageWrites;
@@ -18,6 +20,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -232,10 +235,18 @@ public final class CatalogEdit {
         step.temporary.requireIndependentOf(first, names);
       }
       CatalogSnapshot both = new CatalogChange(base, committed).appliedTo(own.catalog());
-      // One change may have stored results of a function that the other has modified.
       List<Descriptor> theirs = DescriptorDiff.written(DescriptorDiff.between(base, committed));
-      if (new PinnedFunctions(own.catalog()).outdatedIn(both) != null
-          || new PinnedFunctions(committed).outdatedIn(both, theirs) != null) {
+      // A call in one change may resolve to an overload that the other has created.
+      for (Descriptor object : theirs) {
+        ReferenceRecorder.recordCallersOfOverloads(object, both);
+        if (Lists.any(
+            both.references().of(object), each -> each.kind() == Reference.Kind.FUNCTION)) {
+          ReferenceRecorder.record(Objects.requireNonNull(both.whole().find(object.id())), both);
+        }
+      }
+      // One change may have stored results of a function that the other has modified.
+      if (new PinnedFunctions(own.catalog()).outdatedIn(both, false) != null
+          || new PinnedFunctions(committed).outdatedIn(both, theirs, false) != null) {
         throw SchemaConflicts.changedMeanwhile();
       }
       return new State(both, own.shared(), own.temporary(), own.truncated(), own.steps(), both);

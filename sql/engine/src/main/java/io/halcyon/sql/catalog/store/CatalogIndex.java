@@ -53,6 +53,8 @@ public enum CatalogIndex {
   CHANGE_RECORDS(35),
   /// See {@link PendingMoves}.
   PENDING_MOVES(40),
+  /// See {@link ReferenceRows}.
+  REFERENCES(41),
   /// See {@link ReadVersions}.
   READ_VERSIONS(22);
 

@@ -15,6 +15,7 @@ import io.halcyon.sql.storage.RowLocks;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -62,7 +63,14 @@ public final class CatalogStore {
     CatalogRows rows = new CatalogRows(null);
     PrefixScan.forEach(
         transaction, CatalogIndex.OBJECTS.key().toBytes(), (_, value) -> rows.add(value));
-    return new CatalogSnapshot(version, rows.objects(), rows.bytes());
+    CatalogSnapshot catalog = new CatalogSnapshot(version, rows.objects(), rows.bytes());
+    if (!catalog.references().unbound().isEmpty()) {
+      PrefixScan.forEach(
+          transaction,
+          CatalogIndex.REFERENCES.key().toBytes(),
+          (_, value) -> ReferenceRows.addTo(catalog, value));
+    }
+    return catalog;
   }
 
   /// Returns the catalog as a transaction sees it, with the same validated read as {@link
@@ -103,10 +111,22 @@ public final class CatalogStore {
       changed.add(CatalogRows.rowId(SchemaDescriptor.PUBLIC.id(), 0));
     }
     CatalogRows rows = new CatalogRows(known);
+    List<byte[]> references = new ArrayList<>();
     List<Long> all = List.copyOf(changed);
     for (int from = 0; from < all.size(); from += PAGE) {
       List<Long> page = all.subList(from, Math.min(all.size(), from + PAGE));
-      List<byte @Nullable []> values = transaction.peek(Lists.map(page, CatalogRows::key));
+      List<byte[]> keys = new ArrayList<>(Lists.map(page, CatalogRows::key));
+      for (long row : page) {
+        if (!CatalogRows.isGrant(row)) {
+          keys.add(ReferenceRows.key(CatalogRows.objectId(row)));
+        }
+      }
+      List<byte @Nullable []> values = transaction.peek(keys);
+      for (byte[] value : values.subList(page.size(), values.size())) {
+        if (value != null) {
+          references.add(value);
+        }
+      }
       for (int i = 0; i < page.size(); i++) {
         byte[] value = values.get(i);
         if (value != null) {
@@ -118,7 +138,10 @@ public final class CatalogStore {
     }
     List<Integer> ids = all.stream().map(CatalogRows::objectId).distinct().toList();
     long replaced = ids.stream().mapToLong(id -> CatalogSize.of(known.find(id))).sum();
-    return known.at(version, known.storedBytes - replaced + rows.bytes(), rows.objects(), ids);
+    CatalogSnapshot catalog =
+        known.at(version, known.storedBytes - replaced + rows.bytes(), rows.objects(), ids);
+    references.forEach(value -> ReferenceRows.addTo(catalog, value));
+    return catalog;
   }
 
   /// Allocates ids for new objects. Other allocators wait until the transaction has ended.

@@ -7,8 +7,12 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.Grant;
+import io.halcyon.sql.catalog.RecordedReferences;
+import io.halcyon.sql.catalog.References;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.reference.ReferenceRecorder;
 import io.halcyon.sql.storage.ReadsAndWrites;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -24,6 +28,9 @@ import java.util.function.IntPredicate;
 final class CatalogWriter {
   /// Transactions without a catalog lease read the version, and these ids with it.
   private static final int INLINE_IDS_MAX = 64;
+
+  /// How many other objects get their references stored with one change.
+  private static final int MIGRATED_MAX = 1000;
 
   private final ReadsAndWrites transaction;
   private final int level;
@@ -76,7 +83,40 @@ final class CatalogWriter {
       }
     }
     changes.forEach((id, change) -> writeObject(id, change, after));
+    writeReferences(Lists.filter(changes.values(), CatalogWriter::redefines), after);
     writeVersion(before.version() + 1);
+  }
+
+  /// Returns whether a change is more than a table's next version, which DML writes too.
+  private static boolean redefines(DescriptorDiff change) {
+    return change.versions().findAny().isPresent()
+        && !Footprints.isOnlyNewVersion(change.oldDescriptor(), change.newDescriptor());
+  }
+
+  /// Writes the references of redefined objects, and of others that have no row yet. The latter
+  /// migrates the objects of earlier cluster versions.
+  private void writeReferences(List<DescriptorDiff> redefined, CatalogSnapshot after) {
+    boolean enabled = level >= CatalogVersionGate.RECORDED_REFERENCES && !redefined.isEmpty();
+    References references = (enabled ? ReferenceRecorder.complete(after) : after).references();
+    Set<Integer> ids = new TreeSet<>();
+    for (DescriptorDiff change : redefined) {
+      if (change.versions().anyMatch(each -> !StoredTexts.of(each).isEmpty())) {
+        ids.add(change.latest().id());
+      }
+    }
+    if (enabled) {
+      references.unstored().stream().limit(MIGRATED_MAX).forEach(ids::add);
+    }
+    for (int id : ids) {
+      RecordedReferences recorded = enabled ? references.current(id) : null;
+      changedRows.add(CatalogRows.rowId(id, 0));
+      // Another router may have learned of the cluster version before this one, and written a row.
+      if (recorded == null) {
+        transaction.delete(ReferenceRows.key(id));
+      } else {
+        transaction.put(ReferenceRows.key(id), ReferenceRows.format(recorded));
+      }
+    }
   }
 
   private static RoleDescriptor withoutGrantsOn(List<Integer> objects, RoleDescriptor role) {

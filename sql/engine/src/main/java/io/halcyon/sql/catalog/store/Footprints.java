@@ -33,6 +33,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.reference.ReferenceRecorder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -127,7 +128,7 @@ public final class Footprints {
         .forEach(access -> footprint.write(CatalogItem.of(access)));
   }
 
-  private static boolean isOnlyNewVersion(@Nullable Descriptor old, @Nullable Descriptor now) {
+  static boolean isOnlyNewVersion(@Nullable Descriptor old, @Nullable Descriptor now) {
     return old instanceof TableDescriptor was
         && now instanceof TableDescriptor is
         && was.unversioned().equals(is.unversioned());
@@ -328,7 +329,11 @@ public final class Footprints {
   }
 
   private void addDependencies(List<Integer> ids, CatalogSnapshot catalog) {
-    new Dependencies(catalog).of(ids).forEach(id -> addDependency(id, catalog));
+    if (!ids.isEmpty()) {
+      new Dependencies(ReferenceRecorder.complete(catalog))
+          .of(ids)
+          .forEach(id -> addDependency(id, catalog));
+    }
   }
 
   private void addDependency(int id, CatalogSnapshot catalog) {

@@ -20,6 +20,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.reference.ReferenceRecorder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -229,7 +230,8 @@ final class Revocations {
           case RoleDescriptor _, DatabaseDescriptor _, TablespaceDescriptor _ -> List.of();
           case SchemaDescriptor _, UserDefinedType _ when scopes(access).isEmpty() -> List.of();
           case Descriptor object when keepsAccess(access) -> List.of(object.id());
-          case Descriptor object -> new Dependencies(before).on(object.id());
+          case Descriptor object ->
+              new Dependencies(ReferenceRecorder.complete(before)).on(object.id());
         };
     return ids.stream()
         .filter(id -> actsAs(before.owner(id), access.role()))
@@ -287,9 +289,8 @@ final class Revocations {
             && !view.uses().isEmpty()
             && view.triggers().isEmpty()
             && after
-                .in(after.databaseOf(view))
                 .routines()
-                .calledIn(Dependencies.texts(view))
+                .calledThrough(ReferenceRecorder.complete(after).references().of(view))
                 .isEmpty());
   }
 

@@ -264,17 +264,6 @@ public final class AlterTableExecutor {
         List.of(editor.snapshot().schemaName(table.schema()), table.name()));
   }
 
-  private void requireNoneGenerated(TableDescriptor table, ColumnDescriptor from) {
-    for (ColumnDescriptor other : table.columns()) {
-      String text = other.defaultText();
-      if (other.generated() == Generated.STORED && text != null && uses(table, text, from)) {
-        throw SqlError.unsupported(
-            "to drop column \"%s\", from which \"%s\" is generated,"
-                .formatted(from.name(), other.name()));
-      }
-    }
-  }
-
   private boolean uses(TableDescriptor table, String expression, ColumnDescriptor column) {
     return new ReferencedColumnFinder(table, SystemTables.viewForStoredSql(editor.snapshot()))
         .find(StoredSql.parse(expression))
@@ -316,7 +305,7 @@ public final class AlterTableExecutor {
       }
     }
     changed = changed.withChecks(checks);
-    requireNoneGenerated(changed, column);
+
     new DependentViews(editor, changed).updateForDroppedColumn(changed.columnById(column.id()));
     List<ForeignKeyDescriptor> keys =
         changed.foreignKeys().stream().filter(key -> !key.columns().contains(column.id())).toList();

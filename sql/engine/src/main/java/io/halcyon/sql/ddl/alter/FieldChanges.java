@@ -191,7 +191,7 @@ public record FieldChanges(CatalogEditor editor, CatalogSnapshot before) {
     }
     // The plan reads the rows with the new type, so its layout must be valid.
     new DependencyValidator(editor)
-        .validate(before, DescriptorDiff.between(before, editor.snapshot()));
+        .validate(before, DescriptorDiff.between(before, editor.snapshot()), false);
     TableRewritePlan plan = editor.rewritePlanFor(table);
     for (ColumnDescriptor column : affected) {
       if (column.generated() != ColumnDescriptor.Generated.STORED) {

@@ -7,7 +7,6 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.RelationDescriptor;
-import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
@@ -34,7 +33,6 @@ import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.type.Types;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Rejects DDL that would break dependent objects. The catalog stores expressions and queries as
@@ -43,10 +41,11 @@ public record DependencyValidator(CatalogEditor editor) {
   /// Requires that all stored SQL that bound in the earlier catalog still binds, and that new
   /// stored SQL binds too.
   ///
+  /// @param renamed whether the statement only renames or moves an object
   /// @throws SqlError 2BP01 if it does not
-  public void validate(CatalogSnapshot before, List<DescriptorDiff> differences) {
+  public void validate(CatalogSnapshot before, List<DescriptorDiff> differences, boolean renamed) {
     CatalogSnapshot after = editor.snapshot();
-    String outdated = new PinnedFunctions(before).outdatedIn(after);
+    String outdated = new PinnedFunctions(before).outdatedIn(after, renamed);
     if (outdated != null) {
       throw new SqlError(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
@@ -176,20 +175,11 @@ public record DependencyValidator(CatalogEditor editor) {
     return TableLayout.of(table, RowExpressions.over(names, session, relation), session);
   }
 
-  /// Returns the functions whose results a table stores, and their callees.
-  public static List<FunctionDescriptor> pinnedBy(TableDescriptor table, CatalogSnapshot catalog) {
-    Set<Integer> called =
-        catalog.customObjects().casts().isEmpty()
-            ? Set.of()
-            : UserCalls.in(layout(table, catalog).invariants());
-    return new PinnedFunctions(catalog).of(table, called);
-  }
-
   private void requireFunctionsPinnable(TableDescriptor table, CatalogSnapshot catalog) {
     if (layout(table, catalog).callsFunctions()) {
       CatalogVersionGate.requireSealedCalls(editor.storage());
     }
-    for (FunctionDescriptor function : pinnedBy(table, catalog)) {
+    for (FunctionDescriptor function : new PinnedFunctions(catalog).of(table)) {
       // Other sessions cannot see a temporary table, and might replace the function.
       if (table.temporary()) {
         throw SqlError.unsupported(

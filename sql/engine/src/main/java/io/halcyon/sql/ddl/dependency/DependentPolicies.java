@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.Policy.Condition;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
@@ -79,45 +80,14 @@ public record DependentPolicies(CatalogEditor editor) {
 
   /// Returns the policies that read a column.
   public List<TablePolicy> reading(TableDescriptor table, ColumnDescriptor column) {
-    TableDescriptor without = table.changing(column.id(), ColumnDescriptor::hiding);
-    return Lists.filter(
-        policiesAffectedBy(table.id()),
-        tablePolicy ->
-            Lists.any(
-                tablePolicy.policy().conditions(),
-                each -> !hasSameMeaning(tablePolicy, each, each, List.of(without))));
-  }
-
-  /// Removes other tables' policies that reference a relation that is being dropped. Without
-  /// `cascade`, only returns their descriptions.
-  ///
-  /// @param droppedTogether relations that are removed in the same statement
-  public List<String> removeDependentsOf(
-      Relation relation, boolean cascade, Set<Integer> droppedTogether) {
-    List<TablePolicy> others =
-        Lists.filter(
-            policiesAffectedBy(relation.id()),
-            each ->
-                each.table().id() != relation.id() && !droppedTogether.contains(each.table().id()));
-    return remove(others, relation.described(), cascade);
-  }
-
-  /// Removes the policies that read a column that is being dropped. Without `cascade`, only returns
-  /// their descriptions.
-  public List<String> removeDependentsOf(
-      TableDescriptor table, ColumnDescriptor column, String part, boolean cascade) {
-    return remove(reading(table, column), part, cascade);
-  }
-
-  private List<String> remove(List<TablePolicy> dependents, String dropped, boolean cascade) {
-    if (!cascade) {
-      return Lists.map(dependents, each -> each.described() + " depends on " + dropped);
+    List<TablePolicy> found = new ArrayList<>();
+    for (StoredText text : editor.snapshot().references().textsReading(table.id(), column.id())) {
+      if (text.kind().isPolicy() && text.owner() instanceof TableDescriptor owner) {
+        Lists.filter(owner.security().policies(), each -> each.id() == text.slot().id())
+            .forEach(policy -> found.add(new TablePolicy(owner, policy)));
+      }
     }
-    for (TablePolicy each : dependents) {
-      editor.cascadeEffects().recordDrop(each.described());
-      replace(editor.snapshot().table(each.table().id()), each.policy(), null);
-    }
-    return List.of();
+    return found;
   }
 
   /// Stores a table or view after it or one of its columns was renamed, and rewrites the affected

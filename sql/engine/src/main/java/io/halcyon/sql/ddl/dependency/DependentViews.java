@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.expression.ViewQueryRewriter;
@@ -17,9 +18,6 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Determines which views and materialized views are affected by a change to a table's column.
-///
-/// A view is stored as text, so it is rebound and compared. A view does not read a column, in any
-/// way, if it has the same meaning with that column hidden.
 public final class DependentViews {
   private final CatalogEditor editor;
   private final TableDescriptor table;
@@ -43,9 +41,9 @@ public final class DependentViews {
 
   /// Returns the views that read a column.
   public List<Relation> reading(ColumnDescriptor column) {
-    TableDescriptor without = table.changing(column.id(), ColumnDescriptor::hiding);
-    return all()
-        .filter(view -> !hasSameMeaning(editor, view, narrowed(view, column), without))
+    return editor.snapshot().references().textsReading(table.id(), column.id()).stream()
+        .filter(text -> text.kind() == StoredText.Kind.QUERY)
+        .map(text -> (Relation) text.owner())
         .toList();
   }
 

@@ -8,12 +8,12 @@ import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.FunctionDescriptor;
-import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
-import io.halcyon.sql.catalog.Words;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.reference.TextBinder;
 import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,13 +58,7 @@ public final class SessionLifetimes {
   }
 
   private static boolean readsCtid(Descriptor object, CatalogSnapshot catalog) {
-    if (!(object instanceof Relation relation)
-        || !Words.in(Dependencies.texts(object)).contains("ctid")) {
-      return false;
-    }
-    StoredMeaning reads = StoredMeaning.having(catalog, RowIdentifiers::is);
-    return reads.inQuery(relation)
-        || (object instanceof TableDescriptor table
-            && Lists.any(table.security().policies(), policy -> reads.inPolicy(table, policy)));
+    return Lists.any(
+        StoredTexts.of(object), text -> TextBinder.bind(text, catalog).has(RowIdentifiers::is));
   }
 }

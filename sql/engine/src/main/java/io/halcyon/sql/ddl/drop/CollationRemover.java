@@ -5,7 +5,6 @@ import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bind.Collations;
-import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
@@ -17,8 +16,6 @@ import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.type.CollationDdlExecutor;
 import io.halcyon.sql.ddl.type.CompositeTypeDdlExecutor;
-import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -35,13 +32,13 @@ public record CollationRemover(CatalogEditor editor) {
         CollationDescriptor found = new CollationDdlExecutor(editor).find(object);
         editor
             .cascadeEffects()
-            .runDrop(found.id(), found.schema(), () -> remove(found, drop.cascade()));
+            .runDrop(found.id(), found.schema(), () -> remove(found, drop.cascade(), Set.of()));
       }
     }
     return "DROP COLLATION";
   }
 
-  void remove(CollationDescriptor collation, boolean cascade) {
+  void remove(CollationDescriptor collation, boolean cascade, Set<Integer> droppedTogether) {
     String described = "collation " + collation.name();
     List<String> left = new ArrayList<>();
     for (Descriptor user : editor.snapshot().dependents(collation.id())) {
@@ -53,14 +50,12 @@ public record CollationRemover(CatalogEditor editor) {
         uses = dependents(user.id(), collation);
       }
       uses.forEach(use -> left.add(use.described() + " depends on " + described));
-      Descriptor current = editor.snapshot().find(user.id());
-      if (uses.isEmpty() && current != null && collation.usedBy(current, editor.snapshot())) {
-        throw new SqlError(
-                SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-                "cannot drop %s because an expression of \"%s\" names it"
-                    .formatted(described, current.name()))
-            .withHint("Drop that default, policy, trigger or domain constraint first.");
-      }
+      left.addAll(
+          new DependentTexts(editor, cascade, droppedTogether)
+              .removeFrom(
+                  user.id(),
+                  text -> editor.snapshot().references().uses(text, collation.id()),
+                  described));
     }
     DropExecutor.requireNoDependents(left, described);
     editor.transaction().edit().remove(collation.id());
@@ -71,14 +66,13 @@ public record CollationRemover(CatalogEditor editor) {
 
   private List<Dependent> dependents(int object, CollationDescriptor collation) {
     Descriptor user = editor.snapshot().find(object);
-    if (user == null || !collation.usedBy(user, editor.snapshot())) {
+    if (user == null || !collation.isDeclaredBy(user)) {
       return List.of();
     }
     return switch (user) {
       case TableDescriptor table
           when table.query() == null
-              || (!collation.namedIn(List.of(table.query()), editor.snapshot())
-                  && !Lists.any(table.columns(), each -> collation.matches(each.collation()))) ->
+              || !Lists.any(table.columns(), each -> collation.matches(each.collation())) ->
           dependentsIn(table, collation);
       case Relation view ->
           List.of(
@@ -113,8 +107,7 @@ public record CollationRemover(CatalogEditor editor) {
       }
     }
     for (IndexDescriptor index : table.indexes()) {
-      if (Lists.any(index.parts(), part -> collation.matches(part.collation()))
-          || collation.namedIn(index.texts(), editor.snapshot())) {
+      if (Lists.any(index.parts(), part -> collation.matches(part.collation()))) {
         uses.add(
             new Dependent(
                 "index " + index.name(),
@@ -123,17 +116,6 @@ public record CollationRemover(CatalogEditor editor) {
                       .removeForeignKeysTo(table, index, "index " + index.name(), true);
                   new DropExecutor(editor).remove(editor.snapshot().table(table.id()), index);
                 }));
-      }
-    }
-    for (CheckDescriptor check : table.checks()) {
-      if (collation.namedIn(List.of(check.condition()), editor.snapshot())) {
-        uses.add(
-            new Dependent(
-                "constraint %s on table %s".formatted(check.name(), table.name()),
-                () ->
-                    editor.put(
-                        table.withChecks(
-                            Lists.filter(table.checks(), each -> each.id() != check.id())))));
       }
     }
     return uses;

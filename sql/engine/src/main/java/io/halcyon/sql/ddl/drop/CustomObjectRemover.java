@@ -6,18 +6,12 @@ import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.catalog.CastDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CustomObject;
-import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.OperatorDescriptor;
-import io.halcyon.sql.catalog.Relation;
-import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.ddl.dependency.StoredMeaning;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.routine.CustomObjectEditor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
@@ -83,15 +77,8 @@ public record CustomObjectRemover(CatalogEditor editor) {
     }
     String what = object.described(editor.snapshot());
     List<String> dependents = removeWith(object.id(), what, cascade, droppedTogether);
-    List<Descriptor> users = new ArrayList<>(editor.snapshot().dependents(object.id()));
-    // An expression that only casts to a domain survives the removal of the domain's constraint.
-    users.sort(Comparator.comparing(each -> !(each instanceof DomainDescriptor)));
-    for (Descriptor user : users) {
-      if (!droppedTogether.contains(user.id())) {
-        removeUses(user.id(), object, cascade, droppedTogether)
-            .forEach(part -> dependents.add(part + " depends on " + what));
-      }
-    }
+    dependents.addAll(
+        new DependentTexts(editor, cascade, droppedTogether).remove(object.id(), what));
     DropExecutor.requireNoDependents(dependents, what);
     for (OperatorDescriptor other : editor.snapshot().customObjects().operators()) {
       if (other.commutator() == object.id() || other.negator() == object.id()) {
@@ -103,28 +90,5 @@ public record CustomObjectRemover(CatalogEditor editor) {
     }
     editor.transaction().edit().remove(object.id());
     editor.transaction().catalogChanged();
-  }
-
-  private List<String> removeUses(
-      int user, CustomObject object, boolean cascade, Set<Integer> droppedTogether) {
-    CatalogSnapshot catalog = editor.snapshot();
-    StoredMeaning uses = new StoredMeaning(catalog, catalog.with(List.of(), List.of(object.id())));
-    return switch (catalog.find(user)) {
-      case Relation view when uses.inQuery(view) -> {
-        if (!cascade) {
-          yield List.of(view.described());
-        }
-        new DropExecutor(editor).cascadeTo(view, droppedTogether);
-        yield List.of();
-      }
-      case TableDescriptor table ->
-          new DependentExpressions(editor, text -> uses.inExpression(table, text), cascade)
-              .removeFrom(
-                  table, each -> uses.inTrigger(table, each), each -> uses.inPolicy(table, each));
-      case DomainDescriptor domain ->
-          new DependentExpressions(editor, text -> uses.inDomain(domain, text), cascade)
-              .removeFrom(domain, droppedTogether);
-      case null, default -> List.of();
-    };
   }
 }

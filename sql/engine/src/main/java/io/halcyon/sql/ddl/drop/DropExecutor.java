@@ -12,25 +12,22 @@ import io.halcyon.sql.auth.role.Owners;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CustomObject;
-import io.halcyon.sql.catalog.Dependencies;
-import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.PartitionTrees;
 import io.halcyon.sql.catalog.PublicationDescriptor;
-import io.halcyon.sql.catalog.RegclassIds;
+import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
-import io.halcyon.sql.ddl.dependency.DependentPolicies;
-import io.halcyon.sql.ddl.dependency.DependentViews;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.publication.PublicationDdlExecutor;
 import io.halcyon.sql.ddl.publication.PublishedColumns;
@@ -189,7 +186,7 @@ public final class DropExecutor {
     }
     for (Descriptor object : objects) {
       if (object instanceof CollationDescriptor collation) {
-        new CollationRemover(editor).remove(collation, cascade);
+        new CollationRemover(editor).remove(collation, cascade, droppedTogether);
       }
     }
   }
@@ -276,47 +273,29 @@ public final class DropExecutor {
         remove(view, cascade, droppedTogether);
       }
     }
+    String what = relation.described();
+    Set<Integer> together = includingView(droppedTogether, relation);
     List<String> dependents =
-        cascade ? new ArrayList<>() : describeDependentViews(relation, droppedTogether);
+        new DependentTexts(editor, cascade, droppedTogether)
+            .including(relation.id())
+            .remove(relation.id(), what);
     dependents.addAll(
         new FunctionRemover(editor)
             .removeWith(
                 relation.id(),
                 each -> each.relations().contains(relation.id()),
-                relation.described(),
+                what,
                 cascade,
-                includingView(droppedTogether, relation)));
-    dependents.addAll(
-        new DependentPolicies(editor).removeDependentsOf(relation, cascade, droppedTogether));
-    for (Descriptor other : new Dependents(editor.snapshot()).of((Descriptor) relation)) {
-      switch (other) {
-        case Relation view
-            when cascade
-                && Dependencies.needs(view).contains(relation.id())
-                && !droppedTogether.contains(view.id())
-                && editor.snapshot().find(view.id()) != null ->
-            cascadeTo(view, includingView(droppedTogether, relation));
-        case TableDescriptor table
-            when table.id() != relation.id() && !droppedTogether.contains(table.id()) ->
-            removeOrListForeignKeys(
-                table,
-                key -> key.table() == relation.id(),
-                relation.described(),
-                cascade,
-                dependents);
-        default -> {
-          // Other objects need no action here.
-        }
+                together));
+    for (TableDescriptor child : editor.snapshot().referring(relation.id())) {
+      if (child.id() != relation.id() && !droppedTogether.contains(child.id())) {
+        removeOrListForeignKeys(
+            child, key -> key.table() == relation.id(), what, cascade, dependents);
       }
     }
     dependents.addAll(
-        new DependentExpressions(
-                editor, text -> RegclassIds.relationsIn(text).contains(relation.id()), cascade)
-            .removeAll(relation.id(), relation.described(), droppedTogether));
-    dependents.addAll(
-        new TypeRemover(editor)
-            .removeUsers((Descriptor) relation, cascade, includingView(droppedTogether, relation)));
-    requireNoDependents(dependents, relation.described());
+        new TypeRemover(editor).removeUsers((Descriptor) relation, cascade, together));
+    requireNoDependents(dependents, what);
     if (editor.snapshot().find(relation.id()) == null) {
       return; // dropped with a view whose row type it has
     }
@@ -351,9 +330,15 @@ public final class DropExecutor {
       throw new SqlError(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
               "cannot drop %s because other objects depend on it".formatted(of))
-          .withDetail(String.join("\n", dependents))
+          .withDetail(String.join("\n", eachOnce(dependents)))
           .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
     }
+  }
+
+  /// Keeps the first line about each object, as PostgreSQL does.
+  private static List<String> eachOnce(List<String> lines) {
+    Set<String> seen = new HashSet<>();
+    return Lists.filter(lines, line -> seen.add(line.substring(0, line.indexOf(" depends on "))));
   }
 
   /// Removes the sequences owned by a dropped column.
@@ -365,20 +350,31 @@ public final class DropExecutor {
     }
   }
 
-  /// Removes the foreign keys that depend on an index that is being dropped.
+  /// Removes the foreign keys and functions that depend on an index that is being dropped.
   ///
   /// @param part describes the index or its constraint in messages
   /// @throws SqlError 2BP01 if there are any and `cascade` is false
   public void removeForeignKeysTo(
       TableDescriptor table, IndexDescriptor index, String part, boolean cascade) {
     String needed = "index " + index.name();
-    requireNoDependents(
-        removeOrListForeignKeysTo(table, key -> key.index() == index.number(), needed, cascade),
-        part);
+    List<String> dependents =
+        removeOrListForeignKeysTo(table, key -> key.index() == index.number(), needed, cascade);
+    // A view has an index by name, and takes any later index of that name.
+    Reference reference = new Reference(Reference.Kind.INDEX, table.id(), index.id());
+    dependents.addAll(
+        new DependentTexts(editor, cascade, Set.of())
+            .removeTexts(
+                table.id(),
+                text ->
+                    text.owner() instanceof FunctionDescriptor
+                        && editor.snapshot().references().of(text).contains(reference),
+                part));
+    requireNoDependents(dependents, part);
   }
 
-  /// Removes the dependents of a column that is being dropped: referencing foreign keys, views,
-  /// triggers, policies and entries in publications.
+  /// Removes the dependents of a column that is being dropped: referencing foreign keys, triggers,
+  /// entries in publications, and what reads it in its SQL. Its table's checks and indexes are left
+  /// to the caller.
   ///
   /// @throws SqlError 2BP01 if there are any and `cascade` is false
   public void removeDependentsOf(TableDescriptor table, ColumnDescriptor column, boolean cascade) {
@@ -389,18 +385,17 @@ public final class DropExecutor {
     dependents.addAll(
         new TriggerDdlExecutor(editor).removeDependentsOf(table, column, part, cascade));
     dependents.addAll(
-        new DependentPolicies(editor)
-            .removeDependentsOf(editor.snapshot().table(table.id()), column, part, cascade));
-    dependents.addAll(
         new PublishedColumns(editor, table).removeDependentsOf(column, part, cascade));
-    for (Relation view : new DependentViews(editor, table).reading(column)) {
-      if (!cascade) {
-        dependents.add(view.described() + " depends on " + part);
-        dependents.addAll(describeDependentViews(view, Set.of()));
-      } else if (editor.snapshot().find(view.id()) != null) {
-        cascadeTo(view, Set.of());
-      }
-    }
+    List<StoredText> texts =
+        Lists.filter(
+            editor.snapshot().references().textsReading(table.id(), column.id()),
+            text ->
+                text.owner().id() != table.id()
+                    || text.kind().isPolicy()
+                    || text.kind() == StoredText.Kind.COLUMN_DEFAULT);
+    dependents.addAll(
+        new DependentTexts(editor, cascade, Set.of())
+            .removeTexts(table.id(), text -> Lists.any(texts, text::isSameAs), part));
     requireNoDependents(dependents, part);
   }
 
@@ -421,20 +416,6 @@ public final class DropExecutor {
           dependents);
     }
     return dependents;
-  }
-
-  /// Returns descriptions of the views that depend on a relation, directly or transitively.
-  private List<String> describeDependentViews(Relation read, Set<Integer> droppedTogether) {
-    List<String> found = new ArrayList<>();
-    for (Descriptor other : editor.snapshot().dependents(read.id())) {
-      if (other instanceof Relation view
-          && Dependencies.needs(view).contains(read.id())
-          && !droppedTogether.contains(view.id())) {
-        found.add(view.described() + " depends on " + read.described());
-        found.addAll(describeDependentViews(view, includingView(droppedTogether, read)));
-      }
-    }
-    return found;
   }
 
   private void removeOrListForeignKeys(

@@ -14,15 +14,16 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SearchDictionaryDescriptor;
+import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
-import io.halcyon.sql.catalog.Words;
-import io.halcyon.sql.ddl.dependency.StoredMeaning;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
+import io.halcyon.sql.reference.BoundText;
+import io.halcyon.sql.reference.TextBinder;
 import io.halcyon.sql.search.Dictionary;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -31,10 +32,9 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Finds or drops the objects that use an extension's types, functions, operators or operator
-/// classes. As in PostgreSQL, the body of a function does not count. Serves one statement.
+/// classes. As in PostgreSQL, the quoted body of a function does not count. Serves one statement.
 public final class ExtensionUsers {
   private final CatalogEditor editor;
   private final Extension extension;
@@ -79,16 +79,14 @@ public final class ExtensionUsers {
       ofDeclaration(object.id());
       ofExpressions(object.id());
     }
-    String what = "extension " + extension.sqlName();
-    DropExecutor.requireNoDependents(
-        dependents.stream().distinct().map(each -> each + " depends on " + what).toList(), what);
+    DropExecutor.requireNoDependents(dependents, described());
   }
 
   private void ofDeclaration(int id) {
     CatalogSnapshot catalog = editor.snapshot();
     switch (catalog.find(id)) {
       case Relation view when view.query() != null -> {
-        if (hasTypes((Descriptor) view) || meaning().inQuery(view) || readsView(view)) {
+        if (hasTypes((Descriptor) view)) {
           use(id, view.described(), () -> new DropExecutor(editor).remove(view, true, Set.of()));
         } else if (view instanceof TableDescriptor table) {
           ofTable(table);
@@ -143,27 +141,20 @@ public final class ExtensionUsers {
   }
 
   private void ofExpressions(int id) {
-    Descriptor object = editor.snapshot().find(id);
-    List<String> parts = ofExpressions(object, false);
+    List<String> lines = ofExpressions(id, false);
     if (!cascade) {
-      dependents.addAll(parts);
-    } else if (!parts.isEmpty()) {
-      asOwnerOf(id, () -> dependents.addAll(ofExpressions(object, true)));
+      dependents.addAll(lines);
+    } else if (!lines.isEmpty()) {
+      asOwnerOf(id, () -> dependents.addAll(ofExpressions(id, true)));
     }
   }
 
-  private List<String> ofExpressions(@Nullable Descriptor object, boolean removing) {
-    StoredMeaning uses = meaning();
-    return switch (object) {
-      case TableDescriptor table ->
-          new DependentExpressions(editor, text -> uses.inExpression(table, text), removing)
-              .removeFrom(
-                  table, each -> uses.inTrigger(table, each), each -> uses.inPolicy(table, each));
-      case DomainDescriptor domain ->
-          new DependentExpressions(editor, text -> uses.inDomain(domain, text), removing)
-              .removeFrom(domain, Set.of());
-      case null, default -> List.of();
-    };
+  private List<String> ofExpressions(int id, boolean removing) {
+    return new DependentTexts(editor, removing, Set.of()).removeFrom(id, this::isUser, described());
+  }
+
+  private String described() {
+    return "extension " + extension.sqlName();
   }
 
   private void use(int owned, String described, Runnable removal) {
@@ -171,7 +162,7 @@ public final class ExtensionUsers {
       editor.cascadeEffects().recordDrop(described);
       asOwnerOf(owned, removal);
     } else {
-      dependents.add(described);
+      dependents.add(described + " depends on " + described());
     }
   }
 
@@ -195,16 +186,13 @@ public final class ExtensionUsers {
             && dictionary.template() == Dictionary.Template.UNACCENT);
   }
 
-  private boolean readsView(Relation view) {
-    return extension == Extension.PG_STAT_STATEMENTS
-        && Lists.any(Words.in(Dependencies.texts((Descriptor) view)), Extension::hasView);
-  }
-
-  /// A column's type counts where the column is declared.
-  private StoredMeaning meaning() {
-    return StoredMeaning.having(
-        editor.snapshot(),
-        each ->
+  /// Built-in objects have no recorded references, so the text is bound. A column's type counts
+  /// where the column is declared.
+  private boolean isUser(StoredText text) {
+    BoundText bound = TextBinder.bind(text, editor.snapshot());
+    return (extension == Extension.PG_STAT_STATEMENTS
+            && Lists.any(bound.systemRelations(), Extension::hasView))
+        || bound.has(each ->
             (!(each instanceof BoundExpression.Column) && has(each.type().declaredOid()))
                 || Lists.any(
                     BoundTrees.functions(each), function -> Extension.of(function) == extension));

@@ -1,19 +1,15 @@
 package io.halcyon.sql.ddl.drop;
 
-import io.halcyon.sql.bind.RowExpressions;
-import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.dependency.DependencyValidator;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
-import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.pgcatalog.SystemTables;
+import io.halcyon.sql.reference.TextBinder;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -44,24 +40,15 @@ public record FieldDependents(CatalogEditor editor, CatalogSnapshot before) {
   }
 
   private void removeFrom(TableDescriptor table) {
-    RelationDescriptor relation = editor.snapshot().described(table);
-    RowExpressions expressions =
-        RowExpressions.over(
-            SystemTables.viewForStoredSql(editor.snapshot()), SessionContext.FOR_TEXTS, relation);
     var _ =
-        new DependentExpressions(
-                editor, text -> lacksField(() -> expressions.bind(StoredSql.parse(text))), true)
+        new DependentTexts(editor, true, Set.of())
             .removeFrom(
-                table,
-                trigger -> {
-                  String condition = trigger.condition();
-                  return condition != null
-                      && lacksField(() ->
-                          expressions
-                              .ofTriggers(table.relation(""))
-                              .condition(StoredSql.parse(condition)));
+                table.id(),
+                text -> {
+                  SqlError error = TextBinder.bind(text, editor.snapshot()).error();
+                  return error != null && error.sqlState().equals(SqlState.UNDEFINED_COLUMN);
                 },
-                _ -> false);
+                "a dropped field");
   }
 
   /// The validation at the end of the statement reports any other error.

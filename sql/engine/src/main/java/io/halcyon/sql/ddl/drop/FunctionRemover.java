@@ -5,17 +5,14 @@ import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.bind.RoutineLookup;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
-import io.halcyon.sql.ddl.dependency.FunctionCallFinder;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.routine.FunctionEditor;
 import io.halcyon.sql.error.SqlError;
@@ -84,30 +81,24 @@ public record FunctionRemover(CatalogEditor editor) {
 
   /// Removes a function, unless a cascade has already removed it.
   ///
-  /// @param cascade whether to also drop the triggers, views, defaults, checks and indexes that
-  ///   call it
+  /// @param cascade whether to also drop what calls it
   /// @param droppedTogether objects that are removed in the same statement
   void remove(FunctionDescriptor function, boolean cascade, Set<Integer> droppedTogether) {
     if (editor.snapshot().find(function.id()) == null) {
       return;
     }
     String what = "function " + editor.snapshot().routines().described(function);
-    List<String> custom =
+    List<String> lines =
         new CustomObjectRemover(editor).removeWith(function.id(), what, cascade, droppedTogether);
-    List<Descriptor> callers = new FunctionEditor(editor).callers(function);
-    List<String> dependents = new ArrayList<>();
+    DependentTexts texts =
+        new DependentTexts(editor, cascade, droppedTogether).including(function.id());
     for (Descriptor object : new Dependents(editor.snapshot()).of(function)) {
-      boolean calls = callers.contains(object);
+      List<String> dependents = new ArrayList<>();
       boolean alsoDropped = droppedTogether.contains(object.id());
       switch (editor.snapshot().find(object.id())) {
         // The relation is removed later, and its removal may be the cause of this one.
         case Relation _ when alsoDropped -> {}
-        case Relation view when calls && view.query() != null && cascade ->
-            new DropExecutor(editor).cascadeTo(view, droppedTogether);
-        case Relation view when calls && view.query() != null -> dependents.add(view.described());
-        case ViewDescriptor view -> dependents.addAll(removeTriggers(view, function, cascade));
-        case TableDescriptor table ->
-            dependents.addAll(removeUses(table, function, calls, cascade));
+        case Relation relation -> dependents.addAll(removeTriggers(relation, function, cascade));
         case FunctionDescriptor aggregate
             when aggregate.supportFunctions().contains(function.id()) -> {
           String described = "function " + editor.snapshot().routines().described(aggregate);
@@ -130,53 +121,38 @@ public record FunctionRemover(CatalogEditor editor) {
             new TypeRemover(editor).remove(range, cascade, droppedTogether);
           }
         }
-        case DomainDescriptor domain when calls && !alsoDropped ->
-            dependents.addAll(
-                new DependentExpressions(
-                        editor,
-                        text -> Dependencies.calls(text, function, editor.snapshot()),
-                        cascade)
-                    .removeFrom(domain, droppedTogether));
         case null, default -> {}
       }
+      dependents.forEach(each -> lines.add(each + " depends on " + what));
+      lines.addAll(
+          texts.removeFrom(
+              object.id(), text -> editor.snapshot().references().uses(text, function.id()), what));
     }
-    dependents.forEach(each -> custom.add(each + " depends on " + what));
-    DropExecutor.requireNoDependents(custom, what);
+    DropExecutor.requireNoDependents(lines, what);
     if (editor.snapshot().find(function.id()) != null) {
       editor.transaction().edit().remove(function.id());
     }
   }
 
-  /// Returns descriptions of the view's triggers that use the function. With `cascade`, removes
+  /// Returns descriptions of a relation's triggers that run the function. With `cascade`, removes
   /// them and returns an empty list.
   private List<String> removeTriggers(
-      ViewDescriptor view, FunctionDescriptor function, boolean cascade) {
+      Relation relation, FunctionDescriptor function, boolean cascade) {
     List<String> parts = new ArrayList<>();
-    ViewDescriptor left = view;
+    Relation left = relation;
     for (TriggerDescriptor trigger :
-        Lists.filter(view.triggers(), each -> each.function() == function.id())) {
-      parts.add("trigger %s on view %s".formatted(trigger.name(), view.name()));
-      left = left.replacing(trigger, null);
+        Lists.filter(relation.triggers(), each -> each.function() == function.id())) {
+      parts.add("trigger %s on %s".formatted(trigger.name(), relation.described()));
+      left =
+          left instanceof ViewDescriptor view
+              ? view.replacing(trigger, null)
+              : ((TableDescriptor) left).replacing(trigger, null);
     }
     if (!cascade || parts.isEmpty()) {
       return parts;
     }
     parts.forEach(editor.cascadeEffects()::recordDrop);
-    editor.transaction().edit().put(left);
+    editor.put((Descriptor) left);
     return List.of();
-  }
-
-  /// Returns descriptions of the table's parts that use the function. With `cascade`, removes them
-  /// and returns an empty list.
-  private List<String> removeUses(
-      TableDescriptor table, FunctionDescriptor function, boolean inTexts, boolean cascade) {
-    FunctionCallFinder callFinder = new FunctionCallFinder(editor, function, table);
-    return new DependentExpressions(
-            editor, text -> inTexts && callFinder.inExpression(text), cascade)
-        .removeFrom(
-            table,
-            trigger ->
-                trigger.function() == function.id() || (inTexts && callFinder.inTrigger(trigger)),
-            policy -> inTexts && Lists.any(policy.conditions(), callFinder::inPolicy));
   }
 }

@@ -4,40 +4,31 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
-import io.halcyon.sql.ast.QualifiedName;
-import io.halcyon.sql.ast.Query;
-import io.halcyon.sql.bound.Catalog;
-import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.MultirangeDescriptor;
 import io.halcyon.sql.catalog.RangeDescriptor;
+import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TypeUsers;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SkipNotices;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
-import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.type.CompositeTypeDdlExecutor;
 import io.halcyon.sql.ddl.type.TypeEditor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.parser.Parser;
-import io.halcyon.sql.pgcatalog.SystemTables;
-import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.printer.Spelling;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 
 /// Drops types and domains, with the objects that use them.
 public record TypeRemover(CatalogEditor editor) {
@@ -105,40 +96,38 @@ public record TypeRemover(CatalogEditor editor) {
 
   /// Removes the dependents of a type with `cascade`, and otherwise requires that there are none.
   private void release(UserDefinedType type, boolean cascade, Set<Integer> droppedTogether) {
+    String what = "type " + type.name();
     List<String> dependents =
         new FunctionRemover(editor)
-            .removeWith(
-                type.id(), each -> each.has(type), "type " + type.name(), cascade, droppedTogether);
+            .removeWith(type.id(), each -> each.has(type), what, cascade, droppedTogether);
     for (Descriptor other : editor.snapshot().dependents(type.id())) {
-      if (editor.snapshot().find(other.id()) instanceof Relation relation
-          && reads(relation, type)) {
-        if (cascade) {
-          new DropExecutor(editor).cascadeTo(relation, Set.of());
-        } else {
-          dependents.add(relation.described() + " depends on type " + type.name());
-        }
+      if (editor.snapshot().find(other.id()) instanceof Relation view && reads(view, type)) {
+        dependents.addAll(
+            new DependentTexts(editor, cascade, Set.of()).removeWhole((Descriptor) view, what));
       }
     }
     dependents.addAll(removeUsers(type, cascade, droppedTogether));
-    // The default of a column of this type is dropped with the column.
-    if (dependents.isEmpty()) {
-      dependents.addAll(
-          new DependentExpressions(
-                  editor,
-                  text ->
-                      Dependencies.names(text, type)
-                          && means(
-                              spelling -> Printer.print(StoredSql.parse(text), spelling), type),
-                  cascade)
-              .removeAll(type.id(), "type " + type.name(), droppedTogether));
+    dependents.addAll(
+        new DependentTexts(editor, cascade, droppedTogether)
+            .including(type.id())
+            .removeTexts(type.id(), text -> !goesWithUser(text, type), what));
+    DropExecutor.requireNoDependents(dependents, what);
+  }
+
+  /// Returns whether a text is dropped with a column or domain of a type: as its default, or as a
+  /// check or index over it.
+  private boolean goesWithUser(StoredText text, UserDefinedType type) {
+    if (!(text.owner() instanceof TableDescriptor table)) {
+      return text.owner() instanceof DomainDescriptor domain && type.is(domain.type());
     }
-    if (!dependents.isEmpty()) {
-      throw new SqlError(
-              SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-              "cannot drop type %s because other objects depend on it".formatted(type.name()))
-          .withDetail(String.join("\n", dependents))
-          .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
+    if (text.kind() == StoredText.Kind.COLUMN_DEFAULT) {
+      return type.isUsedBy(table.columnById(text.slot().id()));
     }
+    List<Reference> references = editor.snapshot().references().of(text);
+    return (text.kind() == StoredText.Kind.CHECK || text.kind().isIndex())
+        && Lists.any(
+            Lists.filter(table.columns(), type::isUsedBy),
+            column -> Lists.any(references, each -> each.isColumn(table.id(), column.id())));
   }
 
   /// Removes the columns, attributes and types that are built from a type, or from the row type of
@@ -205,45 +194,15 @@ public record TypeRemover(CatalogEditor editor) {
   }
 
   private boolean reads(Relation relation, UserDefinedType type) {
-    String query = relation.query();
     boolean returns =
         (relation instanceof ViewDescriptor view && view.types().stream().anyMatch(type::is))
             || (relation instanceof TableDescriptor table
                 && table.columns().stream().anyMatch(type::isUsedBy));
-    return query != null
+    StoredText.Slot query = StoredText.Slot.of(StoredText.Kind.QUERY, 0);
+    return relation.query() != null
         && (returns
-            || (Dependencies.names(query, type)
-                && means(
-                    spelling -> Printer.print((Query) Parser.parse(query).getFirst(), spelling),
-                    type)));
-  }
-
-  /// Returns whether a name in some SQL resolves to the type or its constructors. A textual match
-  /// is not enough: any user could then drop others' views through a type named like one of their
-  /// columns.
-  private boolean means(Function<Spelling, String> printer, UserDefinedType type) {
-    CatalogView view = SystemTables.viewForStoredSql(editor.snapshot());
-    List<List<String>> typeNames = new ArrayList<>();
-    var _ =
-        printer.apply(
-            new Spelling() {
-              @Override
-              public QualifiedName type(QualifiedName name) {
-                typeNames.add(name.parts());
-                return name;
-              }
-
-              @Override
-              public QualifiedName function(QualifiedName name) {
-                boolean constructor =
-                    !view.rangeConstructors(name.parts()).isEmpty()
-                        && view.userFunctions(name.parts()).isEmpty();
-                return constructor ? type(name) : name;
-              }
-            });
-    return typeNames.stream()
-        .filter(name -> !Objects.equals(view.type(name), Catalog.BUILT_IN.type(name)))
-        .map(view::userType)
-        .anyMatch(meant -> meant != null && meant.id() == type.id());
+            || Lists.any(
+                editor.snapshot().references().of(relation.id(), query),
+                each -> each.id() == type.id()));
   }
 }

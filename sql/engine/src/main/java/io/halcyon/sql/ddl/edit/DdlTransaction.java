@@ -1,6 +1,7 @@
 package io.halcyon.sql.ddl.edit;
 
 import io.halcyon.sql.ast.TableStatement.OnCommit;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.error.SqlError;
@@ -8,6 +9,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.dml.TableModifier;
 import io.halcyon.sql.table.scan.TableReader;
+import org.jspecify.annotations.Nullable;
 
 /// The transaction of a DDL statement, which also reaches the rows of tables. Owned by the
 /// session's thread.
@@ -36,6 +38,9 @@ public interface DdlTransaction extends CatalogTransaction {
     ///
     /// @throws SqlError 53200 if the definitions do not fit in memory
     void defined(long bytes);
+
+    /// Returns the shared catalog version that they were last added to; null if there is none.
+    @Nullable CatalogSnapshot overlaid();
 
     /// Sets a table's `ON COMMIT` action.
     void atCommit(TableDescriptor table, OnCommit what);

@@ -44,7 +44,8 @@ public record PublishedColumns(CatalogEditor editor, TableDescriptor table) {
     return Lists.filter(table.replication().memberships(), each -> each.uses(column.id()));
   }
 
-  private String described(Membership entry) {
+  /// Returns a description of an entry for messages.
+  public String described(Membership entry) {
     return "publication of %s in %s"
         .formatted(table.described(), editor.privilegeChecker().describe(entry.publication()));
   }

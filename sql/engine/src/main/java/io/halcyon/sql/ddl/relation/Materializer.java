@@ -34,6 +34,7 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.reference.ReferenceRecorder;
 import io.halcyon.sql.statement.Outcome;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.storage.Storage;
@@ -103,7 +104,7 @@ public final class Materializer {
     CatalogVersionGate.require(editor.storage(), before, transaction.snapshot());
     SessionLifetimes.validate(
         DescriptorDiff.between(before, transaction.snapshot()),
-        transaction.snapshot(),
+        ReferenceRecorder.complete(transaction.snapshot()),
         editor.storage().clusterVersion());
     transaction.catalogChanged();
     Audit.changed(SecurityContext.of(session).describe(), tag, before, transaction.snapshot());

@@ -7,6 +7,7 @@ import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CustomObject;
+import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.ObjectName;
@@ -15,15 +16,17 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SearchConfigurationDescriptor;
 import io.halcyon.sql.catalog.SearchDictionaryDescriptor;
 import io.halcyon.sql.catalog.SearchObjects;
-import io.halcyon.sql.ddl.dependency.StoredMeaning;
+import io.halcyon.sql.catalog.StoredText;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Signatures;
 import io.halcyon.sql.kernel.Kernels;
+import io.halcyon.sql.reference.BoundText;
+import io.halcyon.sql.reference.TextBinder;
 import io.halcyon.sql.type.SqlType;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -125,11 +128,9 @@ public record CustomObjectEditor(CatalogEditor editor) {
   /// change what any of it calls.
   void put(CustomObject object) {
     CatalogSnapshot before = editor.snapshot();
-    List<Descriptor> users = new ArrayList<>(before.dependents(object.id()));
     editor.put(object);
-    users.addAll(editor.snapshot().dependents(object.id()));
-    for (Descriptor user : users) {
-      if (StoredMeaning.differs(user, before, editor.snapshot())) {
+    for (Descriptor user : new Dependents(editor.snapshot()).mayResolveTo(object)) {
+      if (Lists.any(StoredTexts.of(user), text -> changesMeaning(text, before))) {
         throw new SqlError(
                 SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
                 "%s would change the meaning of \"%s\""
@@ -137,6 +138,13 @@ public record CustomObjectEditor(CatalogEditor editor) {
             .withHint("Drop the dependent object first and recreate it afterwards.");
       }
     }
+  }
+
+  private boolean changesMeaning(StoredText text, CatalogSnapshot before) {
+    BoundText old = TextBinder.bind(text, before);
+    BoundText now = TextBinder.bind(text, editor.snapshot());
+    return old.error() == null
+        && (now.error() != null || !old.occurrences().equals(now.occurrences()));
   }
 
   /// @throws SqlError with the given state if another object of its kind has the same name and

@@ -10,12 +10,12 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.dependency.DependencyValidator;
 import io.halcyon.sql.ddl.dependency.DependentPolicies;
@@ -69,7 +69,12 @@ public record FunctionEditor(CatalogEditor editor) {
     }
     // Existing calls of this name resolved to a cast, or to an extension's function, which is
     // visible in every schema.
-    List<Descriptor> taken = known ? List.of() : callers(function);
+    List<Descriptor> taken =
+        known
+            ? List.of()
+            : Lists.filter(
+                new Dependents(editor.snapshot()).mayResolveTo(function),
+                each -> bound(each).contains(function.id()));
     if (!taken.isEmpty()) {
       throw SqlError.unsupported(
           "a function that \"%s\" would call in the place of what is built in"
@@ -83,7 +88,9 @@ public record FunctionEditor(CatalogEditor editor) {
     boolean only = catalog.routines().named(function.schema(), function.name()).size() == 1;
     return new Dependents(catalog)
         .of(function).stream()
-            .filter(each -> Dependencies.calls(each, function, catalog))
+            .filter(each ->
+                Lists.any(
+                    StoredTexts.of(each), text -> catalog.references().uses(text, function.id())))
             .filter(each -> only || bound(each).contains(function.id()))
             .toList();
   }

@@ -92,7 +92,7 @@ record StandardBody(
     CatalogSnapshot catalog = editor.snapshot();
     return Lists.any(
         catalog.ofKind(TableDescriptor.class),
-        table -> new PinnedFunctions(catalog).of(table, Set.of()).contains(function));
+        table -> new PinnedFunctions(catalog).of(table).contains(function));
   }
 
   private Stored unbound(String text, String reason) {

@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
@@ -312,10 +313,11 @@ public record TriggerDdlExecutor(CatalogEditor editor) {
       TableDescriptor table, ColumnDescriptor column, String part, boolean cascade) {
     List<String> dependents = new ArrayList<>();
     for (TriggerDescriptor trigger : table.triggers()) {
-      String text = trigger.condition();
+      StoredText.Slot slot = StoredText.Slot.of(StoredText.Kind.TRIGGER_CONDITION, trigger.id());
       boolean names =
-          text != null
-              && !StoredSql.renameColumn(text, column.name(), column.name() + "_").equals(text);
+          Lists.any(
+              editor.snapshot().references().of(table.id(), slot),
+              each -> each.isColumn(table.id(), column.id()));
       String what = "trigger %s on table %s".formatted(trigger.name(), table.name());
       if ((names || trigger.columns().contains(column.id())) && cascade) {
         editor.cascadeEffects().recordDrop(what);

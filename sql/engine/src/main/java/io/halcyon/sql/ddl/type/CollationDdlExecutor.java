@@ -1,12 +1,12 @@
 package io.halcyon.sql.ddl.type;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.catalog.CollationDescriptor;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
@@ -99,7 +99,7 @@ public record CollationDdlExecutor(CatalogEditor editor) {
               .formatted(name, editor.snapshot().schemaName(place)));
     }
     for (Descriptor other : editor.snapshot().dependents(old.id())) {
-      if (old.namedIn(Dependencies.texts(other), editor.snapshot())) {
+      if (Lists.any(editor.snapshot().references().of(other), each -> each.id() == old.id())) {
         throw SqlError.unsupported(
             "renaming collation \"%s\", which an expression of \"%s\" names,"
                 .formatted(old.name(), other.name()));

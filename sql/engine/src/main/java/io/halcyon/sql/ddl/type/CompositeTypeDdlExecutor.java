@@ -11,7 +11,7 @@ import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor.Attribute;
-import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TypeUsers;
@@ -128,7 +128,11 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
     if (!keepsNumbers(type)
         && Lists.any(
             editor.snapshot().dependents(type.id()),
-            other -> other instanceof TableDescriptor && Dependencies.names(other, type))) {
+            other ->
+                other instanceof TableDescriptor
+                    && Lists.any(
+                        editor.snapshot().references().of(other),
+                        each -> each.kind() == Reference.Kind.TYPE && each.id() == type.id()))) {
       throw CatalogVersionGate.versionTooLow();
     }
   }

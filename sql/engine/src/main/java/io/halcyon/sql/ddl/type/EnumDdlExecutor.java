@@ -7,10 +7,10 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
+import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
-import io.halcyon.sql.ddl.dependency.DependencyValidator;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.expression.AlteredTypeRewriter;
 import io.halcyon.sql.error.Position;
@@ -139,7 +139,7 @@ public final class EnumDdlExecutor {
     labels.set(at, new Label(old.id(), rename.newValue(), old.place()));
     CatalogSnapshot before = editor.snapshot();
     for (TableDescriptor table : before.tablesUsing(found)) {
-      if (!DependencyValidator.pinnedBy(table, before).isEmpty()) {
+      if (!new PinnedFunctions(before).of(table).isEmpty()) {
         throw SqlError.unsupported(
                 "renaming a label that functions may see whose results \"%s\" has stored"
                     .formatted(table.name()))

@@ -1,12 +1,13 @@
 package io.halcyon.sql.ddl.type;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.QualifiedName;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
@@ -79,7 +80,9 @@ public final class TypeEditor {
   /// Requires that no stored expression names the type, because its text would no longer resolve.
   private void requireUnnamed(UserDefinedType type, Position at) {
     for (Descriptor other : editor.snapshot().dependents(type.id())) {
-      if (Dependencies.names(other, type)) {
+      if (Lists.any(
+          editor.snapshot().references().of(other),
+          each -> each.kind() == Reference.Kind.TYPE && each.id() == type.id())) {
         throw SqlError.unsupported(
             "renaming type \"%s\", which an expression of \"%s\" names"
                 .formatted(type.name(), other.name()),

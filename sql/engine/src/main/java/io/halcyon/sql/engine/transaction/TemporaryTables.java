@@ -19,6 +19,7 @@ import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.reference.ReferenceRecorder;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
@@ -133,6 +134,11 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
   }
 
   @Override
+  public @Nullable CatalogSnapshot overlaid() {
+    return overlayBase == null ? null : overlayBase.snapshot();
+  }
+
+  @Override
   public int nextNumber() {
     return nextNumber--;
   }
@@ -230,7 +236,10 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
       views.clear();
       for (Descriptor object : current) {
         if (object instanceof ViewDescriptor view) {
-          views.put(view.id(), new ViewDependencies(view, transaction.snapshot()));
+          if (catalog.references().current(view.id()) == null) {
+            ReferenceRecorder.record(view, catalog);
+          }
+          views.put(view.id(), new ViewDependencies(view, catalog));
         }
       }
       overlay = null;

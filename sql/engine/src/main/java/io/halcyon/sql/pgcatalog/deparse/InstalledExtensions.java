@@ -8,7 +8,6 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.CustomObject;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -19,6 +18,7 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SearchDictionaryDescriptor;
 import io.halcyon.sql.catalog.SearchObjects;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -167,7 +167,7 @@ public final class InstalledExtensions {
         }
       }
       for (Descriptor object : catalog.all()) {
-        Dependencies.texts(object).forEach(this::inText);
+        StoredTexts.sqlOf(object).forEach(this::inText);
         inObject(object);
       }
       if (used.contains(Extension.EARTHDISTANCE)) {
@@ -266,7 +266,7 @@ public final class InstalledExtensions {
     /// Binds the stored SQL that has {@link #AMBIGUOUS} spellings.
     private void inResolutions(Relation relation) {
       CatalogView names = SystemTables.viewForStoredSql(catalog);
-      for (String text : Dependencies.texts((Descriptor) relation)) {
+      for (String text : StoredTexts.sqlOf((Descriptor) relation)) {
         List<Extension> possible =
             Lists.filter(
                 AMBIGUOUS.keySet(),

@@ -12,7 +12,6 @@ import static io.halcyon.sql.pgcatalog.ObjectClass.TRIGGER;
 import static io.halcyon.sql.pgcatalog.ObjectClass.TYPE;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CastDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
@@ -30,6 +29,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SearchConfigurationDescriptor;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
@@ -44,6 +44,7 @@ import io.halcyon.sql.pgcatalog.SystemRow;
 import io.halcyon.sql.pgcatalog.deparse.ConstraintDeparser;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
+import io.halcyon.sql.reference.ReferenceRecorder;
 import io.halcyon.sql.search.Dictionary;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
@@ -76,16 +77,18 @@ public final class DependencyGraph {
   public record Edge(ObjectAddress dependent, ObjectAddress referenced, String type) {}
 
   private final CatalogSnapshot catalog;
+  private final ReferencedAddresses addresses;
   private final Set<Edge> edges = new LinkedHashSet<>();
 
   private DependencyGraph(CatalogSnapshot catalog) {
     this.catalog = catalog;
+    this.addresses = new ReferencedAddresses(catalog);
   }
 
   public static List<Edge> of(CatalogSnapshot catalog) {
     List<Edge> known = CACHE.get(catalog);
     if (known == null) {
-      DependencyGraph graph = new DependencyGraph(catalog);
+      DependencyGraph graph = new DependencyGraph(ReferenceRecorder.complete(catalog));
       graph.extensions();
       graph.defaultPrivileges();
       graph.partitionedIndexes();
@@ -245,7 +248,7 @@ public final class DependencyGraph {
     }
     ObjectAddress rule = RULE.at(PgDependencies.RULES_FROM + relation.id());
     add(rule, own, INTERNAL);
-    ObjectReferenceCollector.ofQuery(relation, catalog).forEach(each -> needs(rule, each));
+    addresses.of(relation.id(), StoredText.Kind.QUERY, 0).forEach(each -> needs(rule, each));
     for (int used : relation.uses()) {
       // A query that groups by a primary key may select the table's other columns. The catalog does
       // not record whether it does, so the dependency is assumed.
@@ -283,20 +286,12 @@ public final class DependencyGraph {
     ObjectAddress own = TYPE.at(domain.id());
     needs(own, TYPE.at(domain.type()));
     collatedBy(own, domain.collation());
-    defaultValue(own, domain.defaultText());
+    addresses.of(domain.id(), StoredText.Kind.DOMAIN_DEFAULT, 0).forEach(each -> needs(own, each));
     for (CheckDescriptor check : domain.checks()) {
       ObjectAddress constraint = CONSTRAINT.at(check.id());
       add(constraint, own, AUTOMATIC);
-      ObjectReferenceCollector.ofExpression(
-              check.condition(),
-              names ->
-                  RowExpressions.ofValue(
-                      catalog.type(domain.type()),
-                      domain.modifier(),
-                      names,
-                      SessionContext.FOR_TEXTS),
-              null,
-              catalog)
+      addresses
+          .of(domain.id(), StoredText.Kind.DOMAIN_CHECK, check.id())
           .forEach(each -> needs(constraint, each));
     }
   }
@@ -312,8 +307,8 @@ public final class DependencyGraph {
     }
     for (FunctionDescriptor.Parameter parameter : function.parameters()) {
       needs(own, TYPE.at(parameter.type()));
-      defaultValue(own, parameter.defaultText());
     }
+    addresses.of(function, _ -> true).forEach(each -> needs(own, each));
   }
 
   private void custom(CustomObject object) {
@@ -327,16 +322,5 @@ public final class DependencyGraph {
             : FUNCTION;
     object.needs().forEach(id -> needs(own, needed.at(id)));
     object.types().forEach(oid -> needs(own, TYPE.at(oid)));
-  }
-
-  private void defaultValue(ObjectAddress dependent, @Nullable String text) {
-    if (text != null) {
-      ObjectReferenceCollector.ofExpression(
-              text,
-              names -> RowExpressions.over(names, SessionContext.FOR_TEXTS, null),
-              null,
-              catalog)
-          .forEach(each -> needs(dependent, each));
-    }
   }
 }

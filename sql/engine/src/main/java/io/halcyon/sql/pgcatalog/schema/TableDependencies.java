@@ -11,24 +11,23 @@ import static io.halcyon.sql.pgcatalog.schema.DependencyGraph.INTERNAL;
 import static io.halcyon.sql.pgcatalog.schema.DependencyGraph.NORMAL;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.bind.RowExpressions;
-import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Policy;
+import io.halcyon.sql.catalog.StoredText.Kind;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableReplication;
 import io.halcyon.sql.catalog.TriggerDescriptor;
-import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.ObjectAddress;
 import io.halcyon.sql.pgcatalog.ObjectClass;
 import io.halcyon.sql.pgcatalog.deparse.ConstraintDeparser;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Adds the dependencies of a table's columns, indexes, constraints, triggers and policies to a
@@ -46,19 +45,19 @@ record TableDependencies(DependencyGraph graph, TableDescriptor table, CatalogSn
       graph.add(RELATION.at(table.id()), RELATION.at(table.parent()), AUTOMATIC);
     }
     if (table.partitionKey() != null) {
-      table.partitionKey().texts().stream()
-          .flatMap(text -> references(text).stream())
-          .filter(each -> each.column() == 0)
+      references(Kind.PARTITION_KEY::equals, 0).stream()
+          .filter(each -> each.id() != table.id())
           .forEach(each -> graph.needs(RELATION.at(table.id()), each));
     }
   }
 
-  private Set<ObjectAddress> references(String text) {
-    return ObjectReferenceCollector.ofExpression(text, this::binder, table, catalog);
+  private Set<ObjectAddress> references(Predicate<Kind> kind, int id) {
+    return new ReferencedAddresses(catalog)
+        .of(table, text -> kind.test(text.kind()) && text.slot().id() == id);
   }
 
-  private RowExpressions binder(Catalog names) {
-    return RowExpressions.over(names, SessionContext.FOR_TEXTS, catalog.described(table));
+  private Set<ObjectAddress> references(Kind kind, int id) {
+    return new ReferencedAddresses(catalog).of(table.id(), kind, id);
   }
 
   /// Adds an automatic dependency on the given columns, or on the whole table if there are none.
@@ -79,7 +78,7 @@ record TableDependencies(DependencyGraph graph, TableDescriptor table, CatalogSn
           value,
           own,
           column.generated() == ColumnDescriptor.Generated.STORED ? INTERNAL : AUTOMATIC);
-      references(column.defaultText()).forEach(each -> graph.needs(value, each));
+      references(Kind.COLUMN_DEFAULT, column.id()).forEach(each -> graph.needs(value, each));
     }
   }
 
@@ -93,16 +92,21 @@ record TableDependencies(DependencyGraph graph, TableDescriptor table, CatalogSn
         index.constraint() ? constraint : own,
         Stream.concat(index.columns().stream(), index.include().stream()).toList());
     index.parts().forEach(part -> graph.collatedBy(own, part.typeIn(table).collation()));
-    for (String text : index.texts()) {
-      references(text)
-          .forEach(each -> graph.add(own, each, each.column() == 0 ? NORMAL : AUTOMATIC));
+    if (!index.texts().isEmpty()) {
+      references(Kind::isIndex, index.id())
+          .forEach(each -> graph.add(own, each, each.id() == table.id() ? AUTOMATIC : NORMAL));
     }
   }
 
   private void check(CheckDescriptor check) {
     ObjectAddress own = CONSTRAINT.at(check.id());
-    Set<ObjectAddress> references = references(check.condition());
-    partOf(own, references.stream().map(ObjectAddress::column).toList());
+    Set<ObjectAddress> references = references(Kind.CHECK, check.id());
+    partOf(
+        own,
+        references.stream()
+            .filter(each -> each.id() == table.id())
+            .map(ObjectAddress::column)
+            .toList());
     references.forEach(each -> graph.needs(own, each));
   }
 
@@ -119,14 +123,7 @@ record TableDependencies(DependencyGraph graph, TableDescriptor table, CatalogSn
   private void trigger(TriggerDescriptor trigger) {
     ObjectAddress own = TRIGGER.at(trigger.id());
     trigger.columns().forEach(id -> graph.needs(own, ObjectAddress.ofColumn(table.id(), id)));
-    if (trigger.condition() != null) {
-      ObjectReferenceCollector.ofExpression(
-              trigger.condition(),
-              names -> binder(names).ofTriggers(catalog.described(table)),
-              table,
-              catalog)
-          .forEach(each -> graph.needs(own, each));
-    }
+    references(Kind.TRIGGER_CONDITION, trigger.id()).forEach(each -> graph.needs(own, each));
     if (trigger.constraint()) {
       partOf(CONSTRAINT.at(trigger.id()), List.of());
       graph.add(CONSTRAINT.at(trigger.id()), own, INTERNAL);
@@ -144,10 +141,8 @@ record TableDependencies(DependencyGraph graph, TableDescriptor table, CatalogSn
   private void policy(Policy policy) {
     ObjectAddress own = POLICY.at(policy.id());
     partOf(own, List.of());
-    for (Policy.Condition condition : policy.conditions()) {
-      ObjectReferenceCollector.ofQuery(condition.asView(table, catalog), catalog).stream()
-          .filter(each -> !each.equals(RELATION.at(table.id())))
-          .forEach(each -> graph.needs(own, each));
-    }
+    references(Kind::isPolicy, policy.id()).stream()
+        .filter(each -> !each.equals(RELATION.at(table.id())))
+        .forEach(each -> graph.needs(own, each));
   }
 }

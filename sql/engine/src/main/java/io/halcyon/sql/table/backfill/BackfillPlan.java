@@ -9,11 +9,12 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.catalog.PinnedFunctions;
+import io.halcyon.sql.catalog.ResultFingerprints;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.encoding.EntryDigest;
+import io.halcyon.sql.reference.ReferenceRecorder;
 import io.halcyon.sql.table.TableLayout;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -291,8 +292,8 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
                 object instanceof TableDescriptor table ? table.unversioned() : object));
       }
     }
-    PinnedFunctions pinned = new PinnedFunctions(catalog);
-    Stream.concat(pinned.meaning(after()).stream(), pinned.castMeanings(after()).stream())
+    var results = new ResultFingerprints(after(), ReferenceRecorder.complete(catalog), catalog);
+    Stream.concat(results.ofFunctions().stream(), results.ofCasts().stream())
         .forEach(each -> digest.update(each.getBytes(StandardCharsets.UTF_8)));
     if (copies()) {
       digest.update((byte) 1);

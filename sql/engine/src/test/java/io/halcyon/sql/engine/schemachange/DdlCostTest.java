@@ -142,7 +142,9 @@ class DdlCostTest {
     InMemoryStorage.Counts counts = storage.count();
     CatalogSnapshot refreshed = other.engine.catalog();
 
-    assertThat(counts.rowsRead).as("three log entries and three tables").isEqualTo(6);
+    assertThat(counts.rowsRead)
+        .as("three log entries, and three tables with their references")
+        .isEqualTo(9);
     assertThat(refreshed.all())
         .containsExactlyElementsOf(storage.readSnapshot(CatalogStore::load).all());
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.SessionRunner;
+import io.halcyon.sql.error.SqlError;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +52,12 @@ class DropColumnTest {
 
   @Test
   void whatAnExpressionWouldMissIsRefused() {
-    assertThatThrownBy(() -> sql.run("alter table t drop n")).hasMessageContaining("twice");
+    assertThatThrownBy(() -> sql.run("alter table t drop n"))
+        .isInstanceOfSatisfying(
+            SqlError.class,
+            e ->
+                assertThat(e.detail())
+                    .isEqualTo("column twice of table t depends on column n of table t"));
   }
 
   @Test
@@ -77,8 +83,9 @@ class DropColumnTest {
     sql.run("create sequence numbers");
     sql.run("create view public.numbered as select b, '{numbers}'::regclass[]::text from wide");
     sql.run("set search_path = public");
-    assertThatThrownBy(() -> sql.run("alter table wide drop column a cascade"))
-        .hasMessage("cannot tell which columns view numbered reads");
+    sql.run("alter table wide drop column a cascade");
+    assertThatThrownBy(() -> sql.run("alter table wide drop column b"))
+        .hasMessage("cannot drop column b of table wide because other objects depend on it");
   }
 
   @Test

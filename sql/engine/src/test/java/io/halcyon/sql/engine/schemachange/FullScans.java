@@ -2,6 +2,8 @@ package io.halcyon.sql.engine.schemachange;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
@@ -17,9 +19,13 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.StoredText;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.reference.ReferenceRecorder;
+import io.halcyon.sql.reference.TextBinder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -154,8 +160,7 @@ final class FullScans {
           catalog.all().stream()
               .anyMatch(each ->
                   (view.uses().contains(each.id())
-                          || (each instanceof FunctionDescriptor function
-                              && Dependencies.calls(view, function, catalog)))
+                          || (each instanceof FunctionDescriptor && binds(view, each, catalog)))
                       && leadsTo(each, table, keepsAccess, catalog));
       default -> !keepsAccess;
     };
@@ -176,12 +181,11 @@ final class FullScans {
   static boolean dependsOn(Descriptor object, Descriptor on, CatalogSnapshot catalog) {
     int id = on.id();
     return parent(object) == id
-        || (on instanceof UserDefinedType type
-            && (isMadeOf(object, type) || Dependencies.names(object, type)))
-        || (on instanceof FunctionDescriptor called && Dependencies.calls(object, called, catalog))
+        || (on instanceof UserDefinedType type && isMadeOf(object, type))
+        || (!(on instanceof Relation) && binds(object, on, catalog))
         || (on instanceof SequenceDescriptor
             && Lists.any(
-                Dependencies.texts(object), text -> text.contains(id + RegclassIds.AS_SEQUENCE)))
+                StoredTexts.sqlOf(object), text -> text.contains(id + RegclassIds.AS_SEQUENCE)))
         || (object instanceof Relation relation
             && (Dependencies.needs(relation).contains(id)
                 || Lists.any(relation.triggers(), each -> each.function() == id)))
@@ -193,6 +197,15 @@ final class FullScans {
                 policy ->
                     policy.roles().contains(id)
                         || Lists.any(policy.conditions(), each -> each.reads(id))));
+  }
+
+  /// Binds an object's SQL again, so that it does not rely on what is recorded.
+  private static boolean binds(Descriptor object, Descriptor to, CatalogSnapshot catalog) {
+    return object.id() != to.id()
+        && StoredTexts.of(object).stream()
+            .filter(text -> text.sql().contains(to.name()))
+            .flatMap(text -> TextBinder.bind(text, catalog).references().stream())
+            .anyMatch(each -> each.id() == to.id());
   }
 
   private static int parent(Descriptor object) {
@@ -221,9 +234,30 @@ final class FullScans {
     return all(before, TableDescriptor.class)
         .anyMatch(table ->
             table.equals(after.find(table.id()))
-                && !new PinnedFunctions(before)
-                    .meaning(table)
-                    .equals(new PinnedFunctions(after).meaning(table)));
+                && !definitions(table, before).equals(definitions(table, after)));
+  }
+
+  /// Returns what the pinned functions compute, whatever their names. It binds the calls again, so
+  /// that it does not rely on what is recorded.
+  private static List<Object> definitions(TableDescriptor table, CatalogSnapshot recorded) {
+    List<Object> all = new ArrayList<>();
+    if (!Lists.any(table.indexes(), index -> !index.texts().isEmpty())) {
+      return all;
+    }
+    CatalogSnapshot catalog = recorded.with(List.of(), List.of());
+    ReferenceRecorder.record(table, catalog);
+    catalog.routines().all().forEach(each -> ReferenceRecorder.record(each, catalog));
+    for (FunctionDescriptor each : new PinnedFunctions(catalog).of(table)) {
+      all.add(
+          List.of(each.id(), each.strict(), each.volatility(), each.bound() ? "" : each.body()));
+      for (StoredText text : StoredTexts.of(each)) {
+        for (BoundExpression node : TextBinder.bind(text, catalog).expressions()) {
+          all.add(Lists.map(BoundTrees.functions(node), function -> function.id()));
+          all.add(node instanceof BoundExpression.Constant constant ? constant : node.getClass());
+        }
+      }
+    }
+    return all;
   }
 
   /// Returns whether two changes of one version have a role, an object or a name in common.

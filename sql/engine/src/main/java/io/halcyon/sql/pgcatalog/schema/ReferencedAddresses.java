@@ -1,0 +1,65 @@
+package io.halcyon.sql.pgcatalog.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.CustomObject;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Reference;
+import io.halcyon.sql.catalog.StoredText;
+import io.halcyon.sql.catalog.StoredTexts;
+import io.halcyon.sql.pgcatalog.ObjectAddress;
+import io.halcyon.sql.pgcatalog.ObjectClass;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// Converts the recorded references of stored SQL to the addresses in `pg_depend`.
+record ReferencedAddresses(CatalogSnapshot catalog) {
+  /// Returns what one text refers to. As in PostgreSQL, a relation is listed only if none of its
+  /// columns is.
+  Set<ObjectAddress> of(int object, StoredText.Kind kind, int id) {
+    return of(catalog.references().of(object, StoredText.Slot.of(kind, id)));
+  }
+
+  /// Returns what some texts of an object refer to.
+  Set<ObjectAddress> of(Descriptor object, Predicate<StoredText> texts) {
+    return of(
+        StoredTexts.of(object).stream()
+            .filter(texts)
+            .flatMap(text -> catalog.references().of(text).stream())
+            .toList());
+  }
+
+  private Set<ObjectAddress> of(List<Reference> references) {
+    Set<ObjectAddress> found = new LinkedHashSet<>();
+    for (Reference reference : references) {
+      boolean hasColumns =
+          reference.kind() == Reference.Kind.RELATION
+              && Lists.any(
+                  references,
+                  each -> each.kind() == Reference.Kind.COLUMN && each.id() == reference.id());
+      Descriptor object = catalog.find(reference.id());
+      if (!hasColumns && object != null) {
+        found.add(address(reference, object));
+      }
+    }
+    return found;
+  }
+
+  private static ObjectAddress address(Reference reference, Descriptor object) {
+    return switch (reference.kind()) {
+      case RELATION -> ObjectClass.RELATION.at(object.id());
+      case COLUMN, FIELD ->
+          ObjectAddress.ofColumn(
+              object instanceof CompositeDescriptor type ? type.relationId() : object.id(),
+              reference.part());
+      case INDEX -> ObjectClass.RELATION.at(reference.part());
+      case TYPE, LITERAL -> ObjectClass.TYPE.at(reference.part());
+      case FUNCTION -> ObjectClass.FUNCTION.at(object.id());
+      case COLLATION -> ObjectClass.COLLATION.at(object.id());
+      case CUSTOM_OBJECT -> ObjectClass.of((CustomObject) object).at(object.id());
+    };
+  }
+}
