@@ -45,6 +45,7 @@ import io.halcyon.sql.ddl.relation.CreateViewExecutor;
 import io.halcyon.sql.ddl.relation.PartitionInheritance;
 import io.halcyon.sql.ddl.relation.PartitionRules;
 import io.halcyon.sql.ddl.relation.SequenceDdlExecutor;
+import io.halcyon.sql.ddl.rename.DependentRewriter;
 import io.halcyon.sql.ddl.routine.CreateAggregateExecutor;
 import io.halcyon.sql.ddl.routine.CreateFunctionExecutor;
 import io.halcyon.sql.ddl.routine.CustomObjectEditor;
@@ -112,6 +113,7 @@ public final class DdlExecutor {
     }
     CatalogSnapshot before = ReferenceRecorder.complete(editor.snapshot());
     String tag = dispatch(statement, autocommit);
+    new DependentRewriter(editor, before).followNames();
     PartitionInheritance.propagate(editor, statement, before);
     PartitionRules.validate(editor, before);
     boolean rewritesUsers = new FieldChanges(editor, before).propagate(statement);

@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.Reference.Kind;
@@ -23,6 +24,8 @@ import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -39,6 +42,7 @@ final class ReferenceCollector implements ReferenceListener {
   private final Set<Occurrence> occurrences = new LinkedHashSet<>();
   private final Map<Integer, Literal> literals = new LinkedHashMap<>();
   private final Set<String> systemRelations = new HashSet<>();
+  private final Map<Integer, List<BoundExpression>> nodes = new HashMap<>();
   private int columnsOffset;
   private boolean inOtherText;
 
@@ -57,6 +61,10 @@ final class ReferenceCollector implements ReferenceListener {
 
   Set<String> systemRelations() {
     return Set.copyOf(systemRelations);
+  }
+
+  Map<Integer, List<BoundExpression>> nodes() {
+    return Map.copyOf(nodes);
   }
 
   /// Adds a relation that the text or its descriptor has by id.
@@ -129,6 +137,13 @@ final class ReferenceCollector implements ReferenceListener {
   }
 
   @Override
+  public void node(BoundExpression node, Position at) {
+    if (!inOtherText) {
+      nodes.computeIfAbsent(at.offset(), _ -> new ArrayList<>()).add(node);
+    }
+  }
+
+  @Override
   public void type(SqlType type, Position at) {
     addType(Kind.TYPE, type, at);
   }
@@ -177,14 +192,34 @@ final class ReferenceCollector implements ReferenceListener {
     if (!Types.namesObjects(element) || SearchObjects.kindOf(element) != null) {
       return false;
     }
-    // Stored SQL has other relations by id.
-    List<String> parts = type.equals(Types.REGCLASS) ? QuotedName.parts(name) : List.of();
+    switch (type.name()) {
+      case "regclass" -> addIndex(name, at);
+      case "regtype" -> {
+        SqlType named = ObjectLiterals.type(name, catalog);
+        if (named != null) {
+          type(named, at);
+        }
+      }
+      case "regproc", "regprocedure" -> {
+        FunctionDescriptor named =
+            ObjectLiterals.function(name, type.name().equals("regprocedure"), catalog);
+        if (named != null) {
+          add(Kind.FUNCTION, named.id(), 0, at.offset());
+        }
+      }
+      default -> {}
+    }
+    return true;
+  }
+
+  /// Stored SQL has other relations by id.
+  private void addIndex(String name, Position at) {
+    List<String> parts = QuotedName.parts(name);
     TableDescriptor table = parts.size() == 2 ? names.tableOfIndex(parts) : null;
     IndexDescriptor index = table == null ? null : table.index(parts.getLast());
     if (table != null && index != null) {
       add(Kind.INDEX, table.id(), index.id(), at.offset());
     }
-    return true;
   }
 
   @Override

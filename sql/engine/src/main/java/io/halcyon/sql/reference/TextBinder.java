@@ -67,6 +67,7 @@ public final class TextBinder {
         binder.collector.occurrences(),
         binder.collector.literals(),
         binder.collector.systemRelations(),
+        binder.collector.nodes(),
         List.copyOf(binder.expressions),
         error);
   }

@@ -87,6 +87,8 @@ public final class AnswerCorpus {
           "instead",
           "polymorphic",
           "renames",
+          "dependent-renames",
+          "rename-captures",
           "triggers",
           "procedures",
           "midway",

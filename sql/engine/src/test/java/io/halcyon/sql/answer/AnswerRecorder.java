@@ -13,8 +13,8 @@ import java.util.List;
 /// `java … io.halcyon.sql.answer.AnswerRecorder sql/engine/src/test/resources/answers 5432 text
 /// array`
 ///
-/// The server's database must have encoding UTF8, collation C and character class C.UTF-8. Add new
-/// statements as `>` lines without an answer.
+/// The port may be followed by `/` and a database. That database must have encoding UTF8, collation
+/// C and character class C.UTF-8. Add new statements as `>` lines without an answer.
 final class AnswerRecorder {
   private AnswerRecorder() {}
 
@@ -24,7 +24,10 @@ final class AnswerRecorder {
         arguments.length > 2
             ? List.of(arguments).subList(2, arguments.length)
             : AnswerCorpus.FAMILIES;
-    try (PostgresSession session = new PostgresSession(Integer.parseInt(arguments[1]))) {
+    List<String> server = List.of(arguments[1].split("/", 2));
+    String database = server.size() > 1 ? server.getLast() : "postgres";
+    try (PostgresSession session =
+        new PostgresSession(Integer.parseInt(server.getFirst()), database)) {
       for (String family : families) {
         record(directory.resolve(family + ".txt"), session);
       }

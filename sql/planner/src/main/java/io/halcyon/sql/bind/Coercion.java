@@ -140,13 +140,17 @@ final class Coercion {
         parameters.decide(number, type, at);
         yield new BoundExpression.Parameter(at, type, -1, number);
       }
-      case BoundExpression.RowConstructor row when type.isComposite() ->
-          new BoundExpression.RowConstructor(
-              row.at(),
-              type,
-              -1,
-              fields(row.fields(), to, context),
-              Lists.map(type.fields(), TypeDetails.Field::name));
+      case BoundExpression.RowConstructor row when type.isComposite() -> {
+        BoundExpression typed =
+            new BoundExpression.RowConstructor(
+                row.at(),
+                type,
+                -1,
+                fields(row.fields(), to, context),
+                Lists.map(type.fields(), TypeDetails.Field::name));
+        references.node(typed, row.at());
+        yield typed;
+      }
       default -> {
         Pathway pathway =
             untyped

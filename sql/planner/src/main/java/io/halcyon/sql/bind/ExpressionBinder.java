@@ -145,6 +145,9 @@ final class ExpressionBinder {
       context.references.resolvingColumns(reference.at());
       List<Scope.Named> columns = scope.star(reference.parts(), reference.at());
       if (columns != null) {
+        for (Scope.Named column : columns) {
+          context.references.node(column.expression(), reference.at());
+        }
         if (forms != null) {
           forms.onStar(reference, columns, scope);
         }
@@ -174,7 +177,11 @@ final class ExpressionBinder {
       case Expression.Constant constant -> constant(constant);
       case Expression.Operation operation -> operation(operation);
       case Expression.Predicate predicate -> predicates.bind(predicate);
-      case Expression.Term term -> context.coercion.collations.orDefault(term(term));
+      case Expression.Term term -> {
+        BoundExpression bound = term(term);
+        context.references.node(bound, term.at());
+        yield context.coercion.collations.orDefault(bound);
+      }
     };
   }
 

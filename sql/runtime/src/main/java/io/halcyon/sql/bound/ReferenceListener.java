@@ -30,6 +30,9 @@ public interface ReferenceListener {
   /// @param at the position of the `ON CONFLICT` clause
   default void constraint(RelationDescriptor table, String name, Position at) {}
 
+  /// Called with what a column name, a call, a row constructor or each column of a `*` is bound to.
+  default void node(BoundExpression node, Position at) {}
+
   default void type(SqlType type, Position at) {}
 
   default void collation(Collation collation, Position at) {}

@@ -63,7 +63,7 @@ final class DataPrinter {
     queries.with(insert.with());
     out.raw("INSERT INTO ")
         .name(out.spelling().relation(insert.table()))
-        .name(" AS ", insert.alias());
+        .name(" AS ", out.spelling().targetAlias(insert.table(), insert.alias()));
     out.listIn(" (", out.spelling().insertedColumns(insert, insert.columns()), this::target);
     overriding(insert.overriding());
     if (insert.source() == null) {
@@ -76,7 +76,10 @@ final class DataPrinter {
     if (conflict != null) {
       out.raw(" ON CONFLICT").listIn(" (", conflict.elements(), elements::print);
       expressions.optional(" WHERE ", conflict.elementsWhere());
-      out.name(" ON CONSTRAINT ", conflict.constraint());
+      if (conflict.constraint() != null) {
+        out.name(
+            " ON CONSTRAINT ", out.spelling().constraint(conflict.constraint(), conflict.at()));
+      }
       if (conflict.assignments().isEmpty()) {
         out.raw(" DO NOTHING");
       } else {
@@ -93,7 +96,8 @@ final class DataPrinter {
     out.when(overriding == Overriding.SYSTEM, " OVERRIDING SYSTEM VALUE");
   }
 
-  private void target(Target target) {
+  private void target(Target written) {
+    Target target = out.spelling().target(written);
     out.name(target.column());
     expressions.path(target.path());
   }

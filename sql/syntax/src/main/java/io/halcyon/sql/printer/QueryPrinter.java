@@ -51,7 +51,7 @@ final class QueryPrinter {
     for (Query.Locking locking : query.locking()) {
       out.raw(" FOR ").raw(locking.strength().name().replace('_', ' '));
       if (!locking.tables().isEmpty()) {
-        out.raw(" OF ").list(locking.tables(), out::name);
+        out.raw(" OF ").list(locking.tables(), item -> out.name(out.spelling().locked(item)));
       }
       out.when(locking.waiting() == Query.Wait.NOWAIT, " NOWAIT");
       out.when(locking.waiting() == Query.Wait.SKIP_LOCKED, " SKIP LOCKED");
@@ -216,14 +216,14 @@ final class QueryPrinter {
       case TableRef.Subquery subquery -> {
         out.when(subquery.lateral(), "LATERAL ");
         parenthesized(subquery.query());
-        alias(subquery.alias());
+        alias(out.spelling().alias(subquery, subquery.alias()));
       }
       case TableRef.Functions functions -> functions(functions);
       case TableRef.Join join -> {
         out.when(join.alias() != null, "(");
         join(out.spelling().join(join));
         out.when(join.alias() != null, ")");
-        alias(join.alias());
+        alias(out.spelling().alias(join, join.alias()));
       }
     }
   }
@@ -234,18 +234,20 @@ final class QueryPrinter {
 
   private void source(TableRef.Relation relation) {
     QualifiedName name = relation.name();
-    relation(relation, isCommon(name) ? name : out.spelling().relation(name));
+    out.when(relation.only(), "ONLY ").name(isCommon(name) ? name : out.spelling().relation(name));
+    alias(out.spelling().alias(relation, relation.alias()));
+    sample(relation.sample());
   }
 
-  /// Prints a relation that cannot be a CTE.
+  /// Prints the relation that a statement changes or locks, which cannot be a CTE.
   void relation(TableRef.Relation relation) {
-    relation(relation, out.spelling().relation(relation.name()));
+    Alias alias = relation.alias();
+    out.when(relation.only(), "ONLY ").name(out.spelling().relation(relation.name()));
+    out.name(
+        " AS ", out.spelling().targetAlias(relation.name(), alias == null ? null : alias.name()));
   }
 
-  private void relation(TableRef.Relation relation, QualifiedName name) {
-    out.when(relation.only(), "ONLY ").name(name);
-    alias(relation.alias());
-    TableRef.Sample sample = relation.sample();
+  private void sample(TableRef.@Nullable Sample sample) {
     if (sample != null) {
       out.name(" TABLESAMPLE ", sample.method());
       out.listIn(" (", sample.arguments(), expressions::print);
@@ -276,7 +278,7 @@ final class QueryPrinter {
     out.list(functions.items(), this::functionItem);
     out.when(functions.rowsFrom(), ")");
     out.when(functions.ordinality(), " WITH ORDINALITY");
-    alias(functions.alias());
+    alias(out.spelling().alias(functions, functions.alias()));
   }
 
   private void functionItem(TableRef.FunctionItem item) {

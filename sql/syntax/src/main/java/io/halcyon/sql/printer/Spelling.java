@@ -52,6 +52,31 @@ public interface Spelling {
     return name;
   }
 
+  /// Returns the alias of an item of `FROM`, or null for none.
+  default TableRef.@Nullable Alias alias(TableRef item, TableRef.@Nullable Alias written) {
+    return written;
+  }
+
+  /// Returns the alias of the table that a statement writes, or null for none.
+  default @Nullable String targetAlias(QualifiedName table, @Nullable String written) {
+    return written;
+  }
+
+  /// Returns the name of an item of `FROM` in a locking clause.
+  default QualifiedName locked(QualifiedName item) {
+    return item;
+  }
+
+  /// Returns the column that `INSERT` or `SET` assigns.
+  default DataStatement.Target target(DataStatement.Target target) {
+    return target;
+  }
+
+  /// Returns the constraint of the `ON CONFLICT` clause at a position.
+  default String constraint(String name, Position at) {
+    return name;
+  }
+
   /// Returns the `AS` label of a select list item, or null for none.
   default @Nullable String label(Query.Item item) {
     return item.label();

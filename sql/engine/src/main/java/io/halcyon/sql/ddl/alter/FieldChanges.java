@@ -23,8 +23,8 @@ import io.halcyon.sql.ddl.drop.FieldDependents;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ColumnRules;
 import io.halcyon.sql.ddl.edit.TableRewritePlan;
-import io.halcyon.sql.ddl.expression.AlteredTypeRewriter;
 import io.halcyon.sql.ddl.expression.StoredSql;
+import io.halcyon.sql.ddl.rename.DependentRewriter;
 import io.halcyon.sql.ddl.type.CompositeTypeDdlExecutor;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
@@ -85,8 +85,8 @@ public record FieldChanges(CatalogEditor editor, CatalogSnapshot before) {
         .run(
             _ -> {},
             () -> {
-              var rewriter = new AlteredTypeRewriter(before, editor.snapshot());
-              tables.forEach(id -> editor.put(rewriter.rewrite(editor.snapshot().table(id))));
+              tables.forEach(id -> editor.put(editor.snapshot().table(id)));
+              new DependentRewriter(editor, before).followFields(changed);
               if (cascades(statement)) {
                 new FieldDependents(editor, before).removeAll(changed);
                 editor.transaction().catalogChanged();

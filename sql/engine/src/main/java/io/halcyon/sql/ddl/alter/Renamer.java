@@ -17,12 +17,9 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.ddl.database.SchemaDdlExecutor;
-import io.halcyon.sql.ddl.dependency.DependentPolicies;
-import io.halcyon.sql.ddl.dependency.DependentViews;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.edit.ObjectLookup;
-import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.routine.CustomObjectEditor;
 import io.halcyon.sql.ddl.routine.FunctionEditor;
 import io.halcyon.sql.ddl.type.CollationDdlExecutor;
@@ -35,10 +32,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Executes `ALTER … RENAME`, `SET SCHEMA` and `COMMENT`.
+/// Executes `ALTER … RENAME`, `SET SCHEMA` and `COMMENT`. {@link DependentRewriter} adapts the
+/// stored SQL afterwards.
 public final class Renamer {
   private static final Set<ObjectKind> RELATIONS =
       Set.of(ObjectKind.TABLE, ObjectKind.VIEW, ObjectKind.MATERIALIZED_VIEW, ObjectKind.SEQUENCE);
@@ -83,18 +80,7 @@ public final class Renamer {
       return tag;
     }
     requireFree(found.schema(), rename.newName());
-    if (found instanceof TableDescriptor table) {
-      TableDescriptor renamed = table.named(table.schema(), rename.newName());
-      editor
-          .cascadeEffects()
-          .runAlter(
-              table.id(),
-              () ->
-                  new DependentPolicies(editor)
-                      .rename(renamed, List.of(), table.name(), renamed.name()));
-    } else {
-      put(renamed(found, found.schema(), rename.newName()));
-    }
+    put(renamed(found, found.schema(), rename.newName()));
     return tag;
   }
 
@@ -176,7 +162,7 @@ public final class Renamer {
             if (column == null) {
               throw DdlErrors.noColumn(table, name);
             }
-            yield renamedColumn(table, column, newName);
+            yield table.changing(column.id(), known -> known.named(newName));
           }
           case ViewDescriptor view when view.columns().contains(name) ->
               view.spelled(
@@ -197,29 +183,7 @@ public final class Renamer {
           SqlState.DUPLICATE_COLUMN,
           "column \"%s\" of relation \"%s\" already exists".formatted(newName, relation.name()));
     }
-    List<Relation> views =
-        DependentViews.rewriteForRename(editor, relation, renamed, name, newName);
-    editor
-        .cascadeEffects()
-        .runAlter(
-            relation.id(),
-            () -> new DependentPolicies(editor).rename(renamed, views, name, newName));
-  }
-
-  private static TableDescriptor renamedColumn(
-      TableDescriptor table, ColumnDescriptor column, String newName) {
-    UnaryOperator<String> renamed = text -> StoredSql.renameColumn(text, column.name(), newName);
-    TableDescriptor changed =
-        table.respelled(renamed, renamed).changing(column.id(), known -> known.named(newName));
-    for (ColumnDescriptor other : table.columns()) {
-      String text = other.defaultText();
-      if (text != null && other.generated() == ColumnDescriptor.Generated.STORED) {
-        changed =
-            changed.changing(
-                other.id(), known -> known.withDefault(renamed.apply(text), known.generated()));
-      }
-    }
-    return changed;
+    editor.put((Descriptor) renamed);
   }
 
   private static TableDescriptor renamedConstraint(

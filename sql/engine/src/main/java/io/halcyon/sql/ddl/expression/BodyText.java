@@ -13,10 +13,8 @@ import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.bind.BodyBinder;
 import io.halcyon.sql.bind.ColumnNames;
 import io.halcyon.sql.bind.ExplicitForms;
-import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.RelationDescriptor;
-import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
@@ -30,8 +28,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.pgcatalog.SystemTables;
-import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
-import io.halcyon.sql.pgcatalog.deparse.FunctionDeparser;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.type.SqlType;
@@ -205,26 +201,6 @@ public final class BodyText implements Spelling {
 
   @Override
   public String literal(Position at, String value) {
-    for (BoundExpression.Constant each : asInView.literals().all(at, value)) {
-      if (each.value() instanceof Long oid && oid >= CatalogSnapshot.FIRST_USER_ID) {
-        String name = qualifiedName(each.type(), oid);
-        if (name != null) {
-          return name;
-        }
-      }
-    }
     return asInView.literal(at, value);
-  }
-
-  /// Returns the name of the type or function that a constant denotes; null if it denotes neither.
-  private @Nullable String qualifiedName(SqlType type, long oid) {
-    CatalogSnapshot catalog = view.snapshot();
-    FunctionDeparser function = FunctionDeparser.of(oid, withoutPath);
-    return switch (type.name()) {
-      case "regtype" -> DdlDeparser.typeName(catalog.type((int) oid), List.of(), catalog);
-      case "regproc" -> function == null ? null : function.name();
-      case "regprocedure" -> function == null ? null : function.signature();
-      default -> null;
-    };
   }
 }

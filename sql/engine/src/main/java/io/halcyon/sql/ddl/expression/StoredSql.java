@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.expression;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.QualifiedName;
@@ -18,6 +19,7 @@ import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SearchObjects;
+import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
@@ -214,6 +216,17 @@ public final class StoredSql {
 
   public static String print(Expression expression, Spelling spelling) {
     return RegclassIds.withStoredRelations(Printer.print(expression, spelling));
+  }
+
+  /// Returns a stored text of any kind, printed with another spelling.
+  public static String respelled(StoredText text, Spelling spelling) {
+    return switch (text.kind()) {
+      case QUERY, ROUTINE_BODY ->
+          String.join(
+              ";\n",
+              Lists.map(Parser.storedScript(text.sql()), each -> Printer.print(each, spelling)));
+      default -> print(parse(text.sql()), spelling);
+    };
   }
 
   static QualifiedName withSchema(QualifiedName name, CatalogView view) {

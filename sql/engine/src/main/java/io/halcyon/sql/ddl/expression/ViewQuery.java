@@ -17,6 +17,7 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.reference.ObjectLiterals;
 import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.Map;
@@ -59,11 +60,14 @@ public record ViewQuery(
       if (searchObject != null) {
         return searchObject;
       }
+      String typeOrFunction = ObjectLiterals.of(each, view.snapshot());
+      if (typeOrFunction != null) {
+        return typeOrFunction;
+      }
     }
     long index = regclass(at, value);
     if (index != 0) {
-      // An index is referenced by name, because nothing prevents it from being dropped and
-      // recreated.
+      // An index has no descriptor whose id a restore would renumber, so it is named.
       return Objects.requireNonNullElse(
           DdlDeparser.nameOfIndex(index, List.of(), view.snapshot()), value);
     }

@@ -255,6 +255,6 @@ public final class CreateAggregateExecutor {
     if (old != null) {
       new FunctionChecks(editor).requireCompatibleSignature(old, created);
     }
-    new FunctionEditor(editor).put(created);
+    editor.put(created);
   }
 }

@@ -67,7 +67,7 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
           "until the upgrade is finalized, \"%s\" in a function's body means the built-in one: call this one as %s"
               .formatted(name, QuotedName.joined(List.of(place.name(), name))));
     }
-    new FunctionEditor(editor).put(created);
+    editor.put(created);
     return create.procedure() ? "CREATE PROCEDURE" : "CREATE FUNCTION";
   }
 

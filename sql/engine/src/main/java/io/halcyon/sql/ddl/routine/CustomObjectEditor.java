@@ -5,6 +5,7 @@ import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.catalog.CastDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.Dependents;
@@ -124,9 +125,9 @@ public record CustomObjectEditor(CatalogEditor editor) {
         : Lists.map(function.arguments(), SqlType::oid);
   }
 
-  /// Stores a new or renamed object. Stored SQL is bound again at each use, so the object must not
-  /// change what any of it calls.
-  void put(CustomObject object) {
+  /// Stores a new cast. Stored SQL is bound again at each use, so the cast must not change what any
+  /// of it calls.
+  void put(CastDescriptor object) {
     CatalogSnapshot before = editor.snapshot();
     editor.put(object);
     for (Descriptor user : new Dependents(editor.snapshot()).mayResolveTo(object)) {
@@ -173,7 +174,7 @@ public record CustomObjectEditor(CatalogEditor editor) {
     CustomObject moved =
         old.named(to == null ? old.namespace() : to.id(), newName == null ? old.name() : newName);
     requireFree(moved, SqlState.DUPLICATE_OBJECT);
-    put(moved);
+    editor.put(moved);
     return "ALTER " + object.kind().words();
   }
 

@@ -90,7 +90,7 @@ record OperatorDdlExecutor(CatalogEditor editor) {
             hints,
             null);
     requireFitting(created, options.containsKey("commutator"), options.containsKey("negator"));
-    objects.put(created);
+    editor.put(created);
     editor.put(
         created.linked(
             link(created, options.get("commutator"), true),
@@ -198,7 +198,7 @@ record OperatorDdlExecutor(CatalogEditor editor) {
               Hints.NONE,
               null);
       new CustomObjectEditor(editor).requireFree(other, SqlState.DUPLICATE_OBJECT);
-      new CustomObjectEditor(editor).put(other);
+      editor.put(other);
     } else if (other.id() == from.id()) {
       if (!commutator) {
         throw invalid("operator cannot be its own negator or sort operator");

@@ -1,13 +1,11 @@
 package io.halcyon.sql.ddl.type;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.catalog.CollationDescriptor;
-import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
@@ -97,13 +95,6 @@ public record CollationDdlExecutor(CatalogEditor editor) {
           SqlState.DUPLICATE_OBJECT,
           "collation \"%s\" already exists in schema \"%s\""
               .formatted(name, editor.snapshot().schemaName(place)));
-    }
-    for (Descriptor other : editor.snapshot().dependents(old.id())) {
-      if (Lists.any(editor.snapshot().references().of(other), each -> each.id() == old.id())) {
-        throw SqlError.unsupported(
-            "renaming collation \"%s\", which an expression of \"%s\" names,"
-                .formatted(old.name(), other.name()));
-      }
     }
     editor.put(new CollationDescriptor(old.id(), place, name, old.definition(), old.comment()));
     return "ALTER COLLATION";

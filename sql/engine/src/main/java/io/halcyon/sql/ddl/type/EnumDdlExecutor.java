@@ -4,7 +4,6 @@ import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.ObjectStatement.EnumType;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.PinnedFunctions;
@@ -12,7 +11,6 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
-import io.halcyon.sql.ddl.expression.AlteredTypeRewriter;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -146,21 +144,8 @@ public final class EnumDdlExecutor {
             .withHint("Drop its indexes and generated columns that call functions first.");
       }
     }
-    editor.cascadeEffects().runAlter(found.id(), () -> relabel(found, labels, before));
-    return "ALTER TYPE";
-  }
-
-  private void relabel(EnumDescriptor found, List<Label> labels, CatalogSnapshot before) {
     putChanged(found.with(labels));
-    for (Descriptor object : new Dependents(before).transitive(List.of(found))) {
-      if (object instanceof TableDescriptor table) {
-        TableDescriptor respelled =
-            new AlteredTypeRewriter(before, editor.snapshot()).rewrite(table);
-        if (!respelled.equals(table)) {
-          put(respelled.next());
-        }
-      }
-    }
+    return "ALTER TYPE";
   }
 
   private static int indexOf(List<Label> labels, String text) {

@@ -1,17 +1,13 @@
 package io.halcyon.sql.ddl.type;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.QualifiedName;
-import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
-import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
-import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +52,6 @@ public final class TypeEditor {
               .renamed((DomainDescriptor) type, constraint, rename.newName()));
     } else {
       types.requireNameUnused(type.schema(), rename.newName());
-      requireUnnamed(type, rename.at());
       types.putChanged(type.named(type.schema(), rename.newName()));
     }
     return "ALTER " + rename.object().kind().words();
@@ -66,7 +61,6 @@ public final class TypeEditor {
     UserDefinedType type = find(move.object());
     if (type.schema() != place.id()) {
       types.requireNameUnused(place.id(), type.name());
-      requireUnnamed(type, move.at());
       types.putChanged(type.named(place.id(), type.name()));
     }
     return "ALTER " + move.object().kind().words();
@@ -75,19 +69,5 @@ public final class TypeEditor {
   public String comment(ObjectRef object, @Nullable String text) {
     editor.transaction().edit().put(find(object).commented(text));
     return "COMMENT";
-  }
-
-  /// Requires that no stored expression names the type, because its text would no longer resolve.
-  private void requireUnnamed(UserDefinedType type, Position at) {
-    for (Descriptor other : editor.snapshot().dependents(type.id())) {
-      if (Lists.any(
-          editor.snapshot().references().of(other),
-          each -> each.kind() == Reference.Kind.TYPE && each.id() == type.id())) {
-        throw SqlError.unsupported(
-            "renaming type \"%s\", which an expression of \"%s\" names"
-                .formatted(type.name(), other.name()),
-            at);
-      }
-    }
   }
 }

@@ -43,8 +43,7 @@ class CustomObjectsTest {
     assertThat(sql.run("select 'a'::varchar = 'a'::varchar")).containsExactly("f");
     sql.run("create table own (b boolean default 'a'::varchar = 'a'::varchar)");
     assertThat(sql.run("insert into own default values returning b")).containsExactly("f");
-    assertThat(sql.sqlState("create operator === (function = lie, leftarg = int, rightarg = int)"))
-        .isEqualTo("2BP01");
+    sql.run("create operator === (function = lie, leftarg = int, rightarg = int)");
     sql.run("reset role");
     assertThat(sql.run("select 'a'::varchar = 'a'::varchar and x and y from v"))
         .containsExactly("t");
@@ -244,8 +243,7 @@ class CustomObjectsTest {
             "create or replace function twice(int) returns int language sql immutable as 'select 3'",
             "alter text search configuration bare drop mapping for word",
             "drop cast (mood as int)",
-            "drop operator ## (none, int)",
-            "alter text search configuration bare rename to other");
+            "drop operator ## (none, int)");
     changes.forEach(each -> assertThat(sql.sqlState(each)).as(each).isEqualTo("2BP01"));
     sql.run("drop index by_cast, by_operator, by_words");
     changes.forEach(sql::run);

@@ -316,12 +316,12 @@ class DatabasesTest {
   }
 
   @Test
-  void aSchemaIsNotRenamedWhileACheckNamesATypeInIt() {
+  void aCheckFollowsTheSchemaOfATypeThatItNames() {
     first.run("create schema kinds");
     first.run("create type kinds.mood as enum ('a')");
     first.run("create table t (m text check (m::kinds.mood = 'a'))");
 
-    fails(first, "alter schema kinds rename to other", "2BP01");
+    first.run("alter schema kinds rename to other");
 
     first.run("insert into t values ('a')");
   }

@@ -197,7 +197,7 @@ class UserFunctionsTest {
   @Test
   void aNewFunctionDoesNotTakeTheCallsOfAView() {
     session.run("create view v as select twice(1::smallint)");
-    fails(session, "create function twice(smallint) returns int return 0", "0A000");
+    session.run("create function twice(smallint) returns int return 0");
     assertThat(session.run("table v")).containsExactly("2");
   }
 }
