@@ -5,13 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
-import io.halcyon.client.HeldLock;
-import io.halcyon.client.Lease;
 import io.halcyon.client.Scan;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
-import io.halcyon.client.WriteOptions;
-import io.halcyon.core.key.StoredKey;
 import io.halcyon.integration.Erasures;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.rpc.version.ClusterVersions;
@@ -48,95 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("smoke")
 class RecordedFormatIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final SqlOptions SHOP = SqlOptions.DEFAULT.in("shop");
   private static final int KEYS = 200;
-  private static final List<String> INVERTED =
-      List.of(
-          "CREATE INDEX terms ON kinds USING gin (j, j jsonb_path_ops, a, t gin_trgm_ops, n, u, ts, m)",
-          "CREATE PROCEDURE find(element int, OUT found int) LANGUAGE sql SECURITY DEFINER"
-              + " AS 'SELECT id FROM kinds WHERE element = ANY (a)'");
-
-  private static final List<String> OF_LEVEL_SIX =
-      List.of(
-          "CREATE TABLE people (mail citext PRIMARY KEY, words tsvector, asked tsquery)",
-          "CREATE INDEX lexemes ON kinds USING gin (to_tsvector('german', t))",
-          "CREATE POLICY few ON orders USING (customer IN (SELECT 'c' || id FROM kinds))",
-          "ALTER TABLE orders ENABLE ROW LEVEL SECURITY",
-          "CREATE VIEW own WITH (security_invoker) AS TABLE orders",
-          "CREATE ROLE auditor BYPASSRLS",
-          "CREATE TABLE wide AS SELECT repeat('w', 1100000) AS v");
-
-  private static final String MARKS =
-      """
-      CREATE TABLE marks (a int);
-      CREATE FUNCTION seat() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-        IF tg_op = 'DELETE' THEN INSERT INTO seats TABLE was; ELSE INSERT INTO seats VALUES (length(tg_op)); END IF;
-        RETURN NULL;
-      END $$;
-      """;
-
-  private static final List<String> OF_LEVEL_SEVEN =
-      List.of(
-          "CREATE TABLE seats (n int UNIQUE INITIALLY DEFERRED)",
-          "CREATE CONSTRAINT TRIGGER late AFTER INSERT ON marks INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION seat()",
-          "CREATE TRIGGER gone AFTER DELETE ON marks REFERENCING OLD TABLE AS was EXECUTE FUNCTION seat()",
-          "CREATE TRIGGER emptied AFTER TRUNCATE ON marks EXECUTE FUNCTION seat()",
-          "CREATE TYPE pair AS (n int, word varchar(3))",
-          "CREATE FUNCTION marked(mark marks) RETURNS int RETURN mark.a",
-          "CREATE FUNCTION half(n int) RETURNS int IMMUTABLE RETURN n / 2; CREATE INDEX halves ON marks (half(a))",
-          "COMMENT ON CONSTRAINT kinds_pkey ON kinds IS 'first'");
-
-  private static final List<String> OF_LEVEL_EIGHT =
-      List.of(
-          "CREATE TABLE documents (j jsonb PRIMARY KEY); INSERT INTO documents VALUES ('[]'), ('{\"a\": [1.5, true, null, \"s\"]}')",
-          "CREATE FUNCTION twice(anyelement) RETURNS anyarray LANGUAGE sql AS 'SELECT ARRAY[$1, $1]'",
-          """
-          CREATE FUNCTION spend() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.sum := 5; RETURN NEW; END';
-          CREATE TRIGGER spend INSTEAD OF INSERT ON spenders FOR EACH ROW EXECUTE FUNCTION spend()
-          """);
-
-  private static final List<String> OF_LEVEL_NINE =
-      List.of(
-          """
-          CREATE TABLE stays (room int, nights daterange, prices nummultirange UNIQUE, EXCLUDE USING gist (nights WITH &&, room WITH =));
-          INSERT INTO stays VALUES (1, '[2026-01-01,2026-01-05]', '{(,1.50],[3,4)}'), (1, 'empty', '{}')
-          """,
-          "ALTER TABLE orders ADD EXCLUDE (id WITH =)",
-          "CREATE INDEX spans ON orders (numrange(0, total))",
-          "CREATE DOMAIN term AS tstzrange",
-          "CREATE FUNCTION extent(anyrange) RETURNS anyelement LANGUAGE sql AS 'SELECT upper($1) - lower($1)'");
-
-  private static final List<String> OF_LEVEL_TEN =
-      List.of(
-          "CREATE TABLE lines (n int, bill int, PRIMARY KEY (n, bill)) DISTRIBUTE BY (bill)",
-          """
-          CREATE ROLE scribe; CREATE TABLE ledger (n int); ALTER TABLE ledger OWNER TO scribe;
-          REVOKE DELETE ON ledger FROM scribe
-          """);
-
-  private static final List<String> OF_LEVEL_ELEVEN =
-      List.of(
-          "CREATE DOMAIN grade AS int CHECK (VALUE < 7); CREATE TABLE reports (grades grade[])",
-          "CREATE TYPE place AS (x int); CREATE TYPE visit AS (at place, rooms int[])",
-          "CREATE VIEW numbers AS SELECT 0 AS n" + " UNION ALL SELECT 1".repeat(250));
-
-  /// Accepted at every cluster version, but stored differently from version 11 on.
-  private static final String OVERLOAD =
-      """
-      CREATE EXTENSION pg_trgm;
-      CREATE FUNCTION age(born date) RETURNS int LANGUAGE sql AS 'SELECT 41';
-      CREATE FUNCTION aged() RETURNS text LANGUAGE sql AS 'SELECT age(current_date)::text'
-      """;
-
-  /// Stored inside the role below cluster version 12, and converted to rows when the role next
-  /// changes.
-  private static final String GRANTS_BEFORE_LEVEL_TWELVE =
-      """
-      CREATE ROLE porter; CREATE TABLE doors (n int); CREATE TABLE rooms (n int);
-      ALTER TABLE doors OWNER TO porter; GRANT SELECT, DELETE ON rooms TO porter
-      """;
-
-  private static final String LOCAL_INDEX = "CREATE INDEX by_total ON orders (total) WITH (local)";
 
   @TempDir Path directory;
 
@@ -176,7 +84,8 @@ class RecordedFormatIT {
         ClusterVersions.INTENT_BATCHES,
         ClusterVersions.PREDEFINED_ROLES,
         ClusterVersions.CHANGE_RECORDS,
-        ClusterVersions.COLOCATION);
+        ClusterVersions.COLOCATION,
+        ClusterVersions.RECORDED_REFERENCES);
   }
 
   @Tag("slow")
@@ -249,32 +158,36 @@ class RecordedFormatIT {
       databasesWaitForTheirLevel(sql);
     }
     if (level < ClusterVersions.INVERTED_INDEXES) {
-      refusedUntilFinalized(sql, INVERTED.getFirst(), INVERTED.getLast());
+      refusedUntilFinalized(
+          sql, LevelsThreeToTen.INVERTED.getFirst(), LevelsThreeToTen.INVERTED.getLast());
     }
     if (level < ClusterVersions.OUT_OF_LINE_VALUES) {
-      refusedUntilFinalized(sql, OF_LEVEL_SIX.toArray(String[]::new));
+      refusedUntilFinalized(sql, LevelsThreeToTen.OF_LEVEL_SIX.toArray(String[]::new));
     }
     if (level < ClusterVersions.DEFERRALS) {
       refusedUntilFinalized(
-          sql, OF_LEVEL_SEVEN.stream().map(each -> MARKS + each).toArray(String[]::new));
+          sql,
+          LevelsThreeToTen.OF_LEVEL_SEVEN.stream()
+              .map(each -> LevelsThreeToTen.MARKS + each)
+              .toArray(String[]::new));
     }
     if (level < ClusterVersions.VIEW_TRIGGERS) {
-      refusedUntilFinalized(sql, OF_LEVEL_EIGHT.toArray(String[]::new));
+      refusedUntilFinalized(sql, LevelsThreeToTen.OF_LEVEL_EIGHT.toArray(String[]::new));
     }
     if (level < ClusterVersions.RANGES) {
-      refusedUntilFinalized(sql, OF_LEVEL_NINE.toArray(String[]::new));
+      refusedUntilFinalized(sql, LevelsThreeToTen.OF_LEVEL_NINE.toArray(String[]::new));
     }
     if (level < ClusterVersions.OWNERS_PRIVILEGES) {
-      refusedUntilFinalized(sql, OF_LEVEL_TEN.toArray(String[]::new));
+      refusedUntilFinalized(sql, LevelsThreeToTen.OF_LEVEL_TEN.toArray(String[]::new));
     }
     if (level < ClusterVersions.ROW_LOCK_MODES) {
-      refusedUntilFinalized(sql, OF_LEVEL_ELEVEN.toArray(String[]::new));
+      refusedUntilFinalized(sql, LevelsElevenToThirteen.OF_LEVEL_ELEVEN.toArray(String[]::new));
     }
     if (level < ClusterVersions.FAULT_ISOLATION) {
-      sql.update(GRANTS_BEFORE_LEVEL_TWELVE);
+      sql.update(LevelsElevenToThirteen.GRANTS_BEFORE_LEVEL_TWELVE);
     }
     if (level < ClusterVersions.SPLITS) {
-      refusedUntilFinalized(sql, LOCAL_INDEX);
+      refusedUntilFinalized(sql, LevelsElevenToThirteen.LOCAL_INDEX);
     }
     if (level < ClusterVersions.PARTITIONS) {
       refusedUntilFinalized(sql, LevelFourteen.DEFINITIONS.toArray(String[]::new));
@@ -299,6 +212,7 @@ class RecordedFormatIT {
   /// @param completes whether to write and read the data of later versions too
   private static void readLaterLevels(EmbeddedCluster cluster, int level, boolean completes) {
     SqlClient sql = cluster.client().sql();
+    LevelTwentyOne.readFirstDependencies(sql);
     // Writes a version's data if the archive lacks it, and returns whether it is there.
     BiPredicate<Integer, Runnable> has =
         (version, write) -> {
@@ -307,6 +221,9 @@ class RecordedFormatIT {
           }
           return level >= version || completes;
         };
+    if (has.test(ClusterVersions.RECORDED_REFERENCES, () -> LevelTwentyOne.write(sql))) {
+      LevelTwentyOne.read(sql);
+    }
     if (level >= ClusterVersions.COLOCATION) {
       LevelTwenty.readAutomaticMoves(sql);
     }
@@ -328,8 +245,9 @@ class RecordedFormatIT {
     if (has.test(ClusterVersions.PARTITIONS, () -> LevelFourteen.write(sql))) {
       LevelFourteen.read(sql);
     }
-    if (has.test(ClusterVersions.SPLITS, () -> writeLevelThirteen(cluster))) {
-      readLevelThirteen(cluster);
+    if (has.test(
+        ClusterVersions.SPLITS, () -> LevelsElevenToThirteen.writeLevelThirteen(cluster))) {
+      LevelsElevenToThirteen.readLevelThirteen(cluster);
     }
     if (level >= ClusterVersions.PLACEMENT) {
       LevelFifteen.readErasure(cluster);
@@ -337,215 +255,59 @@ class RecordedFormatIT {
     if (has.test(ClusterVersions.PLACEMENT, () -> LevelFifteen.write(cluster))) {
       LevelFifteen.read(cluster);
     }
-    if (has.test(ClusterVersions.FAULT_ISOLATION, () -> writeLevelTwelve(sql))) {
-      readLevelTwelve(sql);
+    if (has.test(
+        ClusterVersions.FAULT_ISOLATION, () -> LevelsElevenToThirteen.writeLevelTwelve(sql))) {
+      LevelsElevenToThirteen.readLevelTwelve(sql);
     }
-    if (has.test(ClusterVersions.ROW_LOCK_MODES, () -> writeLevelEleven(sql))) {
+    if (has.test(
+        ClusterVersions.ROW_LOCK_MODES, () -> LevelsElevenToThirteen.writeLevelEleven(sql))) {
       if (level < ClusterVersions.ROW_LOCK_MODES) {
-        writeLease(cluster.client());
+        LevelsElevenToThirteen.writeLease(cluster.client());
       }
-      readLease(cluster.client());
-      readLevelEleven(sql);
+      LevelsElevenToThirteen.readLease(cluster.client());
+      LevelsElevenToThirteen.readLevelEleven(sql);
     }
-    if (has.test(ClusterVersions.OWNERS_PRIVILEGES, () -> OF_LEVEL_TEN.forEach(sql::update))) {
-      readLevelTen(sql);
+    if (has.test(
+        ClusterVersions.OWNERS_PRIVILEGES,
+        () -> LevelsThreeToTen.OF_LEVEL_TEN.forEach(sql::update))) {
+      LevelsThreeToTen.readLevelTen(sql);
     }
-    boolean hasNine = has.test(ClusterVersions.RANGES, () -> OF_LEVEL_NINE.forEach(sql::update));
+    boolean hasNine =
+        has.test(ClusterVersions.RANGES, () -> LevelsThreeToTen.OF_LEVEL_NINE.forEach(sql::update));
     boolean hasEight =
-        has.test(ClusterVersions.VIEW_TRIGGERS, () -> OF_LEVEL_EIGHT.forEach(sql::update));
+        has.test(
+            ClusterVersions.VIEW_TRIGGERS,
+            () -> LevelsThreeToTen.OF_LEVEL_EIGHT.forEach(sql::update));
     if (hasNine) {
-      readLevelNine(sql);
+      LevelsThreeToTen.readLevelNine(sql);
     }
     if (hasEight) {
-      readLevelEight(sql);
+      LevelsThreeToTen.readLevelEight(sql);
     }
-    boolean hasSeven = has.test(ClusterVersions.DEFERRALS, () -> writeLevelSeven(sql));
-    boolean hasSix = has.test(ClusterVersions.OUT_OF_LINE_VALUES, () -> writeLevelSix(sql));
+    boolean hasSeven =
+        has.test(ClusterVersions.DEFERRALS, () -> LevelsThreeToTen.writeLevelSeven(sql));
+    boolean hasSix =
+        has.test(ClusterVersions.OUT_OF_LINE_VALUES, () -> LevelsThreeToTen.writeLevelSix(sql));
     if (hasSeven) {
-      readLevelSeven(sql);
+      LevelsThreeToTen.readLevelSeven(sql);
     }
     boolean hasFive =
-        has.test(ClusterVersions.INVERTED_INDEXES, () -> INVERTED.forEach(sql::update));
+        has.test(
+            ClusterVersions.INVERTED_INDEXES, () -> LevelsThreeToTen.INVERTED.forEach(sql::update));
     if (hasSix) {
-      readLevelSix(sql);
+      LevelsThreeToTen.readLevelSix(sql);
     }
     if (hasFive) {
       sql.query("SELECT bt_index_check('terms')");
       assertThat(sql.query("CALL find(3, NULL)").getFirst().getLong(0)).isOne();
     }
-    if (has.test(ClusterVersions.DATABASES, () -> writeDatabase(sql))) {
+    if (has.test(ClusterVersions.DATABASES, () -> LevelsThreeToTen.writeDatabase(sql))) {
       assertThat(
-              sql.with(SHOP)
+              sql.with(LevelsThreeToTen.SHOP)
                   .query("UPDATE t SET a = a RETURNING current_setting('lock_timeout') || a"))
           .extracting(row -> row.getString(0))
           .containsExactly("3sx!");
     }
-  }
-
-  private static void readLevelEight(SqlClient sql) {
-    assertThat(
-            sql.query("INSERT INTO spenders VALUES ('x') RETURNING twice(sum)::text")
-                .getFirst()
-                .getString(0))
-        .isEqualTo("{5,5}");
-    sql.query("SELECT bt_index_check('documents_pkey')");
-    assertThat(sql.query("SELECT FROM documents WHERE j = '{\"a\": [1.50, true, null, \"s\"]}'"))
-        .hasSize(1);
-  }
-
-  /// The last statement is large enough to be ingested, and leaves staged files in the logs.
-  private static void writeLevelThirteen(EmbeddedCluster cluster) {
-    SqlClient sql = cluster.client().sql();
-    sql.update(LOCAL_INDEX);
-    sql.update("ANALYZE orders");
-    var _ = cluster.splitShard(1);
-    sql.update(
-        "CREATE TABLE loaded AS SELECT i, repeat('x', 500) v FROM generate_series(1, 6000) i");
-  }
-
-  private static void readLevelThirteen(EmbeddedCluster cluster) {
-    SqlClient sql = cluster.client().sql();
-    assertThat(
-            cluster
-                .router()
-                .view()
-                .current()
-                .shardsOf(new byte[] {StoredKey.KV}, new byte[] {StoredKey.SQL}))
-        .containsExactly(1, 2, 3);
-    sql.query("SELECT bt_index_check('by_total')");
-    assertThat(
-            sql.query(
-                """
-                SELECT concat_ws(' ', sum(i), sum(length(v)), (SELECT customer FROM orders WHERE total = 43),
-                  (SELECT reloptions FROM pg_class WHERE relname = 'by_total'))
-                FROM loaded
-                """))
-        .extracting(row -> row.getString(0))
-        .containsExactly("18003000 3000000 c2 {local=true}");
-  }
-
-  private static void writeLevelTwelve(SqlClient sql) {
-    sql.update("GRANT INSERT ON rooms TO porter; REVOKE DELETE ON rooms FROM porter");
-    sql.update("ALTER TABLE rooms ADD floor int; INSERT INTO rooms VALUES (1, 1), (2, 1)");
-    sql.update("ANALYZE rooms");
-  }
-
-  private static void readLevelTwelve(SqlClient sql) {
-    assertThat(
-            sql.query(
-                """
-                SELECT concat_ws(' ', tableowner, reltuples, has_table_privilege('porter', 'rooms', 'SELECT'),
-                  has_table_privilege('porter', 'rooms', 'INSERT'), has_table_privilege('porter', 'rooms', 'DELETE'))
-                FROM pg_tables, pg_class WHERE tablename = 'doors' AND relname = 'rooms'
-                """))
-        .extracting(row -> row.getString(0))
-        .containsExactly("porter 2 t t f");
-  }
-
-  private static void writeLevelEleven(SqlClient sql) {
-    OF_LEVEL_ELEVEN.forEach(sql::update);
-    sql.update(OVERLOAD);
-    sql.update("INSERT INTO reports VALUES ('{1,6}')");
-  }
-
-  private static void writeLease(HalcyonClient client) {
-    long lease = client.leases().create(Duration.ofDays(365));
-    client.put("lease", Long.toString(lease));
-    client.put("attached", "", WriteOptions.DEFAULT.withLease(lease));
-    client.put("detached", "", WriteOptions.DEFAULT.withLease(lease));
-    client.put("detached", "stays");
-    client.put(
-        "token", Long.toString(client.locks().campaign("chair", lease, "ada").fence().token()));
-  }
-
-  /// Passes whether or not the recorded lease has expired by now.
-  private static void readLease(HalcyonClient client) {
-    var _ = client.leases().revoke(Long.parseLong(client.get("lease").orElseThrow().text()));
-    try (Lease lease = client.leases().grant(PATIENCE);
-        HeldLock next = client.locks().tryLock("chair", lease.id(), PATIENCE).orElseThrow()) {
-      assertThat(next.fence().token())
-          .isGreaterThan(Long.parseLong(client.get("token").orElseThrow().text()));
-    }
-    assertThat(client.get("attached")).isEmpty();
-    assertThat(client.get("detached").map(Entry::text)).contains("stays");
-  }
-
-  private static void readLevelEleven(SqlClient sql) {
-    assertThat(
-            sql.query(
-                """
-                SELECT concat_ws(' ', grades, ('("(3)",{4})'::visit).at, (SELECT sum(n) FROM numbers), aged(), extname)
-                FROM reports, pg_extension WHERE extname = 'pg_trgm'
-                """))
-        .extracting(row -> row.getString(0))
-        .containsExactly("{1,6} (3) 250 41 pg_trgm");
-    assertThatThrownBy(() -> sql.update("INSERT INTO reports VALUES ('{7}')"))
-        .hasMessageContaining("grade_check");
-  }
-
-  private static void readLevelTen(SqlClient sql) {
-    assertThat(
-            sql.query(
-                "SELECT FROM pg_constraint WHERE pg_get_constraintdef(oid) = 'PRIMARY KEY (n, bill)'"))
-        .hasSize(1);
-    assertThat(sql.query("SELECT WHERE has_table_privilege('scribe', 'ledger', 'DELETE')"))
-        .isEmpty();
-  }
-
-  private static void readLevelNine(SqlClient sql) {
-    sql.query("SELECT bt_index_check('spans'), bt_index_check('stays_prices_key')");
-    assertThat(
-            sql.query(
-                "SELECT concat(nights, prices, extent(int4range(1, 3))) FROM stays ORDER BY prices"))
-        .extracting(row -> row.getString(0))
-        .containsExactly("empty{}2", "[2026-01-01,2026-01-06){(,1.50],[3,4)}2");
-    assertThatThrownBy(() -> sql.update("INSERT INTO stays VALUES (1, '[2026-01-05,)')"))
-        .hasMessageContaining("exclusion constraint");
-  }
-
-  private static void writeLevelSeven(SqlClient sql) {
-    sql.update(MARKS + String.join(";", OF_LEVEL_SEVEN));
-  }
-
-  private static void readLevelSeven(SqlClient sql) {
-    sql.update(
-        "INSERT INTO seats VALUES (6), (6); INSERT INTO marks VALUES (1); DELETE FROM seats");
-    assertThat(
-            sql.query(
-                    """
-                    SELECT concat(marked(m), (2, 'long')::pair, bt_index_check('halves'), obj_description(c.oid, 'pg_constraint'))
-                    FROM marks m, pg_constraint c WHERE half(a) = 0 AND conname = 'kinds_pkey'
-                    """)
-                .getFirst()
-                .getString(0))
-        .isEqualTo("1(2,lon)first");
-    sql.update("DELETE FROM marks");
-    sql.update("TRUNCATE marks");
-    assertThat(sql.query("SELECT n FROM seats ORDER BY n"))
-        .extracting(row -> row.getLong(0))
-        .containsExactly(1L, 6L, 8L);
-  }
-
-  private static void writeLevelSix(SqlClient sql) {
-    OF_LEVEL_SIX.forEach(sql::update);
-    sql.update("INSERT INTO people VALUES ('Äda', 'a:1B,2', 'a:* <2> !b')");
-    sql.update("CREATE ROLE clerk; GRANT SELECT ON kinds, orders, own, people, wide TO clerk");
-  }
-
-  private static void readLevelSix(SqlClient sql) {
-    sql.query("SELECT bt_index_check('lexemes'), bt_index_check('people_pkey')");
-    String read =
-        sql.transact(session -> {
-          session.update("SET LOCAL ROLE clerk");
-          return Objects.requireNonNull(
-              session
-                  .query(
-                      "SELECT concat_ws(' ', mail, words, asked, length(v), (SELECT count(*) FROM own))"
-                          + " FROM people, wide WHERE mail = 'äDA'")
-                  .getFirst()
-                  .getString(0));
-        });
-    assertThat(read).isEqualTo("Äda 'a':1B,2 'a':* <2> !'b' 1100000 20");
   }
 
   private static void databasesWaitForTheirLevel(SqlClient sql) {
@@ -578,20 +340,6 @@ class RecordedFormatIT {
     cluster.stopRouter();
     cluster.startRouter();
     cluster.awaitReady(PATIENCE);
-  }
-
-  private static void writeDatabase(SqlClient sql) {
-    sql.update("CREATE USER ada CREATEDB; CREATE DATABASE shop OWNER ada");
-    sql.update("ALTER DATABASE shop SET lock_timeout = '3s'");
-    sql.with(SHOP).update("CREATE TABLE t AS SELECT 'x' AS a");
-    sql.with(SHOP)
-        .update(
-            """
-            CREATE FUNCTION loud(word text, mark text DEFAULT '!') RETURNS text IMMUTABLE SET search_path = '' RETURN word || mark;
-            CREATE FUNCTION shout() RETURNS trigger LANGUAGE plpgsql
-              AS 'BEGIN NEW.a := loud(NEW.a); RETURN NEW; END';
-            CREATE TRIGGER shout BEFORE UPDATE OF a ON t FOR EACH ROW WHEN (OLD.a = 'x') EXECUTE FUNCTION shout()
-            """);
   }
 
   /// Writes the archive of a new cluster version. Run it once, on the first build of that version,
@@ -647,25 +395,26 @@ class RecordedFormatIT {
             "CREATE VIEW spenders AS SELECT customer, sum(total) FROM orders GROUP BY customer")) {
       sql.update(statement);
     }
-    writeDatabase(sql);
-    INVERTED.forEach(sql::update);
-    writeLevelSix(sql);
-    writeLevelSeven(sql);
-    OF_LEVEL_EIGHT.forEach(sql::update);
-    OF_LEVEL_NINE.forEach(sql::update);
-    OF_LEVEL_TEN.forEach(sql::update);
-    writeLevelEleven(sql);
-    writeLease(client);
-    sql.update(GRANTS_BEFORE_LEVEL_TWELVE);
-    writeLevelTwelve(sql);
+    LevelsThreeToTen.writeDatabase(sql);
+    LevelsThreeToTen.INVERTED.forEach(sql::update);
+    LevelsThreeToTen.writeLevelSix(sql);
+    LevelsThreeToTen.writeLevelSeven(sql);
+    LevelsThreeToTen.OF_LEVEL_EIGHT.forEach(sql::update);
+    LevelsThreeToTen.OF_LEVEL_NINE.forEach(sql::update);
+    LevelsThreeToTen.OF_LEVEL_TEN.forEach(sql::update);
+    LevelsElevenToThirteen.writeLevelEleven(sql);
+    LevelsElevenToThirteen.writeLease(client);
+    sql.update(LevelsElevenToThirteen.GRANTS_BEFORE_LEVEL_TWELVE);
+    LevelsElevenToThirteen.writeLevelTwelve(sql);
     sql.update("INSERT INTO lines VALUES (1, 1); UPDATE lines SET n = 2");
     LevelFourteen.write(sql);
-    writeLevelThirteen(cluster);
+    LevelsElevenToThirteen.writeLevelThirteen(cluster);
     LevelFifteen.write(cluster);
     LevelSeventeen.write(sql);
     LevelEighteen.write(sql);
     LevelNineteen.write(sql);
     LevelTwenty.write(sql);
+    LevelTwentyOne.write(sql);
     LevelSixteen.write(sql);
   }
 
