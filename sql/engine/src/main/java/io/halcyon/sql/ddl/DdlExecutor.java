@@ -29,6 +29,7 @@ import io.halcyon.sql.ddl.dependency.SessionLifetimes;
 import io.halcyon.sql.ddl.drop.CollationRemover;
 import io.halcyon.sql.ddl.drop.CustomObjectRemover;
 import io.halcyon.sql.ddl.drop.DropExecutor;
+import io.halcyon.sql.ddl.drop.FieldDependents;
 import io.halcyon.sql.ddl.drop.FunctionRemover;
 import io.halcyon.sql.ddl.drop.TruncateExecutor;
 import io.halcyon.sql.ddl.drop.TypeRemover;
@@ -167,7 +168,8 @@ public final class DdlExecutor {
       case TableStatement.AlterTable alter
           when alter.kind() == ObjectKind.TYPE
               && editor.view().userType(alter.name().parts()) instanceof CompositeDescriptor type ->
-          new CompositeTypeDdlExecutor(editor).alter(alter, type);
+          new CompositeTypeDdlExecutor(editor)
+              .alter(alter, new FieldDependents(editor).removeFor(alter, type));
       case TableStatement.AlterTable alter -> new AlterTableExecutor(editor).alter(alter);
       case TableStatement.CreateView create -> new CreateViewExecutor(editor).create(create);
       case TableStatement.CreateSequence create -> new SequenceDdlExecutor(editor).create(create);

@@ -88,7 +88,7 @@ public record FieldChanges(CatalogEditor editor, CatalogSnapshot before) {
               tables.forEach(id -> editor.put(editor.snapshot().table(id)));
               new DependentRewriter(editor, before).followFields(changed);
               if (cascades(statement)) {
-                new FieldDependents(editor, before).removeAll(changed);
+                new FieldDependents(editor).removeBroken(changed, before);
                 editor.transaction().catalogChanged();
               }
             });

@@ -1,63 +1,79 @@
 package io.halcyon.sql.ddl.drop;
 
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.Relation;
-import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.ddl.dependency.DependencyValidator;
+import io.halcyon.sql.catalog.StoredText;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.reference.TextBinder;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Supplier;
 
-/// Drops the views, indexes, checks and other expressions that select a field which `CASCADE` has
-/// dropped. Stored SQL depends on such a field if it no longer binds.
-///
-/// @param before the catalog before the statement
-public record FieldDependents(CatalogEditor editor, CatalogSnapshot before) {
-  /// @param changed the composite types and relations that may have lost fields
-  public void removeAll(List<Descriptor> changed) {
-    for (Descriptor dependent : new Dependents(editor.snapshot()).transitive(changed)) {
-      Descriptor object = editor.snapshot().find(dependent.id());
-      if (object instanceof Relation view
-          && view.query() != null
-          && before.find(view.id()) instanceof Relation old) {
-        DependencyValidator validator = new DependencyValidator(editor);
-        if (lacksField(() -> validator.bind(view, editor.snapshot()))
-            && !lacksField(() -> validator.bind(old, before))) {
-          new DropExecutor(editor).cascadeTo(view, Set.of());
-          continue;
-        }
-      }
-      if (object instanceof TableDescriptor table) {
-        removeFrom(table);
+/// Handles the views, functions, indexes, checks and other stored SQL that read a dropped field.
+public record FieldDependents(CatalogEditor editor) {
+  /// Drops the SQL that selects or assigns the attributes which a statement is about to drop.
+  ///
+  /// @return the type, which has lost further attributes if a cascade has dropped their domains
+  /// @throws SqlError 2BP01 if there is such SQL, and the action has no `CASCADE`
+  public CompositeDescriptor removeFor(TableStatement.AlterTable alter, CompositeDescriptor type) {
+    List<String> names = Lists.map(type.attributes(), CompositeDescriptor.Attribute::name);
+    for (AlterAction action : alter.actions()) {
+      if (action instanceof AlterAction.DropColumn drop && names.contains(drop.name())) {
+        remove(type, names.indexOf(drop.name()), drop.cascade());
       }
     }
+    return (CompositeDescriptor) Objects.requireNonNull(editor.snapshot().find(type.id()));
   }
 
-  private void removeFrom(TableDescriptor table) {
-    var _ =
-        new DependentTexts(editor, true, Set.of())
-            .removeFrom(
-                table.id(),
-                text -> {
-                  SqlError error = TextBinder.bind(text, editor.snapshot()).error();
-                  return error != null && error.sqlState().equals(SqlState.UNDEFINED_COLUMN);
-                },
-                "a dropped field");
+  /// @param place the index of the attribute
+  private void remove(CompositeDescriptor type, int place, boolean cascade) {
+    int number = type.numbers().get(place);
+    String what =
+        "column %s of composite type %s"
+            .formatted(type.attributes().get(place).name(), type.name());
+    DependentTexts texts = new DependentTexts(editor, cascade, Set.of());
+    editor
+        .cascadeEffects()
+        .runAlter(
+            type.id(),
+            () ->
+                DropExecutor.requireNoDependents(
+                    texts.remove(type.id(), each -> each.isColumn(type.id(), number), what), what));
+  }
+
+  /// Drops the SQL that has lost a column to a statement with `CASCADE`. That covers the fields
+  /// which a cascade has dropped, and those read as the columns of a function in `FROM`.
+  ///
+  /// @param changed the composite types and relations that may have lost fields
+  /// @param before the catalog before the statement
+  public void removeBroken(List<Descriptor> changed, CatalogSnapshot before) {
+    for (Descriptor dependent : new Dependents(editor.snapshot()).transitive(changed)) {
+      Descriptor old = before.find(dependent.id());
+      List<StoredText> oldTexts = old == null ? List.of() : StoredTexts.of(old);
+      var _ =
+          new DependentTexts(editor, true, Set.of())
+              .removeFrom(
+                  dependent.id(),
+                  text ->
+                      lacksColumn(text, editor.snapshot())
+                          && oldTexts.stream()
+                              .noneMatch(was ->
+                                  was.slot().equals(text.slot()) && lacksColumn(was, before)),
+                  "a dropped field");
+    }
   }
 
   /// The validation at the end of the statement reports any other error.
-  private static boolean lacksField(Supplier<?> binding) {
-    try {
-      var _ = binding.get();
-      return false;
-    } catch (SqlError e) {
-      return e.sqlState().equals(SqlState.UNDEFINED_COLUMN);
-    }
+  private static boolean lacksColumn(StoredText text, CatalogSnapshot catalog) {
+    SqlError error = TextBinder.bind(text, catalog).error();
+    return error != null && error.sqlState().equals(SqlState.UNDEFINED_COLUMN);
   }
 }

@@ -121,5 +121,6 @@ class StandardBodyTest {
 
     sql.run(create);
     assertThat(definition()).endsWith("RETURN (SELECT t.n FROM public.t)\n");
+    assertThat(sql.sqlState("drop table t")).isEqualTo("2BP01");
   }
 }
