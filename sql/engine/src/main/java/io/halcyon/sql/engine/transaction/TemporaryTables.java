@@ -25,8 +25,10 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The temporary tables, views, sequences and functions of one session. Only that session sees
@@ -189,7 +191,7 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
     }
   }
 
-  /// Drops a table with its sequences, and the views and foreign keys that refer to it.
+  /// Drops a table with its sequences, and the views, functions and foreign keys that refer to it.
   private static void drop(TableDescriptor table, EngineTransaction transaction) {
     transaction
         .edit()
@@ -199,16 +201,18 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
           child.foreignKeys().stream().filter(key -> key.table() != table.id()).toList();
       transaction.edit().put(child.withForeignKeys(kept).next());
     }
-    dropWithViews(table.id(), transaction);
+    dropWithUsers(table.id(), transaction, new HashSet<>());
   }
 
-  private static void dropWithViews(int relation, EngineTransaction transaction) {
-    for (Descriptor other : transaction.snapshot().dependents(relation)) {
-      if (other instanceof ViewDescriptor view && view.uses().contains(relation)) {
-        dropWithViews(view.id(), transaction);
+  /// @param seen the objects that are being dropped; functions may call each other
+  private static void dropWithUsers(int object, EngineTransaction transaction, Set<Integer> seen) {
+    for (Descriptor user : transaction.snapshot().dependents(object)) {
+      if ((user instanceof ViewDescriptor || user instanceof FunctionDescriptor)
+          && seen.add(user.id())) {
+        dropWithUsers(user.id(), transaction, seen);
       }
     }
-    transaction.edit().remove(relation);
+    transaction.edit().remove(object);
   }
 
   private static Descriptor withoutStaleGrants(Descriptor object, CatalogSnapshot catalog) {
