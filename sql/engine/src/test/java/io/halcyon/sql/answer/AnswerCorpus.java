@@ -88,6 +88,7 @@ public final class AnswerCorpus {
           "polymorphic",
           "renames",
           "dependent-renames",
+          "dependent-drops",
           "rename-captures",
           "triggers",
           "procedures",

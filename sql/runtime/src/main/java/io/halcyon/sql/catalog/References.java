@@ -79,6 +79,13 @@ public final class References {
         && Lists.any(recorded.texts(), each -> each.partial() && each.slot().equals(text.slot()));
   }
 
+  /// Returns whether any text names a type, or the row type of a relation.
+  public boolean namesType(int definer) {
+    return textsUsing(definer).stream()
+        .flatMap(text -> of(text).stream())
+        .anyMatch(each -> each.kind() == Reference.Kind.TYPE && each.id() == definer);
+  }
+
   /// Returns whether a text refers to an object or to one of its parts.
   public boolean uses(StoredText text, int target) {
     return Lists.any(of(text), each -> each.id() == target);

@@ -113,10 +113,13 @@ public record FieldChanges(CatalogEditor editor, CatalogSnapshot before) {
     };
   }
 
-  /// A row type counts only if another object is built from it.
+  /// A row type counts only if another object is built from it, or stored SQL names it.
   private boolean hasOtherFields(Descriptor object) {
-    if (!(object instanceof CompositeDescriptor)
-        && !(object instanceof Relation && !editor.snapshot().tablesUsing(object).isEmpty())) {
+    boolean usedRowType =
+        object instanceof Relation
+            && (!editor.snapshot().tablesUsing(object).isEmpty()
+                || before.references().namesType(object.id()));
+    if (!(object instanceof CompositeDescriptor) && !usedRowType) {
       return false;
     }
     List<TypeDetails.Field> was = fields(object, before);

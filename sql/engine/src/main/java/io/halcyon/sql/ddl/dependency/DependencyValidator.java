@@ -121,13 +121,14 @@ public record DependencyValidator(CatalogEditor editor) {
     };
   }
 
-  /// A view may qualify a column with its table's schema, or get a table's row type from a function
-  /// or a column.
+  /// A view may qualify a column with its table's schema, name a table's row type, or get it from a
+  /// function or a column.
   private boolean affectsViews(@Nullable Descriptor old, @Nullable Descriptor now) {
     return old instanceof Relation was
         && now instanceof Relation is
         && (was.schema() != is.schema()
             || !editor.snapshot().tablesUsing(now).isEmpty()
+            || editor.snapshot().references().namesType(is.id())
             || Lists.any(
                 editor.snapshot().dependents(is.id()),
                 each ->

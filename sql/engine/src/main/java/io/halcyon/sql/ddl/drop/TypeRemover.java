@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Executor;
 
 /// Drops types and domains, with the objects that use them.
 public record TypeRemover(CatalogEditor editor) {
@@ -106,11 +107,14 @@ public record TypeRemover(CatalogEditor editor) {
             new DependentTexts(editor, cascade, Set.of()).removeWhole((Descriptor) view, what));
       }
     }
-    dependents.addAll(removeUsers(type, cascade, droppedTogether));
+    // A table is bound when it loses a column, and its row constructors still have the attributes.
+    List<Runnable> attributeDrops = new ArrayList<>();
+    dependents.addAll(removeUsers(type, cascade, droppedTogether, attributeDrops::add));
     dependents.addAll(
         new DependentTexts(editor, cascade, droppedTogether)
             .including(type.id())
             .removeTexts(type.id(), text -> !goesWithUser(text, type), what));
+    attributeDrops.forEach(Runnable::run);
     DropExecutor.requireNoDependents(dependents, what);
   }
 
@@ -133,6 +137,12 @@ public record TypeRemover(CatalogEditor editor) {
   /// Removes the columns, attributes and types that are built from a type, or from the row type of
   /// a relation. Without `cascade`, returns the descriptions of those that stay.
   List<String> removeUsers(Descriptor type, boolean cascade, Set<Integer> droppedTogether) {
+    return removeUsers(type, cascade, droppedTogether, Runnable::run);
+  }
+
+  /// @param attributeDrops runs the removal of an attribute
+  private List<String> removeUsers(
+      Descriptor type, boolean cascade, Set<Integer> droppedTogether, Executor attributeDrops) {
     List<Integer> oids = TypeUsers.oidsOf(type);
     List<String> dependents = new ArrayList<>();
     for (Descriptor found : new TypeUsers(editor.snapshot()).direct(type)) {
@@ -149,7 +159,7 @@ public record TypeRemover(CatalogEditor editor) {
               Lists.filter(composite.attributes(), field -> oids.contains(field.type()))) {
             uses.put(
                 "column %s of composite type %s".formatted(each.name(), composite.name()),
-                () -> removeAttribute(composite.id(), each.name()));
+                () -> attributeDrops.execute(() -> removeAttribute(composite.id(), each.name())));
           }
         }
         case UserDefinedType built ->

@@ -148,7 +148,7 @@ public final class BodyText implements Spelling {
     return lasting(new QualifiedName(name.at(), List.of(found.schema(), found.name())));
   }
 
-  /// Unlike a view, a body may name the type of a table's rows.
+  /// Unlike a view, a temporary body may name the row type of a temporary table.
   @Override
   public QualifiedName type(QualifiedName name) {
     SqlType type = view.type(name.parts());

@@ -232,10 +232,11 @@ public final class StoredSql {
   static QualifiedName withSchema(QualifiedName name, CatalogView view) {
     UserDefinedType userDefined = view.userType(name.parts());
     SqlType resolved = view.type(name.parts());
-    // No dependency would prevent the table from being renamed or dropped.
+    // Stored results and checked rows would not follow a change of the table's columns.
     if (resolved != null && RowTypes.relation(resolved.oid()) != 0) {
       throw SqlError.unsupported(
-          "the type of a table's rows in a view, a default, a check or an index", name.at());
+          "the type of a table's rows in a default, a check or an index, or of a temporary table's in a view,",
+          name.at());
     }
     return userDefined == null || resolved == null || !userDefined.is(resolved.declaredOid())
         ? name

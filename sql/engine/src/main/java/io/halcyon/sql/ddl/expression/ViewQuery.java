@@ -18,6 +18,7 @@ import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.reference.ObjectLiterals;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.Map;
@@ -117,7 +118,12 @@ public record ViewQuery(
 
   @Override
   public QualifiedName type(QualifiedName name) {
-    return StoredSql.withSchema(name, view);
+    SqlType type = view.type(name.parts());
+    Descriptor definer = type == null ? null : view.snapshot().definerOf(type.declaredOid());
+    return definer instanceof Relation table && !SchemaDescriptor.isTemporary(definer)
+        ? new QualifiedName(
+            name.at(), List.of(view.snapshot().schemaName(table.schema()), name.last()))
+        : StoredSql.withSchema(name, view);
   }
 
   @Override

@@ -59,7 +59,7 @@ class UserFunctionsTest {
         "create view v as table t; create trigger x after insert on v execute function same()",
         "create view v as table t; create view w as select * from v where n > 0 with check option;"
             + " create trigger x instead of insert on v for each row execute function same(); insert into w values (0)",
-        "create view v as select (null::t).n",
+        "create table u (n int check ((null::t).n is null))",
         "create type c as (a int); create table u of c",
         "create domain d as int check (twice(value) > 0)",
         "create constraint trigger x after insert on t from t for each row execute function same()"
