@@ -17,6 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Rewrites the stored SQL that a statement's changes would otherwise break or redirect
@@ -30,9 +32,19 @@ public record DependentRewriter(CatalogEditor editor, CatalogSnapshot before) {
   ///
   /// @throws SqlError 0A000 if no text can express what a dependent object means
   public void followNames() {
-    List<Descriptor> affected = changes().affectedObjects();
+    NameChanges changes = changes();
+    List<Descriptor> usersOfRenamed = changes.usersOfRenamed();
+    Map<Integer, Descriptor> affected = new TreeMap<>();
+    usersOfRenamed.forEach(each -> affected.put(each.id(), each));
+    changes.usersOfOverloadsAndIndexes().forEach(each -> affected.put(each.id(), each));
+    // A rename changes nothing else. A statement that adds an overload or renames an index may also
+    // replace the default of a parameter or add columns, and so change the bound nodes.
+    BiPredicate<Meaning, Meaning> same =
+        usersOfRenamed.isEmpty() ? Meaning::hasObjectsOf : Meaning::isSameAs;
     if (!affected.isEmpty()) {
-      editor.cascadeEffects().run(_ -> {}, () -> rewriteVerified(affected));
+      editor
+          .cascadeEffects()
+          .run(_ -> {}, () -> rewriteVerified(List.copyOf(affected.values()), same));
     }
   }
 
@@ -58,14 +70,14 @@ public record DependentRewriter(CatalogEditor editor, CatalogSnapshot before) {
     return new NameChanges(before, editor.snapshot());
   }
 
-  private void rewriteVerified(List<Descriptor> affected) {
+  private void rewriteVerified(List<Descriptor> affected, BiPredicate<Meaning, Meaning> same) {
     affected.forEach(this::rewriteMissingValues);
     List<BoundText> pending = boundTexts(affected);
     // A text binds only after the views, domain checks and parameter defaults that it implies.
     while (!pending.isEmpty()) {
       List<BoundText> left = new ArrayList<>();
       for (BoundText old : pending) {
-        String sql = equivalentText(old);
+        String sql = equivalentText(old, same);
         if (sql == null) {
           left.add(old);
         } else {
@@ -102,7 +114,7 @@ public record DependentRewriter(CatalogEditor editor, CatalogSnapshot before) {
   }
 
   /// Returns the simplest text that means in the current catalog what `old` meant, or null.
-  private @Nullable String equivalentText(BoundText old) {
+  private @Nullable String equivalentText(BoundText old, BiPredicate<Meaning, Meaning> same) {
     NameChanges changes = changes();
     if (old.error() != null) {
       // It has no meaning to keep, and must not block the statement.
@@ -112,7 +124,8 @@ public record DependentRewriter(CatalogEditor editor, CatalogSnapshot before) {
     for (Rewrite rewrite : Rewrite.values()) {
       String sql = RenamingSpelling.print(old, changes, rewrite);
       StoredText candidate = new StoredText(currentOwner(old.text()), old.text().slot(), sql);
-      if (meaning.isKeptBy(TextBinder.bind(candidate, editor.snapshot()))) {
+      BoundText bound = TextBinder.bind(candidate, editor.snapshot());
+      if (bound.error() == null && same.test(Meaning.of(bound), meaning)) {
         return sql;
       }
     }

@@ -44,16 +44,17 @@ record Meaning(Set<Reference> references, List<Integer> calls, List<Object> node
     return new Meaning(Set.copyOf(text.references()), calls, nodes);
   }
 
-  /// Returns whether another text means the same. It may name more types, in casts.
-  boolean isKeptBy(BoundText text) {
-    if (text.error() != null) {
-      return false;
-    }
-    Meaning other = of(text);
-    return calls.equals(other.calls)
-        && nodes.equals(other.nodes)
-        && other.references.containsAll(references)
-        && other.references.stream()
-            .allMatch(each -> each.kind() == Reference.Kind.TYPE || references.contains(each));
+  /// Returns whether a rewritten text means what the original did.
+  boolean isSameAs(Meaning original) {
+    return hasObjectsOf(original) && nodes.equals(original.nodes);
+  }
+
+  /// Returns whether a rewritten text uses what the original did. It may name more types, in casts.
+  boolean hasObjectsOf(Meaning original) {
+    return calls.equals(original.calls)
+        && references.containsAll(original.references)
+        && references.stream()
+            .allMatch(
+                each -> each.kind() == Reference.Kind.TYPE || original.references.contains(each));
   }
 }

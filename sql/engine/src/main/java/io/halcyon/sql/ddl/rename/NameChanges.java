@@ -16,6 +16,7 @@ import io.halcyon.sql.catalog.OperatorDescriptor;
 import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.function.Extension;
@@ -24,14 +25,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The names that objects and their parts have in two catalog versions. An instance serves one
-/// statement.
+/// The names that objects and their parts have in two catalog versions. Not thread-safe.
 final class NameChanges {
   private final CatalogSnapshot before;
   private final CatalogSnapshot after;
+  private final Map<Parts, Map<Integer, String>> partNames = new HashMap<>();
+  private @Nullable List<DescriptorDiff> differences;
+
+  private record Parts(boolean old, int object, boolean indexes) {}
 
   NameChanges(CatalogSnapshot before, CatalogSnapshot after) {
     this.before = before;
@@ -46,31 +49,45 @@ final class NameChanges {
     return after;
   }
 
-  /// Returns the objects whose SQL may resolve differently because of a new name, in their old
-  /// versions.
-  List<Descriptor> affectedObjects() {
-    List<Descriptor> changed = new ArrayList<>();
-    Map<Integer, Descriptor> affected = new TreeMap<>();
-    for (DescriptorDiff diff : DescriptorDiff.between(before, after)) {
+  /// Returns the objects whose SQL may use a renamed or moved object, column, field or label, in
+  /// their old versions.
+  List<Descriptor> usersOfRenamed() {
+    List<Descriptor> renamed = new ArrayList<>();
+    for (DescriptorDiff diff : differences()) {
       Descriptor old = diff.oldDescriptor();
-      Descriptor now = diff.newDescriptor();
-      if (now == null) {
-        continue;
-      }
-      if (old instanceof SchemaDescriptor && !old.name().equals(now.name())) {
-        changed.addAll(before.dependents(old.id()));
+      if (old instanceof SchemaDescriptor && !old.name().equals(diff.latest().name())) {
+        renamed.addAll(before.dependents(old.id()));
       } else if (old != null && (newName(old.id()) != null || hasRenamedParts(old))) {
-        changed.add(old);
+        renamed.add(old);
       }
+    }
+    return renamed.isEmpty() ? List.of() : new Dependents(before).transitive(renamed);
+  }
+
+  /// Returns the objects whose SQL may resolve to a new overload or names a renamed index, in their
+  /// old versions.
+  List<Descriptor> usersOfOverloadsAndIndexes() {
+    List<Descriptor> users = new ArrayList<>();
+    for (Descriptor now : DescriptorDiff.written(differences())) {
       if (isNewOverload(now)) {
-        (hidesBuiltIn(now) ? before.all() : new Dependents(before).mayResolveTo(now))
-            .forEach(each -> affected.put(each.id(), each));
+        users.addAll(hidesBuiltIn(now) ? before.all() : new Dependents(before).mayResolveTo(now));
+      } else if (!newPartNames(now.id(), Reference.Kind.INDEX).isEmpty()) {
+        for (StoredText text : before.references().textsUsing(now.id())) {
+          if (Lists.any(
+              before.references().of(text), each -> each.kind() == Reference.Kind.INDEX)) {
+            users.add(text.owner());
+          }
+        }
       }
     }
-    if (!changed.isEmpty()) {
-      new Dependents(before).transitive(changed).forEach(each -> affected.put(each.id(), each));
+    return users;
+  }
+
+  private List<DescriptorDiff> differences() {
+    if (differences == null) {
+      differences = DescriptorDiff.between(before, after);
     }
-    return List.copyOf(affected.values());
+    return differences;
   }
 
   /// Returns whether a function or operator accepts calls that it did not accept before.
@@ -140,46 +157,50 @@ final class NameChanges {
 
   /// Returns the old name of a column, a field or an index.
   String oldPartName(Reference part) {
-    return partNames(before, part.id(), part.kind()).getOrDefault(part.part(), "");
+    return partNames(true, part.id(), part.kind()).getOrDefault(part.part(), "");
   }
 
   /// Returns the new name of a column, a field or an index; the old one if it was dropped.
   String newPartName(Reference part) {
-    return partNames(after, part.id(), part.kind()).getOrDefault(part.part(), oldPartName(part));
+    return partNames(false, part.id(), part.kind()).getOrDefault(part.part(), oldPartName(part));
   }
 
   boolean isRenamedPart(Reference part) {
     return !oldPartName(part).equals(newPartName(part));
   }
 
-  /// Returns whether a column, field, label or index of an object has another name.
+  /// Returns whether a column, field or label of an object has another name.
   boolean hasRenamedParts(Descriptor object) {
-    return !newPartNames(object.id(), Reference.Kind.FIELD).isEmpty()
-        || !newPartNames(object.id(), Reference.Kind.INDEX).isEmpty();
+    return !newPartNames(object.id(), Reference.Kind.FIELD).isEmpty();
   }
 
   /// Returns the new names of an object's renamed parts.
   List<String> newPartNames(int id, Reference.Kind kind) {
-    Map<Integer, String> old = partNames(before, id, kind);
-    return partNames(after, id, kind).entrySet().stream()
+    Map<Integer, String> old = partNames(true, id, kind);
+    return partNames(false, id, kind).entrySet().stream()
         .filter(each -> !old.getOrDefault(each.getKey(), each.getValue()).equals(each.getValue()))
         .map(Map.Entry::getValue)
         .toList();
   }
 
   boolean hasOtherFieldNumbers(Descriptor object) {
-    return !partNames(before, object.id(), Reference.Kind.FIELD)
+    return !partNames(true, object.id(), Reference.Kind.FIELD)
         .keySet()
-        .equals(partNames(after, object.id(), Reference.Kind.FIELD).keySet());
+        .equals(partNames(false, object.id(), Reference.Kind.FIELD).keySet());
   }
 
   /// Returns the names of an object's indexes, or else of its columns, fields or labels, by their
   /// numbers.
-  private static Map<Integer, String> partNames(
-      CatalogSnapshot catalog, int id, Reference.Kind kind) {
+  private Map<Integer, String> partNames(boolean old, int id, Reference.Kind kind) {
+    return partNames.computeIfAbsent(
+        new Parts(old, id, kind == Reference.Kind.INDEX),
+        parts -> namesIn(old ? before : after, id, parts.indexes()));
+  }
+
+  private static Map<Integer, String> namesIn(CatalogSnapshot catalog, int id, boolean indexes) {
     Descriptor object = catalog.find(id);
     Map<Integer, String> names = new HashMap<>();
-    if (kind == Reference.Kind.INDEX) {
+    if (indexes) {
       if (object instanceof TableDescriptor table) {
         table.indexes().forEach(index -> names.put(index.id(), index.name()));
       }

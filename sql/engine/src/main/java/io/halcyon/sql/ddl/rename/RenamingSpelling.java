@@ -24,6 +24,7 @@ import io.halcyon.sql.reference.ObjectLiterals;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,8 @@ final class RenamingSpelling implements Spelling {
   private final ItemNames items;
   private final AlteredValues values;
   private final Map<Integer, BoundText.Literal> literals = new HashMap<>();
+  // The old names of the renamed objects, columns and fields that the text uses.
+  private final Set<String> replacedNames = new HashSet<>();
   // The replacements are printed with this spelling too, and must not be replaced again.
   private final Set<Expression> replacements = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -50,6 +53,7 @@ final class RenamingSpelling implements Spelling {
     this.items = new ItemNames(old, changes, rewrite);
     this.values = new AlteredValues(changes.after());
     old.literals().forEach(each -> literals.put(each.meant().at().offset(), each));
+    old.references().forEach(this::addIfRenamed);
   }
 
   static String print(BoundText old, NameChanges changes, Rewrite rewrite) {
@@ -210,18 +214,18 @@ final class RenamingSpelling implements Spelling {
   }
 
   private boolean mayChange(String name) {
-    return !items.newName(name).equals(name)
-        || Lists.any(
-            old.references(),
-            each ->
-                switch (each.kind()) {
-                  case COLUMN, FIELD ->
-                      changes.oldPartName(each).equals(name) && changes.isRenamedPart(each);
-                  case FUNCTION, TYPE ->
-                      name.endsWith(changes.oldName(each.id()))
-                          && changes.newName(each.id()) != null;
-                  default -> false;
-                });
+    return replacedNames.contains(name) || !items.newName(name).equals(name);
+  }
+
+  private void addIfRenamed(Reference used) {
+    if (used.kind() == Reference.Kind.COLUMN || used.kind() == Reference.Kind.FIELD) {
+      if (changes.isRenamedPart(used)) {
+        replacedNames.add(changes.oldPartName(used));
+      }
+    } else if (changes.newName(used.id()) != null) {
+      String name = changes.oldName(used.id());
+      replacedNames.addAll(List.of(name, "_" + name));
+    }
   }
 
   @Override
