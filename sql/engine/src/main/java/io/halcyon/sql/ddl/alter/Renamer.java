@@ -19,6 +19,7 @@ import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.ddl.database.SchemaDdlExecutor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
+import io.halcyon.sql.ddl.edit.DefaultObjectNames;
 import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.ddl.routine.CustomObjectEditor;
 import io.halcyon.sql.ddl.routine.FunctionEditor;
@@ -245,10 +246,12 @@ public final class Renamer {
     requireKind(found, kind);
     requirePermanent(found.schema());
     if (found.schema() != place.id()) {
-      List<Relation> moved = new ArrayList<>(List.of(found));
+      Relation relation =
+          found instanceof TableDescriptor table ? withFreeRowIndexName(table, place.id()) : found;
+      List<Relation> moved = new ArrayList<>(List.of(relation));
       moved.addAll(editor.snapshot().sequencesOf(found.id()));
       List<String> names = new ArrayList<>(moved.stream().map(Relation::name).toList());
-      if (found instanceof TableDescriptor table) {
+      if (relation instanceof TableDescriptor table) {
         table.indexes().forEach(index -> names.add(index.name()));
       }
       for (String taken : names) {
@@ -261,6 +264,23 @@ public final class Renamer {
       moved.forEach(each -> put(renamed(each, place.id(), each.name())));
     }
     return "ALTER " + kind.words();
+  }
+
+  /// A table without a primary key has a hidden index, whose name must not block a move.
+  private TableDescriptor withFreeRowIndexName(TableDescriptor table, int schema) {
+    IndexDescriptor rows = table.primary();
+    if (table.hasPrimaryKey() || !editor.snapshot().isNameTaken(schema, rows.name())) {
+      return table;
+    }
+    String name =
+        DefaultObjectNames.relation(
+            editor.snapshot(),
+            schema,
+            Lists.map(table.indexes(), IndexDescriptor::name),
+            table.name(),
+            List.of(),
+            "$rows");
+    return table.changingIndex(rows.number(), known -> known.named(name));
   }
 
   /// Rejects the temporary schema. A table's schema determines where its rows are stored, and the
