@@ -13,9 +13,10 @@ import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
-import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.PartitionKey;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.StoredText;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TypeUsers;
 import io.halcyon.sql.ddl.dependency.DependencyValidator;
@@ -23,7 +24,6 @@ import io.halcyon.sql.ddl.drop.FieldDependents;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ColumnRules;
 import io.halcyon.sql.ddl.edit.TableRewritePlan;
-import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.rename.DependentRewriter;
 import io.halcyon.sql.ddl.type.CompositeTypeDdlExecutor;
 import io.halcyon.sql.error.Position;
@@ -36,7 +36,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -180,16 +179,12 @@ public record FieldChanges(CatalogEditor editor, CatalogSnapshot before) {
         Lists.filter(
             table.columns(),
             column -> Lists.any(changed, each -> TypeUsers.contains(column.sqlType(), each)));
-    List<String> texts = new ArrayList<>();
-    boolean inKeys = false;
-    for (IndexDescriptor index : table.indexes()) {
-      texts.addAll(index.texts());
-      inKeys |= Lists.any(index.parts(), part -> isNarrowed.test(part.typeIn(table)));
-    }
-    Lists.filter(table.columns(), column -> column.generated() == ColumnDescriptor.Generated.STORED)
-        .forEach(column -> texts.add(Objects.requireNonNull(column.defaultText())));
+    boolean inKeys =
+        Lists.any(
+            table.indexes(),
+            index -> Lists.any(index.parts(), part -> isNarrowed.test(part.typeIn(table))));
     // Even a new field changes some results, such as that of `IS NOT NULL`.
-    if (!inKeys && !Lists.any(affected, column -> Lists.any(texts, text -> reads(text, column)))) {
+    if (!inKeys && !Lists.any(affected, column -> isInStoredResult(table, column))) {
       return false;
     }
     // The plan reads the rows with the new type, so its layout must be valid.
@@ -222,8 +217,20 @@ public record FieldChanges(CatalogEditor editor, CatalogSnapshot before) {
             .containsAll(Lists.map(fields(object, before), TypeDetails.Field::number));
   }
 
-  private static boolean reads(String text, ColumnDescriptor column) {
-    return !StoredSql.renameColumn(text, column.name(), column.name() + "_")
-        .equals(StoredSql.renameColumn(text, column.name(), column.name()));
+  /// Returns whether an index expression, an index predicate or a generated column reads a column.
+  private boolean isInStoredResult(TableDescriptor table, ColumnDescriptor column) {
+    for (StoredText text : StoredTexts.of(table)) {
+      boolean stored =
+          text.kind().isIndex()
+              || (text.kind() == StoredText.Kind.COLUMN_DEFAULT
+                  && table.columnById(text.slot().id()).generated()
+                      == ColumnDescriptor.Generated.STORED);
+      if (stored
+          && Lists.any(
+              before.references().of(text), each -> each.isColumn(table.id(), column.id()))) {
+        return true;
+      }
+    }
+    return false;
   }
 }

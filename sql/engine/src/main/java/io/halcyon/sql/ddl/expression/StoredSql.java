@@ -39,7 +39,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -361,29 +360,5 @@ public final class StoredSql {
         && ("NB".indexOf(type.category()) < 0
             || type.equals(Types.REGCLASS)
             || SearchObjects.kindOf(type) != null);
-  }
-
-  /// Returns the text with a column renamed.
-  public static String renameColumn(String text, String name, String newName) {
-    return rewriteColumnNames(
-        text,
-        parts -> {
-          if (parts.isEmpty() || !parts.getLast().equals(name)) {
-            return parts;
-          }
-          return parts.size() == 1 ? List.of(newName) : List.of(parts.getFirst(), newName);
-        });
-  }
-
-  /// Returns the text with `respelled` applied to every column reference.
-  public static String rewriteColumnNames(String text, UnaryOperator<List<String>> respelled) {
-    return print(
-        parse(text),
-        new Spelling() {
-          @Override
-          public List<String> column(List<String> parts) {
-            return respelled.apply(parts);
-          }
-        });
   }
 }
