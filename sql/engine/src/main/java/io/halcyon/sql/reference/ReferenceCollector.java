@@ -16,6 +16,7 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.Position;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.reference.BoundText.Literal;
@@ -34,8 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Turns what the binder resolves into {@link Reference}s. It leaves out built-in objects, which
-/// cannot be dropped or renamed. An instance serves one text.
+/// Turns what the binder resolves into {@link Reference}s. An instance serves one text.
 final class ReferenceCollector implements ReferenceListener {
   private final CatalogView names;
   private final CatalogSnapshot catalog;
@@ -75,7 +75,7 @@ final class ReferenceCollector implements ReferenceListener {
   }
 
   private void add(Kind kind, int id, int part, int offset) {
-    if (!inOtherText && catalog.find(id) != null) {
+    if (!inOtherText && (id == 0 || catalog.find(id) != null)) {
       occurrences.add(new Occurrence(new Reference(kind, id, part), offset));
     }
   }
@@ -109,6 +109,13 @@ final class ReferenceCollector implements ReferenceListener {
         add(Kind.COLUMN, stored.id(), number, columnsOffset);
       }
     };
+  }
+
+  @Override
+  public void groupedByPrimaryKey(RelationDescriptor relation) {
+    if (catalog.find((int) relation.id()) instanceof TableDescriptor table) {
+      add(Kind.PRIMARY_KEY, table.id(), table.primary().id(), Occurrence.BY_ID);
+    }
   }
 
   @Override
@@ -146,6 +153,9 @@ final class ReferenceCollector implements ReferenceListener {
   @Override
   public void type(SqlType type, Position at) {
     addType(Kind.TYPE, type, at);
+    if (Extension.has(type)) {
+      add(Kind.EXTENSION_TYPE, 0, type.declaredOid(), at.offset());
+    }
   }
 
   private void addType(Kind kind, SqlType type, Position at) {
@@ -159,6 +169,8 @@ final class ReferenceCollector implements ReferenceListener {
   public void collation(Collation collation, Position at) {
     if (catalog.find(collation.oid()) instanceof CollationDescriptor) {
       add(Kind.COLLATION, collation.oid(), 0, at.offset());
+    } else {
+      add(Kind.PREDEFINED_COLLATION, 0, collation.oid(), at.offset());
     }
   }
 
@@ -168,7 +180,7 @@ final class ReferenceCollector implements ReferenceListener {
       add(Kind.FUNCTION, function.id(), 0, at.offset());
     } else {
       // The constructors of a user-defined range have no descriptors, and the name of their type.
-      type(function.result(), at);
+      addType(Kind.TYPE, function.result(), at);
     }
   }
 

@@ -9,6 +9,8 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.CorrelationRewriter;
 import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.OuterReferences;
+import io.halcyon.sql.bound.ReferenceListener;
+import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function.Volatility;
@@ -28,6 +30,7 @@ final class Grouping {
   private final List<BoundExpression> keys;
   private final List<Integer> keyColumns;
   private final List<List<Integer>> sets;
+  private final ReferenceListener references;
   private final List<BoundExpression.Aggregate> aggregates = new ArrayList<>();
   private final IdentityHashMap<BoundExpression.Aggregate, Integer> places = Maps.fewByIdentity();
   private final List<List<Integer>> groupings = new ArrayList<>();
@@ -39,7 +42,9 @@ final class Grouping {
       BoundQuery input,
       List<BoundExpression> keys,
       List<Integer> keyColumns,
-      List<List<Integer>> sets) {
+      List<List<Integer>> sets,
+      ReferenceListener references) {
+    this.references = references;
     this.keyColumns = keyColumns;
     this.input = input;
     this.keys = new ArrayList<>(keys);
@@ -117,7 +122,10 @@ final class Grouping {
 
   /// Resolves a column that is not a grouping key but is functionally dependent on the keys.
   private BoundExpression dependent(BoundExpression.Column column, String otherwise) {
-    if (sets.size() == 1 && FunctionalDependence.holds(input, keys, column.index())) {
+    RelationDescriptor table =
+        sets.size() == 1 ? FunctionalDependence.groupedTable(input, keys, column.index()) : null;
+    if (table != null) {
+      references.groupedByPrimaryKey(table);
       // Adding the column as a key does not change the groups.
       keys.add(column);
       return column(column, keys.size() - 1);

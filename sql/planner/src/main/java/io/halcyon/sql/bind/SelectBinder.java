@@ -259,7 +259,7 @@ final class SelectBinder {
   }
 
   /// @param groups null without `GROUP BY`
-  private static Step grouped(
+  private Step grouped(
       BoundQuery from,
       Step input,
       GroupingSetBinder.@Nullable Bound groups,
@@ -283,7 +283,8 @@ final class SelectBinder {
             ofKeys.rows(),
             called,
             Lists.map(keys, GroupingSetBinder.Key::column),
-            groups == null ? List.of(List.of()) : groups.sets());
+            groups == null ? List.of(List.of()) : groups.sets(),
+            context.references);
     List<BoundExpression> rewritten = grouping.rewrite(ofKeys.over(all));
     BoundQuery group = grouping.over();
     if (having != null) {

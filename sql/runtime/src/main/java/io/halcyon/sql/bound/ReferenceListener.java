@@ -21,6 +21,9 @@ public interface ReferenceListener {
     return use;
   }
 
+  /// Called if a query selects a column that only its table's primary key groups.
+  default void groupedByPrimaryKey(RelationDescriptor table) {}
+
   /// @param index the zero-based index of the field
   /// @param at the position of the indirection that selects it
   default void field(SqlType row, int index, Position at) {}

@@ -132,7 +132,10 @@ public final class Dependencies {
         ids.add(RowTypes.relation(oid));
       }
     }
-    catalog.references().of(object).forEach(each -> ids.add(each.id()));
+    catalog.references().of(object).stream()
+        .map(Reference::id)
+        .filter(id -> id != 0)
+        .forEach(ids::add);
     return ids;
   }
 

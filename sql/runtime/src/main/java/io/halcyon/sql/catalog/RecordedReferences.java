@@ -37,7 +37,7 @@ public record RecordedReferences(int object, List<OfText> texts) {
     return texts.stream()
         .flatMap(text -> text.references().stream())
         .map(Reference::id)
-        .filter(id -> id != object)
+        .filter(id -> id != object && id != 0)
         .distinct()
         .toList();
   }

@@ -2,7 +2,7 @@ package io.halcyon.sql.catalog;
 
 /// A catalog object, or a part of one, that {@link StoredText stored SQL} resolves to.
 ///
-/// @param id the id of a {@link Descriptor}
+/// @param id the id of a {@link Descriptor}; 0 for what is built in, which only `pg_depend` shows
 /// @param part see {@link Kind}; otherwise 0
 public record Reference(Kind kind, int id, int part) {
   /// The names are stored.
@@ -22,7 +22,13 @@ public record Reference(Kind kind, int id, int part) {
     FUNCTION,
     COLLATION,
     /// A {@link CustomObject}.
-    CUSTOM_OBJECT
+    CUSTOM_OBJECT,
+    /// The primary key by which a query groups a table; `part` is the id of its index.
+    PRIMARY_KEY,
+    /// A type of an extension that is named; `part` is its OID.
+    EXTENSION_TYPE,
+    /// A predefined collation; `part` is its OID.
+    PREDEFINED_COLLATION
   }
 
   public static Reference to(Kind kind, int id) {

@@ -430,6 +430,10 @@ public final class AlterTableExecutor {
             index,
             "constraint %s on table %s".formatted(index.name(), table.name()),
             drop.cascade());
+    // Without CASCADE they are checked last, because the statement may add another key.
+    if (index.primary() && drop.cascade()) {
+      new DropExecutor(editor).removeGroupingsBy(table);
+    }
     TableDescriptor free = editor.snapshot().table(table.id());
     if (index.primary()) {
       new KeyChanger(editor).drop(free);

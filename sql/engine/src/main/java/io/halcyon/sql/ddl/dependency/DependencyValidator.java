@@ -16,21 +16,26 @@ import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.PinnedFunctions;
+import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.pgcatalog.SystemTables;
+import io.halcyon.sql.reference.TextBinder;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +61,13 @@ public record DependencyValidator(CatalogEditor editor) {
               "Drop the dependent object first and recreate it afterwards, or use another "
                   + "function name.");
     }
+    for (DescriptorDiff change : differences) {
+      if (change.oldDescriptor() instanceof TableDescriptor was
+          && change.newDescriptor() instanceof TableDescriptor is
+          && was.primary().id() != is.primary().id()) {
+        requireNoGroupingBy(was, after);
+      }
+    }
     for (Descriptor now : toRebind(differences)) {
       Descriptor old = before.find(now.id());
       SqlError broken = bindError(now, after);
@@ -77,6 +89,21 @@ public record DependencyValidator(CatalogEditor editor) {
             .withDetail("Its definition would fail with: " + broken.message())
             .withHint("Drop the dependent object first and recreate it afterwards.");
       }
+    }
+  }
+
+  /// Requires that the SQL which grouped a table by its former primary key binds without it.
+  private static void requireNoGroupingBy(TableDescriptor old, CatalogSnapshot after) {
+    String key = "constraint %s on table %s".formatted(old.primary().name(), old.name());
+    List<String> lines = new ArrayList<>();
+    for (StoredText text : after.references().textsUsing(old.id())) {
+      if (Lists.any(after.references().of(text), each -> each.kind() == Reference.Kind.PRIMARY_KEY)
+          && TextBinder.bind(text, after).error() != null) {
+        lines.add(DdlErrors.described(text.owner(), after) + " depends on " + key);
+      }
+    }
+    if (!lines.isEmpty()) {
+      throw DdlErrors.hasDependents(key, lines);
     }
   }
 

@@ -18,6 +18,7 @@ import io.halcyon.sql.catalog.TableReplication;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.publication.PublishedColumns;
 import io.halcyon.sql.ddl.type.EnumDdlExecutor;
 import java.util.ArrayList;
@@ -113,13 +114,7 @@ public record DependentTexts(CatalogEditor editor, boolean cascade, Set<Integer>
 
   /// Processes a relation, function or domain that cannot exist without what is being dropped.
   List<String> removeWhole(Descriptor user, String what) {
-    String described =
-        switch (user) {
-          case Relation relation -> relation.described();
-          case FunctionDescriptor function ->
-              "function " + editor.snapshot().routines().described(function);
-          default -> "type " + user.name();
-        };
+    String described = DdlErrors.described(user, editor.snapshot());
     if (!cascade) {
       List<String> lines = new ArrayList<>(List.of(described + " depends on " + what));
       lines.addAll(including(user.id()).remove(user.id(), described));

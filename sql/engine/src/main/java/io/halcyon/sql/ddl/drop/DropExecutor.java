@@ -29,6 +29,7 @@ import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.publication.PublicationDdlExecutor;
 import io.halcyon.sql.ddl.publication.PublishedColumns;
 import io.halcyon.sql.ddl.routine.PolicyDdlExecutor;
@@ -327,18 +328,8 @@ public final class DropExecutor {
 
   static void requireNoDependents(List<String> dependents, String of) {
     if (!dependents.isEmpty()) {
-      throw new SqlError(
-              SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-              "cannot drop %s because other objects depend on it".formatted(of))
-          .withDetail(String.join("\n", eachOnce(dependents)))
-          .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
+      throw DdlErrors.hasDependents(of, dependents);
     }
-  }
-
-  /// Keeps the first line about each object, as PostgreSQL does.
-  private static List<String> eachOnce(List<String> lines) {
-    Set<String> seen = new HashSet<>();
-    return Lists.filter(lines, line -> seen.add(line.substring(0, line.indexOf(" depends on "))));
   }
 
   /// Removes the sequences owned by a dropped column.
@@ -370,6 +361,14 @@ public final class DropExecutor {
                         && editor.snapshot().references().of(text).contains(reference),
                 part));
     requireNoDependents(dependents, part);
+  }
+
+  /// Removes the views, policies and functions that group a table by its primary key.
+  public void removeGroupingsBy(TableDescriptor table) {
+    var _ =
+        new DependentTexts(editor, true, Set.of())
+            .remove(
+                table.id(), each -> each.kind() == Reference.Kind.PRIMARY_KEY, table.described());
   }
 
   /// Removes the dependents of a column that is being dropped: referencing foreign keys, triggers,

@@ -1,9 +1,17 @@
 package io.halcyon.sql.ddl.edit;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /// The errors that several kinds of DDL statement raise. Stateless.
 public final class DdlErrors {
@@ -36,5 +44,29 @@ public final class DdlErrors {
       throw new SqlError(
           SqlState.ACTIVE_SQL_TRANSACTION, statement + " cannot run inside a transaction block");
     }
+  }
+
+  /// Describes a relation, function or type for messages.
+  public static String described(Descriptor object, CatalogSnapshot catalog) {
+    return switch (object) {
+      case Relation relation -> relation.described();
+      case FunctionDescriptor function -> "function " + catalog.routines().described(function);
+      default -> "type " + object.name();
+    };
+  }
+
+  /// Returns the error for a drop without `CASCADE`.
+  ///
+  /// @param lines each says `x depends on y`. As in PostgreSQL, only the first about each `x` is
+  ///   shown
+  public static SqlError hasDependents(String dropped, List<String> lines) {
+    Set<String> seen = new HashSet<>();
+    List<String> shown =
+        Lists.filter(lines, line -> seen.add(line.substring(0, line.indexOf(" depends on "))));
+    return new SqlError(
+            SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+            "cannot drop %s because other objects depend on it".formatted(dropped))
+        .withDetail(String.join("\n", shown))
+        .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
   }
 }

@@ -54,7 +54,9 @@ record Meaning(Set<Reference> references, List<Integer> calls, List<Object> node
     return calls.equals(original.calls)
         && references.containsAll(original.references)
         && references.stream()
-            .allMatch(
-                each -> each.kind() == Reference.Kind.TYPE || original.references.contains(each));
+            .allMatch(each ->
+                each.kind() == Reference.Kind.TYPE
+                    || each.kind() == Reference.Kind.EXTENSION_TYPE
+                    || original.references.contains(each));
   }
 }

@@ -41,7 +41,6 @@ import io.halcyon.sql.pgcatalog.ObjectAddress;
 import io.halcyon.sql.pgcatalog.ObjectClass;
 import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemRow;
-import io.halcyon.sql.pgcatalog.deparse.ConstraintDeparser;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
 import io.halcyon.sql.reference.ReferenceRecorder;
@@ -249,15 +248,6 @@ public final class DependencyGraph {
     ObjectAddress rule = RULE.at(PgDependencies.RULES_FROM + relation.id());
     add(rule, own, INTERNAL);
     addresses.of(relation.id(), StoredText.Kind.QUERY, 0).forEach(each -> needs(rule, each));
-    for (int used : relation.uses()) {
-      // A query that groups by a primary key may select the table's other columns. The catalog does
-      // not record whether it does, so the dependency is assumed.
-      if (query.contains(" GROUP BY ")
-          && catalog.find(used) instanceof TableDescriptor table
-          && table.hasPrimaryKey()) {
-        needs(rule, CONSTRAINT.at(ConstraintDeparser.constraintId(table.primary())));
-      }
-    }
   }
 
   private void columnTypes(int relation, List<Integer> types) {

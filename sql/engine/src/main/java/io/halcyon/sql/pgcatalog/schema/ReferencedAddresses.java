@@ -16,6 +16,7 @@ import io.halcyon.sql.pgcatalog.ObjectClass;
 import io.halcyon.sql.pgcatalog.deparse.ConstraintDeparser;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -48,15 +49,16 @@ record ReferencedAddresses(CatalogSnapshot catalog) {
                   references,
                   each -> each.kind() == Reference.Kind.COLUMN && each.id() == reference.id());
       Descriptor object = catalog.find(reference.id());
-      if (!hasColumns && object != null) {
+      if (!hasColumns && (object != null || reference.id() == 0)) {
         ObjectAddress constraint = ofRoutine ? constraint(reference, object) : null;
-        found.add(constraint == null ? address(reference, object) : constraint);
+        found.add(constraint == null ? address(reference) : constraint);
       }
     }
     return found;
   }
 
-  private static @Nullable ObjectAddress constraint(Reference reference, Descriptor object) {
+  private static @Nullable ObjectAddress constraint(
+      Reference reference, @Nullable Descriptor object) {
     if (reference.kind() == Reference.Kind.INDEX && object instanceof TableDescriptor table) {
       for (IndexDescriptor index : table.indexes()) {
         if (index.id() == reference.part() && index.constraint()) {
@@ -67,18 +69,23 @@ record ReferencedAddresses(CatalogSnapshot catalog) {
     return null;
   }
 
-  private static ObjectAddress address(Reference reference, Descriptor object) {
+  private ObjectAddress address(Reference reference) {
+    int id = reference.id();
     return switch (reference.kind()) {
-      case RELATION -> ObjectClass.RELATION.at(object.id());
+      case RELATION -> ObjectClass.RELATION.at(id);
       case COLUMN, FIELD ->
           ObjectAddress.ofColumn(
-              object instanceof CompositeDescriptor type ? type.relationId() : object.id(),
+              catalog.find(id) instanceof CompositeDescriptor type ? type.relationId() : id,
               reference.part());
       case INDEX -> ObjectClass.RELATION.at(reference.part());
-      case TYPE, LITERAL -> ObjectClass.TYPE.at(reference.part());
-      case FUNCTION -> ObjectClass.FUNCTION.at(object.id());
-      case COLLATION -> ObjectClass.COLLATION.at(object.id());
-      case CUSTOM_OBJECT -> ObjectClass.of((CustomObject) object).at(object.id());
+      case PRIMARY_KEY ->
+          ObjectClass.CONSTRAINT.at(ConstraintDeparser.constraintId(catalog.table(id).primary()));
+      case TYPE, LITERAL, EXTENSION_TYPE -> ObjectClass.TYPE.at(reference.part());
+      case FUNCTION -> ObjectClass.FUNCTION.at(id);
+      case COLLATION -> ObjectClass.COLLATION.at(id);
+      case PREDEFINED_COLLATION -> ObjectClass.COLLATION.at(reference.part());
+      case CUSTOM_OBJECT ->
+          ObjectClass.of((CustomObject) Objects.requireNonNull(catalog.find(id))).at(id);
     };
   }
 }
