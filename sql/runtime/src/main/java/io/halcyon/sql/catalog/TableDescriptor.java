@@ -355,22 +355,6 @@ public record TableDescriptor(
     return withIndexes(changed, nextIndex);
   }
 
-  /// Returns a copy with the SQL of its checks, indexes, triggers, partition key and row filters
-  /// rewritten.
-  ///
-  /// @param ofTriggers rewrites trigger conditions, which reference `old` and `new`
-  public TableDescriptor respelled(
-      UnaryOperator<String> respelled, UnaryOperator<String> ofTriggers) {
-    TableBuilder builder = new TableBuilder(this);
-    builder.checks =
-        checks.stream().map(check -> check.respelled(respelled.apply(check.condition()))).toList();
-    builder.indexes = indexes.stream().map(index -> index.respelled(respelled)).toList();
-    builder.triggers = triggers.stream().map(trigger -> trigger.respelled(ofTriggers)).toList();
-    builder.partitionKey = partitionKey == null ? null : partitionKey.respelled(respelled);
-    builder.replication = replication.respelled(respelled);
-    return builder.build();
-  }
-
   /// Returns a copy with one trigger replaced by another; either may be null.
   public TableDescriptor replacing(
       @Nullable TriggerDescriptor old, @Nullable TriggerDescriptor now) {
