@@ -5,6 +5,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.subscription.ConnectionString;
 import io.halcyon.sql.subscription.Source;
@@ -225,7 +226,7 @@ public final class PostgresSource implements Source {
                     .withSlotName(QuotedName.always(slot))
                     .withStartPosition(LogSequenceNumber.valueOf(from.position()))
                     .withSlotOption("proto_version", 1)
-                    .withSlotOption("publication_names", names.replace("'", "''"))
+                    .withSlotOption("publication_names", QuotedLiteral.escaped(names))
                     .withStatusInterval(STATUS_INTERVAL_SECONDS, TimeUnit.SECONDS)
                     // The driver would confirm positions that are not stored.
                     .withAutomaticFlush(false)
@@ -277,7 +278,7 @@ public final class PostgresSource implements Source {
   }
 
   static String literal(String text) {
-    return "'" + text.replace("'", "''") + "'";
+    return QuotedLiteral.of(text);
   }
 
   private void execute(String purpose, String sql) {

@@ -9,7 +9,10 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.Lexer;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.lexer.TokenKind;
+import io.halcyon.sql.lexer.TokenList;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.printer.Printer;
@@ -19,7 +22,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// A backup's catalog in which one table is renamed, so that it can be restored next to the
@@ -145,8 +148,8 @@ final class RenamedTable {
   }
 
   private static boolean mentions(String text, String name) {
-    return Pattern.compile("(?<!\\w)" + Pattern.quote(name.replace("\"", "\"\"")) + "(?!\\w)")
-        .matcher(text)
-        .find();
+    TokenList tokens = Lexer.scan(text);
+    return IntStream.range(0, tokens.count())
+        .anyMatch(i -> tokens.kind(i) != TokenKind.STRING && tokens.text(i).equals(name));
   }
 }

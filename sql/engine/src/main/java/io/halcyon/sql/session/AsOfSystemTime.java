@@ -4,6 +4,7 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.text.TextFormats;
@@ -40,8 +41,8 @@ final class AsOfSystemTime {
     }
     String text = TextFormats.write(type, value, executor.context()).strip();
     boolean fromNow = type.equals(Types.INTERVAL) || text.startsWith("-");
-    String sql = fromNow ? "SELECT now() + '%s'::interval" : "SELECT '%s'::timestamptz";
-    Object moment = executor.scalar(sql.formatted(text.replace("'", "''"))).value();
+    String sql = fromNow ? "SELECT now() + %s::interval" : "SELECT %s::timestamptz";
+    Object moment = executor.scalar(sql.formatted(QuotedLiteral.of(text))).value();
     if (moment instanceof Long micros) {
       return micros;
     }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.sql.lexer.QuotedLiteral;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,6 +41,6 @@ public record PlacementOptions(Map<String, String> labels, String leaderZone) {
   }
 
   private static String asSql(String name, String value) {
-    return name + "='" + value.replace("'", "''") + "'";
+    return name + "=" + QuotedLiteral.of(value);
   }
 }

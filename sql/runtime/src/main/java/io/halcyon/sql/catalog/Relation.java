@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -78,9 +79,7 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
 
   /// Returns a possibly qualified name with each part quoted.
   static String written(List<String> name) {
-    return name.stream()
-        .map(part -> part.replace("\"", "\"\""))
-        .collect(Collectors.joining("\".\"", "\"", "\""));
+    return name.stream().map(QuotedName::always).collect(Collectors.joining("."));
   }
 
   /// Returns the ids of the relations that its query names.

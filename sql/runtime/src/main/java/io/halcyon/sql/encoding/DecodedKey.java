@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
@@ -104,8 +105,6 @@ public record DecodedKey(
     if (text.codePointCount(0, text.length()) > VALUE_CHARS_MAX) {
       text = text.substring(0, text.offsetByCodePoints(0, VALUE_CHARS_MAX)) + "...";
     }
-    return !(value instanceof String) && text.matches("-?[0-9.]+")
-        ? text
-        : "'" + text.replace("'", "''") + "'";
+    return !(value instanceof String) && text.matches("-?[0-9.]+") ? text : QuotedLiteral.of(text);
   }
 }

@@ -4,6 +4,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
@@ -164,7 +165,7 @@ final class FormatFunctions {
 
   static String quoteLiteral(String text) {
     ValueLimit.require(2L * text.length());
-    String quoted = "'" + text.replace("'", "''").replace("\\", "\\\\") + "'";
+    String quoted = QuotedLiteral.of(text.replace("\\", "\\\\"));
     return text.indexOf('\\') >= 0 ? "E" + quoted : quoted;
   }
 

@@ -2,6 +2,7 @@ package io.halcyon.sql.value;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.value.TsQuery.Joint;
 import io.halcyon.sql.value.TsQuery.Pair;
 import io.halcyon.sql.value.TsVector.Place;
@@ -105,6 +106,6 @@ public final class SearchText {
   }
 
   private static void quote(String lexeme, StringBuilder out) {
-    out.append('\'').append(lexeme.replace("\\", "\\\\").replace("'", "''")).append('\'');
+    out.append(QuotedLiteral.of(lexeme.replace("\\", "\\\\")));
   }
 }

@@ -4,6 +4,8 @@ import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.lexer.Keywords;
+import io.halcyon.sql.lexer.QuotedLiteral;
+import io.halcyon.sql.lexer.QuotedName;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +81,7 @@ final class SqlText {
   }
 
   private void quotedName(String name) {
-    text.append('"').append(name.replace("\"", "\"\"")).append('"');
+    text.append(QuotedName.always(name));
   }
 
   private static boolean isPlain(String name) {
@@ -118,7 +120,7 @@ final class SqlText {
   }
 
   SqlText string(String value) {
-    text.append('\'').append(value.replace("'", "''")).append('\'');
+    text.append(QuotedLiteral.of(value));
     return this;
   }
 

@@ -7,6 +7,7 @@ import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.file.StrictFiles;
 import io.halcyon.sql.auth.login.PasswordHashes;
 import io.halcyon.sql.auth.login.ScramVerifier;
+import io.halcyon.sql.lexer.QuotedName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,9 +59,9 @@ final class UsersCommand implements Callable<Integer> {
         client
             .sql()
             .update(
-                "%s USER \"%s\" PASSWORD '%s'"
+                "%s USER %s PASSWORD '%s'"
                     .formatted(
-                        known ? "ALTER" : "CREATE", user.replace("\"", "\"\""), verifier.text()));
+                        known ? "ALTER" : "CREATE", QuotedName.always(user), verifier.text()));
         rows.add(Row.of("user", user).with("state", known ? "password set" : "created"));
       });
     }

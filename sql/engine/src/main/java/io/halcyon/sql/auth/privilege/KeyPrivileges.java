@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.text.scalar.BytesText;
 import io.halcyon.sql.value.Bytes;
 import java.util.Arrays;
@@ -99,11 +100,11 @@ public final class KeyPrivileges {
     int reportedBytes = Math.min(prefix.length, REPORTED_PREFIX_BYTES_MAX);
     return new SqlError(
         SqlState.INSUFFICIENT_PRIVILEGE,
-        "permission denied for keys: GRANT %s ON KEYS '%s' allows it"
+        "permission denied for keys: GRANT %s ON KEYS %s allows it"
             .formatted(
                 access.privilege(),
-                formatPrefix(HexFormat.of().formatHex(prefix, 0, reportedBytes))
-                    .replace("'", "''")));
+                QuotedLiteral.of(
+                    formatPrefix(HexFormat.of().formatHex(prefix, 0, reportedBytes)))));
   }
 
   /// Formats a prefix for `GRANT`, without quotes.

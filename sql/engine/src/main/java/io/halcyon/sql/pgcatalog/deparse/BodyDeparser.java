@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.printer.Printer;
@@ -59,10 +60,11 @@ public record BodyDeparser(FunctionDescriptor function, CatalogView reader) {
         text,
         id ->
             catalog.find(id) instanceof Relation found
-                ? "CAST('%s' AS regclass)"
+                ? "CAST(%s AS regclass)"
                     .formatted(
-                        QuotedName.joined(List.of(catalog.schemaName(found.schema()), found.name()))
-                            .replace("'", "''"))
+                        QuotedLiteral.of(
+                            QuotedName.joined(
+                                List.of(catalog.schemaName(found.schema()), found.name()))))
                 : null);
   }
 }

@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.text.TextFormats;
@@ -114,8 +115,6 @@ public final class DefaultValueDeparser {
         type.equals(Types.INT4)
             ? !text.startsWith("-")
             : type.equals(Types.NUMERIC) && text.matches("[0-9]+\\.[0-9]+");
-    return bare
-        ? text
-        : "'" + text.replace("'", "''") + "'::" + DdlDeparser.typeName(type, path, catalog);
+    return bare ? text : QuotedLiteral.of(text) + "::" + DdlDeparser.typeName(type, path, catalog);
   }
 }

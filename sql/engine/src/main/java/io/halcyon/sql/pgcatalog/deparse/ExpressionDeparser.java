@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
@@ -73,7 +74,7 @@ public final class ExpressionDeparser {
   private static String named(Relation sequence, List<String> path, CatalogSnapshot catalog) {
     String schema = catalog.schemaName(sequence.schema());
     String name = QuotedName.along(path, schema, sequence.name());
-    return "'" + name.replace("'", "''") + "'::regclass";
+    return QuotedLiteral.of(name) + "::regclass";
   }
 
   private static String withSchemas(String stored, List<String> path, CatalogSnapshot catalog) {

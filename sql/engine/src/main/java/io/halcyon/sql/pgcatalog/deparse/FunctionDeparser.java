@@ -11,6 +11,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
@@ -117,7 +118,7 @@ public record FunctionDeparser(FunctionDescriptor function, CatalogView reader)
           String text =
               name.equals("search_path")
                   ? value.replaceAll("(^|, )\"\"(?=,|$)", "$1''")
-                  : "'" + value.replace("'", "''") + "'";
+                  : QuotedLiteral.of(value);
           lines.append(
               " SET %s TO %s\n".formatted(QuotedName.joined(List.of(name.split("\\.", -1))), text));
         });

@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.PartitionBound.Special;
 import io.halcyon.sql.catalog.PartitionScheme;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -66,7 +67,7 @@ public record PartitionDeparser(CatalogSnapshot catalog, SessionContext session)
     boolean bare =
         (type.equals(Types.INT4) && !text.startsWith("-"))
             || (type.equals(Types.NUMERIC) && text.matches("\\d+\\.\\d+"));
-    return bare ? text : "'" + text.replace("'", "''") + "'";
+    return bare ? text : QuotedLiteral.of(text);
   }
 
   private String typed(SqlType type, String datum) {

@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.KeyBlocks;
 import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
@@ -70,8 +71,8 @@ public final class TableDeparser {
       String comment = column.comment();
       if (comment != null && including.test("COMMENTS")) {
         statements.add(
-            "COMMENT ON COLUMN %s.%s IS '%s'"
-                .formatted(name, QuotedName.of(column.name()), comment.replace("'", "''")));
+            "COMMENT ON COLUMN %s.%s IS %s"
+                .formatted(name, QuotedName.of(column.name()), QuotedLiteral.of(comment)));
       }
     }
     return statements;

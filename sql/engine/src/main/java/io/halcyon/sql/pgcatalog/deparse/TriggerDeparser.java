@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +57,7 @@ public record TriggerDeparser(Relation table, TriggerDescriptor trigger) {
   public String action(CatalogView reader) {
     FunctionDescriptor function = reader.snapshot().routines().of(trigger.function()).descriptor();
     return trigger.arguments().stream()
-        .map(word -> "'" + word.replace("'", "''") + "'")
+        .map(word -> QuotedLiteral.of(word))
         .collect(
             Collectors.joining(
                 ", ",

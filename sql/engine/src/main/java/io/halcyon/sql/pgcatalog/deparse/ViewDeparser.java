@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
@@ -147,7 +148,7 @@ public final class ViewDeparser implements Spelling {
     String name =
         QuotedName.joined(
             List.of(reader.snapshot().schemaName(resolved.schema()), resolved.name()));
-    return "CAST('%s' AS regclass)".formatted(name.replace("'", "''"));
+    return "CAST(%s AS regclass)".formatted(QuotedLiteral.of(name));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.SearchConfigurationDescriptor;
 import io.halcyon.sql.catalog.SearchDictionaryDescriptor;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
@@ -90,7 +91,7 @@ final class PgTextSearch {
           each.id() == SearchObjects.UNACCENT.id() ? unaccentSchema(catalog) : each.schema();
       String options =
           each.parameters().stream()
-              .map(given -> "%s = '%s'".formatted(given.name(), given.value().replace("'", "''")))
+              .map(given -> given.name() + " = " + QuotedLiteral.of(given.value()))
               .collect(Collectors.joining(", "));
       if (schema != 0) {
         var _ =

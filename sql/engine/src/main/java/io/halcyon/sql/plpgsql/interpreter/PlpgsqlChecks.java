@@ -2,6 +2,7 @@ package io.halcyon.sql.plpgsql.interpreter;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.plpgsql.Step;
 import io.halcyon.sql.settings.PlpgsqlSettings.Check;
 import io.halcyon.sql.settings.PlpgsqlSettings.Severity;
@@ -86,7 +87,7 @@ record PlpgsqlChecks(PlpgsqlSqlExecutor sqlExecutor) {
     }
     String text =
         TextFormats.write(parameter.type(), value, sqlExecutor.environment().session().context());
-    return name + " = '" + text.replace("'", "''") + "'";
+    return name + " = " + QuotedLiteral.of(text);
   }
 
   /// Checks that a row has as many columns as there are target variables.

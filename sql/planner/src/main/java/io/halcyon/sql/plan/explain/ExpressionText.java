@@ -6,6 +6,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
@@ -167,7 +168,7 @@ final class ExpressionText {
         type.equals(Types.UNKNOWN)
             ? value.toString()
             : TextFormats.write(type, value, SessionContext.FOR_TEXTS);
-    return "'%s'::%s".formatted(text.replace("'", "''"), type.displayName());
+    return QuotedLiteral.of(text) + "::" + type.displayName();
   }
 
   private static String column(BoundExpression.Column column, IntFunction<String> over) {

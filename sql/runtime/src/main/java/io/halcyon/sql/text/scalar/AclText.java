@@ -2,6 +2,7 @@ package io.halcyon.sql.text.scalar;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -55,6 +56,6 @@ public final class AclText {
   }
 
   private static String name(String role) {
-    return PLAIN.matcher(role).matches() ? role : '"' + role.replace("\"", "\"\"") + '"';
+    return PLAIN.matcher(role).matches() ? role : QuotedName.always(role);
   }
 }

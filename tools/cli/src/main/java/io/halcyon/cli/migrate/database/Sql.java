@@ -2,6 +2,8 @@ package io.halcyon.cli.migrate.database;
 
 import static java.util.stream.Collectors.joining;
 
+import io.halcyon.sql.lexer.QuotedLiteral;
+import io.halcyon.sql.lexer.QuotedName;
 import java.util.Collection;
 
 /// Quotes names and values for statements. Sessions have `standard_conforming_strings` on.
@@ -16,7 +18,7 @@ public final class Sql {
   private Sql() {}
 
   public static String name(String identifier) {
-    return '"' + identifier.replace("\"", "\"\"") + '"';
+    return QuotedName.always(identifier);
   }
 
   public static String name(String schema, String identifier) {
@@ -28,7 +30,7 @@ public final class Sql {
   }
 
   public static String literal(String text) {
-    return "'" + text.replace("'", "''") + "'";
+    return QuotedLiteral.of(text);
   }
 
   /// Returns an expression of type `text[]`.
