@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.placement.Placement;
 import io.halcyon.node.rebalance.RingPlans;
@@ -77,7 +78,7 @@ final class Administration implements AdminService.Host {
         state.hasRing() ? Optional.of(RingCodec.parse(state.getRing())) : Optional.empty();
     node.current().ifPresent(active -> response.addAllReplicas(statuses(active, ring)));
     identityResolver.clockStatus().ifPresent(response::addClocks);
-    if (ClusterVersions.of(state) >= ClusterVersions.SPLITS) {
+    if (ClusterVersions.of(state) >= FirstVersion.SPLITS) {
       node.current().ifPresent(active -> addSharding(active, response));
     }
     return response.build();

@@ -2,6 +2,7 @@ package io.halcyon.node.floor;
 
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.transport.PeerMessage;
 import io.halcyon.raftstorage.transport.PeerResponder;
@@ -70,7 +71,7 @@ public final class AggregationService implements PeerService {
       implements FloorAggregator.Host {
     @Override
     public boolean enabled() {
-      return ClusterVersions.of(state.get()) >= ClusterVersions.SPLITS;
+      return ClusterVersions.of(state.get()) >= FirstVersion.SPLITS;
     }
 
     @Override

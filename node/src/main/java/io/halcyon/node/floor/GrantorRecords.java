@@ -2,6 +2,7 @@ package io.halcyon.node.floor;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GrantorsRecord;
 import io.halcyon.proto.v1.ReplicaMove;
@@ -85,7 +86,7 @@ public final class GrantorRecords {
   }
 
   private static boolean supported(ClusterState state) {
-    return ClusterVersions.of(state) >= ClusterVersions.FAULT_ISOLATION;
+    return ClusterVersions.of(state) >= FirstVersion.FAULT_ISOLATION;
   }
 
   private static ClusterState with(ClusterState state, Grantors grantors) {

@@ -2,6 +2,7 @@ package io.halcyon.node.placement;
 
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.ring.PlacementGroups;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ReplicaMove;
@@ -145,7 +146,7 @@ public final class Placement {
   /// Picks a surplus replica to remove. Replicas that are down go first, so a removal never costs a
   /// shard its quorum.
   private Optional<Move> surplus() {
-    if (ClusterVersions.of(state) < ClusterVersions.PLACEMENT) {
+    if (ClusterVersions.of(state) < FirstVersion.PLACEMENT) {
       return Optional.empty();
     }
     for (ShardRecord shard : layout.changeable()) {

@@ -3,6 +3,7 @@ package io.halcyon.node.rebalance;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.ring.TokenSet;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.placement.SplitPlacement;
 import io.halcyon.node.replica.host.Replica;
@@ -64,7 +65,7 @@ public final class Purger {
       if (!mayDelete(leader, epoch)) {
         return false;
       }
-      if (ClusterVersions.of(view.current()) >= ClusterVersions.DISCARDED_TOKENS) {
+      if (ClusterVersions.of(view.current()) >= FirstVersion.DISCARDED_TOKENS) {
         RecordWrites.await(leader.shard(), purge.discard(epoch));
         return true;
       }

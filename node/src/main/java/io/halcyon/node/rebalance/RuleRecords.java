@@ -4,6 +4,7 @@ import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.ring.PlacementGroups;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.placement.Layout;
 import io.halcyon.node.placement.Placement;
 import io.halcyon.proto.v1.ChangePlacementRequest;
@@ -28,10 +29,10 @@ public final class RuleRecords {
   ///   `Unavailable` if a rule must wait for a ring change, or for nodes that are down or drained
   public static ClusterState changed(
       ClusterState state, ChangePlacementRequest request, long nowMillis) {
-    if (ClusterVersions.of(state) < ClusterVersions.PLACEMENT) {
+    if (ClusterVersions.of(state) < FirstVersion.PLACEMENT) {
       throw invalid(
           "changing placement or replication needs cluster version "
-              + ClusterVersions.PLACEMENT
+              + FirstVersion.PLACEMENT
               + "; finalize the upgrade first");
     }
     return switch (request.getChangeCase()) {

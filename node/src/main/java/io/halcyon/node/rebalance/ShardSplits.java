@@ -3,6 +3,7 @@ package io.halcyon.node.rebalance;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ReplicaRecord;
@@ -23,11 +24,11 @@ public final class ShardSplits {
 
   /// Returns why a shard cannot split now; empty if it can.
   public static Optional<RingChangeRejection> rejection(ClusterState state, ShardId parent) {
-    if (ClusterVersions.of(state) < ClusterVersions.SPLITS) {
+    if (ClusterVersions.of(state) < FirstVersion.SPLITS) {
       return Optional.of(
           RingChangeRejection.invalid(
               "splitting needs cluster version "
-                  + ClusterVersions.SPLITS
+                  + FirstVersion.SPLITS
                   + "; finalize the upgrade first"));
     }
     if (parent.equals(ShardId.SYSTEM)) {

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.rebalance.TokenMover;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
@@ -81,7 +82,7 @@ public final class AutoSharder {
   /// Polls if that is due, and starts at most one split or merge.
   public void round() {
     ClusterState state = host.current();
-    if (ClusterVersions.of(state) < ClusterVersions.SPLITS || state.hasSplit()) {
+    if (ClusterVersions.of(state) < FirstVersion.SPLITS || state.hasSplit()) {
       return;
     }
     if (!ShardingRecords.maintained(state).equals(state)) {

@@ -3,6 +3,7 @@ package io.halcyon.node.sharding;
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.placement.SplitPlacement;
 import io.halcyon.node.rebalance.RingPlans;
 import io.halcyon.node.rebalance.ShardSplits;
@@ -30,7 +31,7 @@ public final class ShardingRecords {
   /// Returns the state in which the current shard count is an operator's choice, below which merges
   /// do not go. The node count keeps a system leader of release 0.2.0 from raising it.
   public static ClusterState chosen(ClusterState state) {
-    if (ClusterVersions.of(state) < ClusterVersions.SPLITS) {
+    if (ClusterVersions.of(state) < FirstVersion.SPLITS) {
       return state;
     }
     return state.toBuilder()
@@ -111,7 +112,7 @@ public final class ShardingRecords {
   /// reason.
   static ClusterState begun(ClusterState state, BalancePlan.Move move, long nowMillis) {
     ClusterState after = new RingPlans(THROTTLED, nowMillis).towards(state, move.goal());
-    return ClusterVersions.of(state) >= ClusterVersions.COLOCATION && state.hasSharding()
+    return ClusterVersions.of(state) >= FirstVersion.COLOCATION && state.hasSharding()
         ? recorded(after, move.decision().toBuilder().setMillis(nowMillis).build())
         : after;
   }

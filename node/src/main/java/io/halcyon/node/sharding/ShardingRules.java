@@ -2,6 +2,7 @@ package io.halcyon.node.sharding;
 
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.MachineLoad;
 import io.halcyon.proto.v1.NodeRecord;
@@ -227,7 +228,7 @@ final class ShardingRules {
     int minimum = state.getSharding().getShardsMin();
     if (!isPinned() && ShardingRecords.plannedShards(state) <= minimum) {
       merge.setHeldBack("an operator chose " + minimum + " shards");
-    } else if (ClusterVersions.of(state) < ClusterVersions.INTENT_BATCHES
+    } else if (ClusterVersions.of(state) < FirstVersion.INTENT_BATCHES
         && members.size() > target.record().getReplicasCount()) {
       merge.setHeldBack("release 0.2.0 would split it again; finalize the upgrade");
     }

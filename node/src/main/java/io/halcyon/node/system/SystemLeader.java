@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.node.liveness.LivenessConfig;
 import io.halcyon.node.placement.LabelChanges;
@@ -245,7 +246,7 @@ public final class SystemLeader {
     given[1] = incarnation;
     // Below cluster version 12, all responses wait for a member's clock from its registration on
     // (C2). A node can send its clock only once it has an id.
-    if (ClusterVersions.of(before) >= ClusterVersions.PLACEMENT) {
+    if (ClusterVersions.of(before) >= FirstVersion.PLACEMENT) {
       LabelChanges.check(before, id, request.getLabelsMap());
       known = known.toBuilder().clearLabels().build();
     }
@@ -269,7 +270,7 @@ public final class SystemLeader {
 
   /// Returns whether every system leader clears `never_active` when it activates a node.
   private static boolean clearsNeverActive(ClusterState state) {
-    return ClusterVersions.of(state) >= ClusterVersions.INTENT_BATCHES;
+    return ClusterVersions.of(state) >= FirstVersion.INTENT_BATCHES;
   }
 
   /// Returns the index of a node's record: by its id or, for a node without one, the record that

@@ -3,6 +3,7 @@ package io.halcyon.node.system;
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.SetSystemSettingRequest;
 import io.halcyon.rpc.version.ClusterVersions;
@@ -17,7 +18,7 @@ public final class SystemSettingRecords {
 
   /// @throws HalcyonException with `Unsupported` below cluster version 15, or `Invalid`
   public static ClusterState changed(ClusterState before, SetSystemSettingRequest request) {
-    if (ClusterVersions.of(before) < ClusterVersions.PLACEMENT) {
+    if (ClusterVersions.of(before) < FirstVersion.PLACEMENT) {
       throw new HalcyonException(
           new Failure.Unsupported(
               "ALTER SYSTEM needs cluster version 15: finalize the upgrade first"));

@@ -10,11 +10,11 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.transport.PeerIdentity;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import io.halcyon.raftstorage.transport.PeerTransportConfig;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.floor.Floor;
 import io.halcyon.txn.floor.Grantors;
 import java.io.IOException;
@@ -98,10 +98,7 @@ class AggregationServiceTest {
             time);
     addresses.put(id, peers.localAddress());
     AggregationService.start(
-        peers,
-        floor,
-        () -> ClusterState.newBuilder().setLevel(ClusterVersions.SPLITS).build(),
-        timer);
+        peers, floor, () -> ClusterState.newBuilder().setLevel(FirstVersion.SPLITS).build(), timer);
     return new Member(clock, floor, peers);
   }
 }

@@ -3,9 +3,9 @@ package io.halcyon.node.floor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.floor.GrantorChange;
 import io.halcyon.txn.floor.Grantors;
 import java.util.Arrays;
@@ -18,7 +18,7 @@ class GrantorRecordsTest {
   @Test
   void thereAreNoGrantorsBelowTheirClusterVersion() {
     ClusterState old =
-        state(1, 2, 3).toBuilder().setLevel(ClusterVersions.FAULT_ISOLATION - 1).build();
+        state(1, 2, 3).toBuilder().setLevel(FirstVersion.FAULT_ISOLATION - 1).build();
     assertThat(GrantorRecords.reset(old).hasGrantors()).isFalse();
     assertThat(advance(old, 1, 2, 3)).isEqualTo(old);
   }
@@ -68,7 +68,7 @@ class GrantorRecordsTest {
     }
     return ClusterState.newBuilder()
         .setVersion(1)
-        .setLevel(ClusterVersions.FAULT_ISOLATION)
+        .setLevel(FirstVersion.FAULT_ISOLATION)
         .addShards(system)
         .build();
   }

@@ -3,9 +3,9 @@ package io.halcyon.node.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.testing.TestStates;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ class StateFilesTest {
   @Test
   void aSmallChangeWritesOnlyADeltaAndALeftoverDeltaIsIgnored() throws IOException {
     StateFiles files = new StateFiles(directory);
-    ClusterState second = writeTwo(files, ClusterVersions.SPLITS);
+    ClusterState second = writeTwo(files, FirstVersion.SPLITS);
     byte[] delta = Files.readAllBytes(deltaFile());
     assertThat(delta).hasSizeLessThan(100);
     assertThat(new StateFiles(directory).read()).contains(second);
@@ -33,14 +33,14 @@ class StateFilesTest {
 
   @Test
   void belowClusterVersion13TheStateIsOneFile() throws IOException {
-    ClusterState second = writeTwo(new StateFiles(directory), ClusterVersions.SPLITS - 1);
+    ClusterState second = writeTwo(new StateFiles(directory), FirstVersion.SPLITS - 1);
 
     assertThat(directory.resolve("cluster-state.pb")).hasBinaryContent(second.toByteArray());
   }
 
   @Test
   void anEmptiedDeltaIsDamage() throws IOException {
-    var _ = writeTwo(new StateFiles(directory), ClusterVersions.SPLITS);
+    var _ = writeTwo(new StateFiles(directory), FirstVersion.SPLITS);
     Files.write(deltaFile(), new byte[0]);
 
     assertThatThrownBy(new StateFiles(directory)::read)

@@ -9,6 +9,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.rebalance.RingPlans;
 import io.halcyon.node.rebalance.RuleRecords;
 import io.halcyon.proto.v1.ChangePlacementRequest;
@@ -19,7 +20,6 @@ import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.rpc.state.Placements;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 class PlacementRulesPropertyTest {
   private ClusterState state =
       ClusterState.newBuilder()
-          .setLevel(ClusterVersions.PLACEMENT)
+          .setLevel(FirstVersion.PLACEMENT)
           .putSettings(ClusterSettings.REPLICATION, "3")
           .build();
 
@@ -243,7 +243,7 @@ class PlacementRulesPropertyTest {
   @Test
   void nothingChangesBeforeTheUpgradeIsFinalized() {
     start();
-    edit(after -> after.setLevel(ClusterVersions.PLACEMENT - 1));
+    edit(after -> after.setLevel(FirstVersion.PLACEMENT - 1));
 
     assertThatThrownBy(() -> replicate(5)).hasMessageContaining("finalize the upgrade");
     assertThatThrownBy(() -> define("a", Map.of(), ""))

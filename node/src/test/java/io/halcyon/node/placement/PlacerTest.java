@@ -7,13 +7,13 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.cluster.Peers;
 import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.NodeRecord;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.lang.reflect.Proxy;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -54,7 +54,7 @@ class PlacerTest {
     ClusterState.Builder state =
         ClusterState.newBuilder()
             .setVersion(1)
-            .setLevel(ClusterVersions.PLACEMENT)
+            .setLevel(FirstVersion.PLACEMENT)
             .putSettings(ClusterSettings.REPLICATION, "1");
     var shard = state.addShardsBuilder().setId(1);
     shard.getMoveBuilder().setFrom(3);

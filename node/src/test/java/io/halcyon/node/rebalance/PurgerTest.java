@@ -10,6 +10,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.replica.host.ReplicaSet;
@@ -26,7 +27,6 @@ import io.halcyon.raftstorage.engine.maintenance.StoreHash;
 import io.halcyon.raftstorage.engine.maintenance.StoreHasher;
 import io.halcyon.raftstorage.engine.move.RecordPage;
 import io.halcyon.rpc.EventLoops;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -59,7 +59,7 @@ class PurgerTest {
   @BeforeEach
   void split(@TempDir Path directory) throws IOException {
     shard = TestShard.led(directory, 3);
-    setVersion(ClusterVersions.DISCARDED_TOKENS);
+    setVersion(FirstVersion.DISCARDED_TOKENS);
     for (int key = 0; key < KEYS; key++) {
       assertThat(shard.write(1, put("k" + key, "old")).succeeded()).isTrue();
     }
@@ -109,7 +109,7 @@ class PurgerTest {
 
   @Test
   void belowVersion16TheLeaderDeletesThroughTheLog() {
-    setVersion(ClusterVersions.DISCARDED_TOKENS - 1);
+    setVersion(FirstVersion.DISCARDED_TOKENS - 1);
 
     run(purger(1)::lead);
 

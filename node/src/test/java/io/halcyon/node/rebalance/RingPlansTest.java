@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
@@ -17,7 +18,6 @@ import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.TokenMove;
 import io.halcyon.proto.v1.UndoRingChange;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.movement.MoveRecord;
 import java.util.List;
 import java.util.Map;
@@ -150,7 +150,7 @@ class RingPlansTest {
   @Test
   void aShardIsAddedByASplitOnlyIfThatIsPreferredAndCanBeginNow() {
     var bySplit = ADD.toBuilder().setAddShard(AddShard.newBuilder().setPreferSplit(true)).build();
-    ClusterState able = state().toBuilder().setLevel(ClusterVersions.SPLITS).build();
+    ClusterState able = state().toBuilder().setLevel(FirstVersion.SPLITS).build();
     RingPlans plans = new RingPlans(bySplit, 1_000);
     assertThat(plans.apply(able).getSplit().getParent()).isOne();
     assertThat(plans.response().getShard()).isEqualTo(3);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.placement.Placement;
 import io.halcyon.node.testing.TestShard;
@@ -15,7 +16,6 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.TokenMove;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ class ShardSplitsTest {
   private static ClusterState.Builder cluster() {
     ClusterState.Builder state =
         ClusterState.newBuilder()
-            .setLevel(ClusterVersions.SPLITS)
+            .setLevel(FirstVersion.SPLITS)
             .setRing(TestShard.ring(PARENT, new ShardId(2)));
     state.addNodesBuilder().setId(1).setLiveness(NodeRecord.Liveness.ACTIVE);
     for (int shard = 0; shard <= 2; shard++) {
@@ -76,7 +76,7 @@ class ShardSplitsTest {
 
   @Test
   void aRefusalNamesItsCause() {
-    assertRefused(cluster().setLevel(ClusterVersions.SPLITS - 1), 1, "cluster version 13");
+    assertRefused(cluster().setLevel(FirstVersion.SPLITS - 1), 1, "cluster version 13");
     assertRefused(cluster(), 0, "system shard");
     assertRefused(cluster(), 7, "not on the ring");
     assertRefused(cluster().setTokenMove(TokenMove.getDefaultInstance()), 1, "already moving");

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.system.StateRecords;
 import io.halcyon.node.testing.TestStates;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.EntryWriter;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 class LoggedStateTest {
   @SeededTest(runs = 10)
   void theNewestHeadFindsItsSnapshotInAnyOrder(RandomGenerator random) {
-    ClusterState first = TestStates.withShards(3, ClusterVersions.SPLITS);
+    ClusterState first = TestStates.withShards(3, FirstVersion.SPLITS);
     var records = new StateRecords(first, first);
     ClusterState neverCommitted = TestStates.grown(first, 10_000);
     ClusterState second = TestStates.grown(first, 1);

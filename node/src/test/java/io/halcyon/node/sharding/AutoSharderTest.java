@@ -5,6 +5,7 @@ import static io.halcyon.node.sharding.ModelCluster.GIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.placement.SplitPlacement;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
@@ -15,7 +16,6 @@ import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.SplitShard;
 import io.halcyon.proto.v1.UndoRingChange;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -197,10 +197,10 @@ class AutoSharderTest {
   @Test
   void shardsThatAnEarlierReleaseSplitForNodesMergeOnceTheUpgradeIsFinalized() {
     three.addNodes(1);
-    three.edit(state -> state.setLevel(ClusterVersions.PLACEMENT));
+    three.edit(state -> state.setLevel(FirstVersion.PLACEMENT));
     settlesAt(three, 3, "release 0.2.0 would split it again; finalize the upgrade");
 
-    three.edit(state -> state.setLevel(ClusterVersions.INTENT_BATCHES));
+    three.edit(state -> state.setLevel(FirstVersion.INTENT_BATCHES));
     three.bytes = GIB;
     settlesAt(three, 3);
     three.bytes = GIB / 8;
@@ -209,13 +209,13 @@ class AutoSharderTest {
 
   @Test
   void anUpgradedClusterDoesNothingBeforeFinalizationAndThenKeepsItsCount() {
-    three.edit(state -> state.clearSharding().setLevel(ClusterVersions.SPLITS - 1));
+    three.edit(state -> state.clearSharding().setLevel(FirstVersion.SPLITS - 1));
     three.command(ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance()));
     three.bytes = 20 * GIB;
     settlesAt(three, 4);
     assertThat(three.state.hasSharding()).isFalse();
 
-    three.edit(state -> state.setLevel(ClusterVersions.SPLITS));
+    three.edit(state -> state.setLevel(FirstVersion.SPLITS));
     settlesAt(three, 8);
     three.bytes = 0;
     settlesAt(three, 4, "an operator chose 4 shards");

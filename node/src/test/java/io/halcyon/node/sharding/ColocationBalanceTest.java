@@ -8,12 +8,12 @@ import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.sharding.ModelCluster.Group;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingDecision.Cause;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -205,7 +205,7 @@ class ColocationBalanceTest {
   @Test
   void belowClusterVersion20AMoveIsNotRecorded() {
     ModelCluster cluster = cluster(3);
-    cluster.edit(state -> state.setLevel(ClusterVersions.COLOCATION - 1));
+    cluster.edit(state -> state.setLevel(FirstVersion.COLOCATION - 1));
     cluster.rate = 9_000;
     cluster.keyRate = 4_000;
     Ring before = RingCodec.parse(cluster.state.getRing());

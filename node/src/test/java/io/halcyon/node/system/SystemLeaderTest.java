@@ -7,6 +7,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.liveness.LivenessConfig;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.testing.TestShard;
@@ -18,7 +19,6 @@ import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.NodeRecord.Liveness;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.liveness.MemberHealth;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -196,7 +196,7 @@ class SystemLeaderTest {
   void aNewNodeIsMarkedUntilItsFirstActivationIfEveryLeaderClearsTheMark() {
     long early = register(newcomer("early:1").clearIncarnation()).getNodeId();
     assertThat(record(early).getNeverActive()).isFalse();
-    int level = ClusterVersions.INTENT_BATCHES;
+    int level = FirstVersion.INTENT_BATCHES;
     shard.call(() -> system.update(before -> before.toBuilder().setLevel(level).build()));
 
     long id = register(newcomer("late:1").clearIncarnation().setNewestLevel(level)).getNodeId();

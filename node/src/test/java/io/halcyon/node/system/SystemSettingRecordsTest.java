@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.SetSystemSettingRequest;
-import io.halcyon.rpc.version.ClusterVersions;
 import org.junit.jupiter.api.Test;
 
 class SystemSettingRecordsTest {
   private static final ClusterState STATE =
       ClusterState.newBuilder()
-          .setLevel(ClusterVersions.PLACEMENT)
+          .setLevel(FirstVersion.PLACEMENT)
           .putSettings(ClusterSettings.REPLICATION, "3")
           .build();
   private static final SetSystemSettingRequest SET =
@@ -29,7 +29,7 @@ class SystemSettingRecordsTest {
 
   @Test
   void nothingIsStoredDuringARollingUpgrade() {
-    ClusterState older = STATE.toBuilder().setLevel(ClusterVersions.PLACEMENT - 1).build();
+    ClusterState older = STATE.toBuilder().setLevel(FirstVersion.PLACEMENT - 1).build();
 
     assertThatThrownBy(() -> SystemSettingRecords.changed(older, SET))
         .hasMessageContaining("cluster version 15");

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.rebalance.RingPlans;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.TestStates;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -38,7 +38,7 @@ class SystemShardTest {
 
   @Test
   void aStateBeyondTheValueLimitIsStoredAndReadByEveryReplica() {
-    SystemShard leader = seeded(TestStates.withShards(5_000, ClusterVersions.SPLITS));
+    SystemShard leader = seeded(TestStates.withShards(5_000, FirstVersion.SPLITS));
     SystemShard follower = at(2);
     var removal = ChangeRingRequest.newBuilder();
     removal.getRemoveShardBuilder().setShard(7);
@@ -56,12 +56,12 @@ class SystemShardTest {
 
   @Test
   void theRecordStaysWholeUntilTheUpgradeIsFinalized() throws IOException {
-    SystemShard leader = seeded(TestStates.withShards(100, ClusterVersions.SPLITS - 1));
+    SystemShard leader = seeded(TestStates.withShards(100, FirstVersion.SPLITS - 1));
     ClusterState old = update(leader, before -> TestStates.grown(before, 1));
     assertThat(ClusterState.parseFrom(head())).isEqualTo(old);
 
     ClusterState upgraded =
-        update(leader, before -> before.toBuilder().setLevel(ClusterVersions.SPLITS).build());
+        update(leader, before -> before.toBuilder().setLevel(FirstVersion.SPLITS).build());
 
     assertThat(head()).hasSizeLessThan(20);
     assertThat(at(2).applied()).contains(upgraded);

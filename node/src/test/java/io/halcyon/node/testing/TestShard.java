@@ -10,6 +10,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.cluster.RingCodec;
@@ -20,7 +21,6 @@ import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.log.InMemoryShard;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txnwire.TxnCodec;
 import java.io.IOException;
@@ -61,7 +61,7 @@ public final class TestShard implements AutoCloseable {
   final StorageEnvironment environment = StorageEnvironment.open(STORAGE);
   final InMemoryShard log;
   volatile ClusterState cluster =
-      ClusterState.newBuilder().setLevel(ClusterVersions.FAULT_ISOLATION).build();
+      ClusterState.newBuilder().setLevel(FirstVersion.FAULT_ISOLATION).build();
   final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final List<TestNode> nodes = new ArrayList<>();
   private final Queue<Runnable> heldReads = new ConcurrentLinkedQueue<>();

@@ -4,16 +4,16 @@ import static io.halcyon.node.testing.Requests.ingest;
 import static io.halcyon.node.testing.Requests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.TestShard;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LoadWatchTest extends WatchFixture {
   @ParameterizedTest
-  @ValueSource(ints = {ClusterVersions.SPLITS - 1, ClusterVersions.SPLITS})
+  @ValueSource(ints = {FirstVersion.SPLITS - 1, FirstVersion.SPLITS})
   void loadedKeysAreToldOnceAndInOrder(int level) throws IOException {
     try (TestShard shard = start(3)) {
       shard.cluster(state -> state.setLevel(level));

@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.EraseRecordsRequest;
 import io.halcyon.proto.internal.v1.EraseRecordsResponse;
 import io.halcyon.proto.internal.v1.HistoryChange;
@@ -269,11 +270,11 @@ public final class ClusterAdmin {
     if (known.getVersion() == 0) {
       throw new HalcyonException(new Failure.Unavailable("the router has reached no node"));
     }
-    if (ClusterVersions.of(known) < ClusterVersions.PLACEMENT) {
+    if (ClusterVersions.of(known) < FirstVersion.PLACEMENT) {
       throw new HalcyonException(
           new Failure.Unsupported(
               "protecting and erasing history need cluster version %d: run halcyon admin upgrade finalize"
-                  .formatted(ClusterVersions.PLACEMENT)));
+                  .formatted(FirstVersion.PLACEMENT)));
     }
     return atSystemLeader(timeout, (node, left) -> node.changeHistory(change, left));
   }

@@ -1,5 +1,6 @@
 package io.halcyon.router.admin;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.ShardingDecision;
@@ -56,9 +57,9 @@ public final class ShardingReport {
 
   /// Returns the text to show if there are no decisions.
   public static String whyNone(ClusterState state) {
-    return ClusterVersions.of(state) < ClusterVersions.SPLITS
+    return ClusterVersions.of(state) < FirstVersion.SPLITS
         ? "Automatic splits need cluster version "
-            + ClusterVersions.SPLITS
+            + FirstVersion.SPLITS
             + "; see halcyon admin upgrade."
         : "No shard has needed a split or merge.";
   }

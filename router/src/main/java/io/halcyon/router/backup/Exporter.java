@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
@@ -89,11 +90,11 @@ public final class Exporter {
   public ExportResponse page(ExportRequest request, Caller caller) {
     check(request);
     if (request.getAllVersions()
-        && ClusterVersions.of(calls.map().state()) < ClusterVersions.PLACEMENT) {
+        && ClusterVersions.of(calls.map().state()) < FirstVersion.PLACEMENT) {
       throw failed(
           new Failure.Unsupported(
               "a continuous backup needs cluster version %d; see halcyon admin upgrade"
-                  .formatted(ClusterVersions.PLACEMENT)));
+                  .formatted(FirstVersion.PLACEMENT)));
     }
     if (calls.map().epoch() != request.getEpoch()) {
       return moved();

@@ -4,6 +4,7 @@ import io.halcyon.core.backup.MalformedRecordsException;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.BeginTablesRequest;
 import io.halcyon.proto.v1.BeginTablesResponse;
@@ -14,7 +15,6 @@ import io.halcyon.proto.v1.KeepTablesResponse;
 import io.halcyon.proto.v1.SavedTables;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.shardmap.ClusterView;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.error.SqlError;
@@ -67,7 +67,7 @@ public final class TableRestores {
   private void restartHistory(String sourceClusterId) {
     if (!sourceClusterId.isEmpty()
         && !sourceClusterId.equals(view.current().state().getClusterId())
-        && storage.clusterVersion() >= ClusterVersions.PLACEMENT) {
+        && storage.clusterVersion() >= FirstVersion.PLACEMENT) {
       var _ =
           admin.changeHistory(
               HistoryChange.newBuilder().setStartTimestamp(engine.now()).build(), HISTORY_TIMEOUT);
@@ -95,11 +95,11 @@ public final class TableRestores {
   private TableRestore restore(SavedTables tables) {
     // An older router might finish the restore, under the old names.
     if (!(tables.getDatabase() + tables.getNewName()).isEmpty()
-        && storage.clusterVersion() < ClusterVersions.PLACEMENT) {
+        && storage.clusterVersion() < FirstVersion.PLACEMENT) {
       throw new HalcyonException(
           new Failure.Unsupported(
               "--database and --as need cluster version %d; see halcyon admin upgrade"
-                  .formatted(ClusterVersions.PLACEMENT)));
+                  .formatted(FirstVersion.PLACEMENT)));
     }
     List<SavedCatalog.Row> rows = new ArrayList<>();
     RecordReader record = new RecordReader(catalog(tables));

@@ -8,6 +8,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
@@ -85,7 +86,7 @@ public final class BulkAccess {
   /// Returns whether large batches are ingested as SST files.
   public boolean ingests() {
     return ingestMemory.bytesMax() >= BATCH_FOOTPRINT_BYTES
-        && clusterVersion() >= ClusterVersions.SPLITS;
+        && clusterVersion() >= FirstVersion.SPLITS;
   }
 
   /// Returns a reservation for the batches of one load that are ingested.

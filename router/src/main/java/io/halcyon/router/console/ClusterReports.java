@@ -1,5 +1,6 @@
 package io.halcyon.router.console;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.ConsoleReport;
 import io.halcyon.proto.internal.v1.MetricHistory;
 import io.halcyon.proto.internal.v1.RouterAnswer;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 public final class ClusterReports {
   private static final String NOT_FINALIZED =
       "Only this router is shown until the cluster has version %d; see halcyon admin upgrade."
-          .formatted(ClusterVersions.PLACEMENT);
+          .formatted(FirstVersion.PLACEMENT);
 
   private record Reports(List<ConsoleReport> reports, List<String> warnings) {}
 
@@ -102,7 +103,7 @@ public final class ClusterReports {
   }
 
   private boolean isSupported() {
-    return ClusterVersions.of(state.get()) >= ClusterVersions.PLACEMENT;
+    return ClusterVersions.of(state.get()) >= FirstVersion.PLACEMENT;
   }
 
   private Reports queryRouters(GetConsoleReport request) {

@@ -2,6 +2,7 @@ package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.idempotency.RequestFingerprint;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.v1.ClusterState;
@@ -150,7 +151,7 @@ public final class Operation implements FrameConnection.ReplyHandler {
   /// have no state yet.
   void bindAt(ClusterState state) {
     RequestFingerprint fingerprint = unsentBinding;
-    if (fingerprint != null && ClusterVersions.of(state) >= ClusterVersions.BOUND_REQUEST_IDS) {
+    if (fingerprint != null && ClusterVersions.of(state) >= FirstVersion.BOUND_REQUEST_IDS) {
       unsentBinding = null;
       body = OpBodyCodec.bound(fingerprint, kind, body, offset, length);
       kind = OpKind.BOUND_WRITE;

@@ -1,6 +1,7 @@
 package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.FrameConnection;
 import io.halcyon.rpc.trace.TraceSpan;
@@ -15,7 +16,7 @@ record TracedAttempt(TraceSpan span, String traceparent, FrameConnection.ReplyHa
     TraceSpan span = operation.span.call("shard " + operation.name.toLowerCase(Locale.ROOT));
     span.set("halcyon.shard", operation.shard);
     span.set("halcyon.node", operation.targetNode);
-    boolean understood = ClusterVersions.of(map.state()) >= ClusterVersions.PLACEMENT;
+    boolean understood = ClusterVersions.of(map.state()) >= FirstVersion.PLACEMENT;
     return new TracedAttempt(span, understood ? span.traceparent() : "", handler);
   }
 

@@ -1,5 +1,6 @@
 package io.halcyon.router.health;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.rpc.version.ClusterVersions;
 import java.util.List;
@@ -48,7 +49,7 @@ public record ReplicationStatus(List<Subscription> subscriptions, List<Slot> slo
 
   /// Returns whether a cluster can have subscriptions and slots. Older routers lack the views.
   public static boolean appliesTo(ClusterState state) {
-    return ClusterVersions.of(state) >= ClusterVersions.LOGICAL_REPLICATION;
+    return ClusterVersions.of(state) >= FirstVersion.LOGICAL_REPLICATION;
   }
 
   /// Blocks.

@@ -3,6 +3,7 @@ package io.halcyon.router.lease;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.ShardScanRequest;
@@ -58,7 +59,7 @@ public final class LeaseExpiry implements AutoCloseable {
     try {
       while (!closed.await(INTERVAL.toMillis() * clock.slowdown(), TimeUnit.MILLISECONDS)) {
         try {
-          if (ClusterVersions.of(dispatcher.view().current().state()) >= ClusterVersions.LEASES) {
+          if (ClusterVersions.of(dispatcher.view().current().state()) >= FirstVersion.LEASES) {
             sweep();
           }
         } catch (HalcyonException e) {

@@ -3,6 +3,7 @@ package io.halcyon.router.lease;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.StoredLease;
 import io.halcyon.proto.v1.GrantLeaseRequest;
 import io.halcyon.proto.v1.KeepAliveRequest;
@@ -15,7 +16,6 @@ import io.halcyon.router.txn.kv.KvTransactions;
 import io.halcyon.router.txn.kv.KvTransactions.IdentifiedRequest;
 import io.halcyon.router.txn.kv.KvTransactions.Outcome;
 import io.halcyon.router.txn.kv.KvTransactions.Requester;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 
 /// Grants, renews, revokes and describes leases. Thread-safe. Blocks; call it from virtual threads.
@@ -37,11 +37,11 @@ public final class Leases {
               + Long.toUnsignedString(ttl)
               + " ms");
     }
-    if (transactions.clusterVersion() < ClusterVersions.LEASES) {
+    if (transactions.clusterVersion() < FirstVersion.LEASES) {
       throw new HalcyonException(
           new Failure.Unsupported(
               "leases need cluster version "
-                  + ClusterVersions.LEASES
+                  + FirstVersion.LEASES
                   + ": finish the upgrade with halcyon admin upgrade finalize"));
     }
     IdentifiedRequest named = transactions.identify(requester, request.getRequestId(), request);

@@ -3,12 +3,12 @@ package io.halcyon.router.peers;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.proto.internal.v1.StatisticsAnswer;
 import io.halcyon.proto.internal.v1.StatisticsQuestion;
 import io.halcyon.proto.internal.v1.StatisticsQuestion.Kind;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.monitor.LocalStatistics;
@@ -140,7 +140,7 @@ public final class ClusterStatistics implements StatisticsSource, AutoCloseable 
   }
 
   private boolean canBroadcast() {
-    return clusterVersion.getAsInt() >= ClusterVersions.PLACEMENT;
+    return clusterVersion.getAsInt() >= FirstVersion.PLACEMENT;
   }
 
   private Round broadcast(StatisticsQuestion.Builder question) {

@@ -4,6 +4,7 @@ import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.proto.v1.ClusterState;
@@ -119,7 +120,7 @@ public final class SharedSettings implements SystemSettings {
   }
 
   private boolean available() {
-    return ClusterVersions.of(view.current().state()) >= ClusterVersions.PLACEMENT;
+    return ClusterVersions.of(view.current().state()) >= FirstVersion.PLACEMENT;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.watch.Watches;
@@ -201,7 +202,7 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
       throw SqlError.unsupported("the output plugin \"%s\"".formatted(request.plugin()))
           .withHint("Use " + PLUGIN + ".");
     }
-    if (storage.clusterVersion() < CatalogVersionGate.LOGICAL_REPLICATION) {
+    if (storage.clusterVersion() < FirstVersion.LOGICAL_REPLICATION) {
       throw CatalogVersionGate.versionTooLow();
     }
   }

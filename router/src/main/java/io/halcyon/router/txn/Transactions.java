@@ -8,13 +8,13 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.activity.RecentEvents;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.router.txn.shard.RingRouting;
 import io.halcyon.router.txn.shard.TxnShardClient;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.coordinator.Conflict;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
@@ -217,7 +217,7 @@ public final class Transactions {
   }
 
   private boolean protectsRequests() {
-    return shards.clusterVersion() >= ClusterVersions.FAULT_ISOLATION;
+    return shards.clusterVersion() >= FirstVersion.FAULT_ISOLATION;
   }
 
   /// Makes the nodes retain a transaction's request id while it runs, and for one retry window

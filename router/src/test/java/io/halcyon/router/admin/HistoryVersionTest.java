@@ -8,11 +8,11 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.ClockConfig;
 import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RouterList;
 import io.halcyon.router.shardmap.ClusterView;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ class HistoryVersionTest {
         ClusterState.newBuilder()
             .setClusterId("c")
             .setVersion(1)
-            .setLevel(ClusterVersions.PARTITIONS)
+            .setLevel(FirstVersion.PARTITIONS)
             .build());
     var clock =
         new GuardedClock(SystemClock.INSTANCE, ClockConfig.DEFAULT, GuardedClock.STEP_DELAY);

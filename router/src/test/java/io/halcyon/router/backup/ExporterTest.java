@@ -8,11 +8,11 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.fake.Harness;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -63,7 +63,7 @@ class ExporterTest {
 
   @Test
   void allVersionsAreRefusedWhileANodeMightIgnoreTheRequest() {
-    harness.cluster.level(ClusterVersions.PLACEMENT - 1);
+    harness.cluster.level(FirstVersion.PLACEMENT - 1);
     ExportRequest all = page(harness.cluster.epoch()).toBuilder().setAllVersions(true).build();
 
     assertThatThrownBy(() -> exporter.page(all, Caller.ANONYMOUS))

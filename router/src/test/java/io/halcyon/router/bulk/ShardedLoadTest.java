@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.ShardLoadRequest;
 import io.halcyon.router.fake.Harness;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.storage.KeyLoad;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,7 +53,7 @@ class ShardedLoadTest {
   @Test
   void aBatchThatASplitLeavesInDoubtIsSentAgain() {
     try (Harness harness = new Harness(3, 1);
-        KeyLoad load = access(harness, ClusterVersions.SPLITS, 64).load(() -> Long.MAX_VALUE)) {
+        KeyLoad load = access(harness, FirstVersion.SPLITS, 64).load(() -> Long.MAX_VALUE)) {
       harness.cluster.beforeLoad =
           _ -> {
             harness.cluster.beforeLoad = _ -> {};

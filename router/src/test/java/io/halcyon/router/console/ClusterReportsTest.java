@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.ConsoleReport;
 import io.halcyon.proto.internal.v1.MetricHistory;
 import io.halcyon.proto.internal.v1.MetricSample;
@@ -17,7 +18,6 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.router.metrics.LatencyHistogram;
 import io.halcyon.router.peers.PeerRouters;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ class ClusterReportsTest {
 
   private final ClusterState.Builder state =
       ClusterState.newBuilder()
-          .setLevel(ClusterVersions.PLACEMENT)
+          .setLevel(FirstVersion.PLACEMENT)
           .addNodes(NodeRecord.newBuilder().setId(1).setRpcAddress("node:1"));
   private final AtomicInteger requests = new AtomicInteger();
   private MetricHistory other = hour(NOW, 5_000, 10, 200);
@@ -126,7 +126,7 @@ class ClusterReportsTest {
 
   @Test
   void noOtherProcessIsAskedBeforeTheUpgradeIsFinalized() throws IOException {
-    state.setLevel(ClusterVersions.PLACEMENT - 1);
+    state.setLevel(FirstVersion.PLACEMENT - 1);
 
     assertThat(series(history(NOW), "/load/requests")).containsOnly(90.0);
     assertThat(reports.activityJson()).contains("Only this router", "router:1");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.hlc.ClockConfig;
 import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.v1.RouterList;
 import io.halcyon.router.admin.ClusterAdmin;
@@ -21,7 +22,6 @@ import io.halcyon.router.txn.sql.TransactionStorage;
 import io.halcyon.router.watch.WatchConfig;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.trace.TraceSpan;
-import io.halcyon.rpc.version.ClusterVersions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,7 +36,7 @@ class MixedVersionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {ClusterVersions.PLACEMENT - 1, ClusterVersions.PLACEMENT})
+  @ValueSource(ints = {FirstVersion.PLACEMENT - 1, FirstVersion.PLACEMENT})
   void snapshotsAreStaleOnlyFromTheirLevelOn(int level) {
     try (Harness harness = new Harness(3, 1)) {
       reach(harness, level);
@@ -73,12 +73,12 @@ class MixedVersionsTest {
               () -> 0);
 
       assertThat(storage.beginStale(5_000, true) != null)
-          .isEqualTo(level == ClusterVersions.PLACEMENT);
+          .isEqualTo(level == FirstVersion.PLACEMENT);
     }
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {ClusterVersions.PLACEMENT - 1, ClusterVersions.PLACEMENT})
+  @ValueSource(ints = {FirstVersion.PLACEMENT - 1, FirstVersion.PLACEMENT})
   void nodesAreToldOfTracesOnlyFromTheirLevelOn(int level) {
     try (Harness harness = new Harness(3, 1)) {
       reach(harness, level);
@@ -94,7 +94,7 @@ class MixedVersionsTest {
               .tracedIn(span, "read");
 
       assertThat(TracedAttempt.start(operation, harness.view.current(), operation).traceparent())
-          .isEqualTo(level == ClusterVersions.PLACEMENT ? "parent" : "");
+          .isEqualTo(level == FirstVersion.PLACEMENT ? "parent" : "");
     }
   }
 }

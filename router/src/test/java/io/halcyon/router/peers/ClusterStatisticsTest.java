@@ -3,9 +3,9 @@ package io.halcyon.router.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.monitor.StatisticsReport;
 import io.halcyon.sql.monitor.StatisticsSource;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /// Since when the sums over two routers are complete.
 class ClusterStatisticsTest {
   private long now = 1_000;
-  private int level = ClusterVersions.PLACEMENT;
+  private int level = FirstVersion.PLACEMENT;
   private boolean reachable = true;
   private List<String> silent = List.of();
   private int questions;
@@ -81,13 +81,13 @@ class ClusterStatisticsTest {
 
   @Test
   void noRouterIsAskedBeforeTheUpgradeIsFinalized() {
-    level = ClusterVersions.PLACEMENT - 1;
+    level = FirstVersion.PLACEMENT - 1;
     near.ping();
     assertThat(reportAt(2_000).missing())
         .containsExactly("other routers (the upgrade is not finalized)");
     assertThat(questions).isZero();
 
-    level = ClusterVersions.PLACEMENT;
+    level = FirstVersion.PLACEMENT;
     assertThat(reportAt(3_000).completeSinceMillis()).isEqualTo(2_000);
   }
 }

@@ -8,11 +8,11 @@ import static io.halcyon.router.fake.VirtualSession.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.config.ConfigLoader;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.TxnLockKeys;
 import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.fake.VirtualSession;
 import io.halcyon.router.transact.TransactionsConfig;
-import io.halcyon.rpc.version.ClusterVersions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,7 +57,7 @@ class LongTransactionsTest {
 
   @Test
   void aLockHolderCommitsAfter59MinutesAndItsRequestIsProtected() {
-    var router = router(ClusterVersions.FAULT_ISOLATION);
+    var router = router(FirstVersion.FAULT_ISOLATION);
     long begun = harness.loop.millis();
     VirtualSession session = hold(router, 59);
 
@@ -83,7 +83,7 @@ class LongTransactionsTest {
 
   @Test
   void aDeadRoutersLocksGoWithinSeconds() {
-    var router = router(ClusterVersions.FAULT_ISOLATION);
+    var router = router(FirstVersion.FAULT_ISOLATION);
     hold(router, 15);
     router.kill();
     harness.loop.pass(2_000);

@@ -11,6 +11,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.node.cluster.RingCodec;
@@ -27,7 +28,6 @@ import io.halcyon.rpc.FrameConnection;
 import io.halcyon.rpc.FreePorts;
 import io.halcyon.rpc.HlcExchange;
 import io.halcyon.rpc.PipelineService;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.floor.Grantors;
 import java.io.Closeable;
 import java.io.IOException;
@@ -245,7 +245,7 @@ class NodeIT {
   void commitsStayOrderedWhileTheQuorumFloorReplacesTheMemberFloor() throws Exception {
     firstOfThree();
     changeState(state ->
-        state.toBuilder().setLevel(ClusterVersions.FAULT_ISOLATION - 1).clearGrantors().build());
+        state.toBuilder().setLevel(FirstVersion.FAULT_ISOLATION - 1).clearGrantors().build());
     Eventually.holds(
         "the old version",
         () -> nodes.values().stream().noneMatch(node -> node.view().current().hasGrantors()));
@@ -254,7 +254,7 @@ class NodeIT {
     long previous = orderedCommits(0);
     assertThat(grantors()).containsOnly(Grantors.NONE);
 
-    changeState(state -> state.toBuilder().setLevel(ClusterVersions.FAULT_ISOLATION).build());
+    changeState(state -> state.toBuilder().setLevel(FirstVersion.FAULT_ISOLATION).build());
     for (int round = 0; grantors().anyMatch(Grantors::needsMemberFloor); round++) {
       assertThat(round).as("rounds until the upgrade ends").isLessThan(2_000);
       previous = orderedCommits(previous);

@@ -8,6 +8,7 @@ import io.halcyon.core.id.Epoch;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.Peers;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.rebalance.GroupLifecycle;
@@ -25,7 +26,6 @@ import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.state.Placements;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,7 +104,7 @@ final class GroupSimulation implements TokenMover.Records {
     ClusterState.Builder first =
         ClusterState.newBuilder()
             .setVersion(1)
-            .setLevel(ClusterVersions.PLACEMENT)
+            .setLevel(FirstVersion.PLACEMENT)
             .setRing(RingRecord.newBuilder().setEpoch(1).addTokens(0).addShards(1));
     first.addNodesBuilder().setId(1).setLiveness(NodeRecord.Liveness.ACTIVE);
     first.addShardsBuilder().setId(1).addReplicasBuilder().setNode(1);

@@ -10,6 +10,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.Peers;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.floor.GrantorRecords;
@@ -36,7 +37,6 @@ import io.halcyon.router.admin.Finding;
 import io.halcyon.router.admin.NodeAdmin;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.ChannelConfig;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -128,7 +128,7 @@ class LargeClusterSimulationTest {
         ClusterState.newBuilder()
             .setClusterId("large")
             .setVersion(1)
-            .setLevel(ClusterVersions.SPLITS)
+            .setLevel(FirstVersion.SPLITS)
             .putSettings(ClusterSettings.REPLICATION, "3");
     IntStream.range(1, NODES).forEach(id -> state.addNodes(node(id)));
     var system = state.addShardsBuilder();

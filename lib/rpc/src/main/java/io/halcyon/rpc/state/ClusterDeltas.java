@@ -2,6 +2,7 @@ package io.halcyon.rpc.state;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.ClusterDelta;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
@@ -26,7 +27,7 @@ public final class ClusterDeltas {
 
   /// Returns whether the cluster version allows deltas from this state.
   public static boolean enabled(ClusterState base) {
-    return ClusterVersions.of(base) >= ClusterVersions.SPLITS;
+    return ClusterVersions.of(base) >= FirstVersion.SPLITS;
   }
 
   /// Returns the message that sends `next` to a process that has `known`.

@@ -2,6 +2,7 @@ package io.halcyon.rpc.version;
 
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.RelayedAnswer;
 import io.halcyon.proto.internal.v1.RelayedQuestion;
 import io.halcyon.proto.internal.v1.RouterName;
@@ -109,7 +110,7 @@ public final class RouterDiscovery {
   }
 
   private static boolean watchesWithoutDeltas(NodeRecord node) {
-    return ClusterVersions.mayRun(node) && node.getNewestLevel() < ClusterVersions.SPLITS;
+    return ClusterVersions.mayRun(node) && node.getNewestLevel() < FirstVersion.SPLITS;
   }
 
   /// Returns the watchers that are left when each listed router of 0.1.0 has taken one, from its
@@ -118,7 +119,7 @@ public final class RouterDiscovery {
     List<String> left = new ArrayList<>(watchers);
     int onOtherHosts = 0;
     for (RouterStatus router : routers) {
-      if (router.getNewestLevel() < ClusterVersions.SPLITS
+      if (router.getNewestLevel() < FirstVersion.SPLITS
           && !left.remove(router.getAddress().replaceFirst(":\\d+$", ""))) {
         onOtherHosts++;
       }

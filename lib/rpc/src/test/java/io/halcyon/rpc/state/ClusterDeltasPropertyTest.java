@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RingRecord;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -28,7 +28,7 @@ class ClusterDeltasPropertyTest {
 
   @SeededTest(runs = 1)
   void belowClusterVersion13StatesAreSentWhole(RandomGenerator random) {
-    ClusterState known = state(random).toBuilder().setLevel(ClusterVersions.SPLITS - 1).build();
+    ClusterState known = state(random).toBuilder().setLevel(FirstVersion.SPLITS - 1).build();
     ClusterState next = known.toBuilder().setVersion(known.getVersion() + 1).build();
 
     assertThat(ClusterDeltas.encode(known, next)).isEqualTo(next);
@@ -48,7 +48,7 @@ class ClusterDeltasPropertyTest {
   private static ClusterState state(RandomGenerator random) {
     var state =
         ClusterState.newBuilder()
-            .setLevel(ClusterVersions.SPLITS)
+            .setLevel(FirstVersion.SPLITS)
             .setVersion(random.nextInt(1, 9))
             .setLastShard(random.nextInt(2));
     ids(random).forEach(id -> state.addNodesBuilder().setId(id).setDraining(random.nextBoolean()));

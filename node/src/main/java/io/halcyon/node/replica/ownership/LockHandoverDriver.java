@@ -5,6 +5,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.replica.command.OwnershipChange;
 import io.halcyon.node.replica.mode.LeaderModes;
 import io.halcyon.node.replica.mode.ParticipantMode;
@@ -20,7 +21,6 @@ import io.halcyon.node.replica.write.EntryProposer;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.log.ReplicatedLog;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.lock.LockHandover;
 import io.halcyon.txn.lock.LockPages;
 import io.halcyon.txn.lock.LockTable;
@@ -100,7 +100,7 @@ public final class LockHandoverDriver {
   /// Returns whether the cluster version allows saving locks. An older release would neither
   /// respect nor remove them. Callable from any thread.
   public boolean isEnabled() {
-    return !role.isSystem() && clusterVersion.getAsInt() >= ClusterVersions.FAULT_ISOLATION;
+    return !role.isSystem() && clusterVersion.getAsInt() >= FirstVersion.FAULT_ISOLATION;
   }
 
   /// Saves the locks, then transfers leadership. Resumes serving if that fails. Callable from any

@@ -1,9 +1,9 @@
 package io.halcyon.node.replica.txn;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.replica.state.Ownership;
 import io.halcyon.node.replica.state.ReplicaRole;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
@@ -34,7 +34,7 @@ public final class ParticipantPreconditions {
   /// @param epoch see {@link Ownership#checkRange}
   static @Nullable Failure checkOwner(
       IntSupplier clusterVersion, Ownership ownership, Request request, long epoch) {
-    if (request.fencedByEpoch() && clusterVersion.getAsInt() >= ClusterVersions.SPLITS) {
+    if (request.fencedByEpoch() && clusterVersion.getAsInt() >= FirstVersion.SPLITS) {
       Failure stale = ownership.checkRange(epoch);
       if (stale != null) {
         return stale;

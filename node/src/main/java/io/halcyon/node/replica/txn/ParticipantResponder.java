@@ -2,6 +2,7 @@ package io.halcyon.node.replica.txn;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.command.PendingWrite;
 import io.halcyon.node.replica.command.SingleWrite;
@@ -12,7 +13,6 @@ import io.halcyon.node.replica.write.ReplicationSpans;
 import io.halcyon.node.replica.write.WritePreconditions;
 import io.halcyon.node.replica.write.WriteResponder;
 import io.halcyon.rpc.trace.TraceSpan;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.TxnOutcome;
@@ -148,7 +148,7 @@ public final class ParticipantResponder {
   }
 
   private void send(ParticipantCall.Remote call, Response response, long lockWaitMillis) {
-    boolean timed = lockWaitMillis > 0 && clusterVersion.getAsInt() >= ClusterVersions.PLACEMENT;
+    boolean timed = lockWaitMillis > 0 && clusterVersion.getAsInt() >= FirstVersion.PLACEMENT;
     byte[] body;
     try {
       body =

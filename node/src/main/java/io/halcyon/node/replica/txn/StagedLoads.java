@@ -3,6 +3,7 @@ package io.halcyon.node.replica.txn;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.replica.command.Command;
 import io.halcyon.node.replica.state.LogHandle;
 import io.halcyon.node.replica.state.ReplicaData;
@@ -10,7 +11,6 @@ import io.halcyon.node.replica.state.ReplicaMetrics;
 import io.halcyon.node.replica.state.ShardExecutor;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.entry.Ingestion;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.record.Change;
 import java.util.HashMap;
@@ -72,7 +72,7 @@ public final class StagedLoads {
     return command instanceof Command.Load load
         && load.ingest()
         && !shard.equals(ShardId.SYSTEM)
-        && clusterVersion.getAsInt() >= ClusterVersions.SPLITS;
+        && clusterVersion.getAsInt() >= FirstVersion.SPLITS;
   }
 
   /// Registers a call to the participant, and returns whether it is a load to be staged.

@@ -12,11 +12,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.TxnAnswer;
 import io.halcyon.raftstorage.entry.EffectKind;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
@@ -199,7 +199,7 @@ class LockHandoverDriverTest {
   @Test
   void belowClusterVersion12NothingIsSavedAndBalancingIsToldSo() {
     assertThat(shard.replica(1).wouldLoseLocks()).isFalse();
-    shard.cluster(state -> state.setLevel(ClusterVersions.FAULT_ISOLATION - 1));
+    shard.cluster(state -> state.setLevel(FirstVersion.FAULT_ISOLATION - 1));
     assertThat(shard.replica(1).wouldLoseLocks()).isTrue();
     var _ = transfer(1, 2);
     assertThat(verify(2)).isInstanceOf(Response.LockLost.class);

@@ -11,6 +11,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.cluster.RingCodec;
@@ -20,7 +21,6 @@ import io.halcyon.node.testing.Transactions;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryWriter;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.movement.MoveSession;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
@@ -53,7 +53,7 @@ class SplitEntryTest {
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
     shard = TestShard.led(directory, 3);
-    shard.cluster(state -> state.setLevel(ClusterVersions.SPLITS));
+    shard.cluster(state -> state.setLevel(FirstVersion.SPLITS));
   }
 
   @AfterEach
@@ -201,7 +201,7 @@ class SplitEntryTest {
     var taken = new Answer();
 
     shard.replica(1).transact(stale, fenced);
-    shard.cluster(state -> state.setLevel(ClusterVersions.SPLITS - 1));
+    shard.cluster(state -> state.setLevel(FirstVersion.SPLITS - 1));
     shard.replica(1).transact(stale, taken);
     shard.replica(1).startEvaluation();
     shard.elapse(20);

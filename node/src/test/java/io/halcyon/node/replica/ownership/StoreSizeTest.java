@@ -8,6 +8,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
@@ -15,7 +16,6 @@ import io.halcyon.node.testing.Transactions;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.ShardSizeRequest;
 import io.halcyon.proto.v1.RingRecord;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Value;
@@ -53,7 +53,7 @@ class StoreSizeTest {
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
     shard = TestShard.led(directory, 1);
-    shard.cluster(state -> state.setLevel(ClusterVersions.COLOCATION));
+    shard.cluster(state -> state.setLevel(FirstVersion.COLOCATION));
     insert(STAYS, 20);
     insert(LEAVES, 80);
   }

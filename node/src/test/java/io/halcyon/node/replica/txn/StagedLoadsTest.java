@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.raftstorage.entry.Ingestion;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +36,7 @@ class StagedLoadsTest {
   @BeforeEach
   void start() throws IOException {
     shard = TestShard.led(directory, 3);
-    shard.cluster(state -> state.setLevel(ClusterVersions.SPLITS));
+    shard.cluster(state -> state.setLevel(FirstVersion.SPLITS));
     shard
         .node(3)
         .onApplied(entry -> {
@@ -70,7 +70,7 @@ class StagedLoadsTest {
 
   @Test
   void anEarlierClusterVersionUsesTheLog() {
-    shard.cluster(state -> state.setLevel(ClusterVersions.SPLITS - 1));
+    shard.cluster(state -> state.setLevel(FirstVersion.SPLITS - 1));
     assertThat(shard.write(1, ingest(false, VALUE, "a")).succeeded()).isTrue();
     assertThat(ingestions).isZero();
     assertThat(loggedBytes).isGreaterThan(VALUE.length());

@@ -6,6 +6,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.idempotency.StoredResponse;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.TxnLocks;
 import io.halcyon.proto.v1.AbortTransactionResponse;
 import io.halcyon.proto.v1.GetTransactionResponse;
@@ -22,7 +23,6 @@ import io.halcyon.router.txn.kv.BeginParameters;
 import io.halcyon.router.txn.kv.TxnCommands;
 import io.halcyon.router.txn.kv.TxnResponses;
 import io.halcyon.router.txn.shard.TxnShardClient;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.txn.participant.Request;
@@ -142,7 +142,7 @@ public final class TransactionAdmin {
 
   /// Reports the row locks of this router's transactions.
   public CompletableFuture<List<TxnLocks>> rowLocks() {
-    return shards.clusterVersion() < ClusterVersions.PLACEMENT
+    return shards.clusterVersion() < FirstVersion.PLACEMENT
         ? CompletableFuture.completedFuture(List.of())
         : RowLockReport.of(transactions.all(), clock);
   }

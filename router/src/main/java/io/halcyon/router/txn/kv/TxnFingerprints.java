@@ -2,8 +2,8 @@ package io.halcyon.router.txn.kv;
 
 import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.idempotency.StoredResponse;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.OneShotRequest;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Value;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ final class TxnFingerprints {
   /// Returns the response to store with a commit. It includes the fingerprint if the cluster
   /// version allows that, or if the client's own bytes could be mistaken for one.
   static Value attach(int clusterVersion, RequestFingerprint fingerprint, Value answer) {
-    return clusterVersion >= ClusterVersions.BOUND_REQUEST_IDS
+    return clusterVersion >= FirstVersion.BOUND_REQUEST_IDS
             || StoredResponse.hasFingerprint(answer.bytes())
         ? new Value(StoredResponse.encode(fingerprint, answer.bytes()), 0)
         : answer;

@@ -3,6 +3,7 @@ package io.halcyon.router.txn.shard;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.ColocationGroups;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.version.ClusterVersions;
@@ -143,32 +144,32 @@ public final class RingRouting implements Routing {
 
   @Override
   public boolean readsInOneRound() {
-    return markKeysAsSql && ClusterVersions.of(commandMap.state()) >= ClusterVersions.SPLITS;
+    return markKeysAsSql && ClusterVersions.of(commandMap.state()) >= FirstVersion.SPLITS;
   }
 
   @Override
   public boolean writesWithDecision() {
-    return ClusterVersions.of(stepMap.state()) >= ClusterVersions.WRITES_WITH_DECISION;
+    return ClusterVersions.of(stepMap.state()) >= FirstVersion.WRITES_WITH_DECISION;
   }
 
   @Override
   public boolean boundsRanges() {
-    return ClusterVersions.of(stepMap.state()) >= ClusterVersions.BOUNDED_RANGES;
+    return ClusterVersions.of(stepMap.state()) >= FirstVersion.BOUNDED_RANGES;
   }
 
   @Override
   public boolean hasLockModes() {
-    return ClusterVersions.of(stepMap.state()) >= ClusterVersions.ROW_LOCK_MODES;
+    return ClusterVersions.of(stepMap.state()) >= FirstVersion.ROW_LOCK_MODES;
   }
 
   @Override
   public boolean fencesByEpoch() {
-    return ClusterVersions.of(stepMap.state()) >= ClusterVersions.SPLITS;
+    return ClusterVersions.of(stepMap.state()) >= FirstVersion.SPLITS;
   }
 
   @Override
   public boolean cachesRows() {
-    return ClusterVersions.of(stepMap.state()) >= ClusterVersions.SPLITS;
+    return ClusterVersions.of(stepMap.state()) >= FirstVersion.SPLITS;
   }
 
   @Override
@@ -178,7 +179,7 @@ public final class RingRouting implements Routing {
 
   @Override
   public boolean storesBatches() {
-    return ClusterVersions.of(stepMap.state()) >= ClusterVersions.INTENT_BATCHES;
+    return ClusterVersions.of(stepMap.state()) >= FirstVersion.INTENT_BATCHES;
   }
 
   @Override

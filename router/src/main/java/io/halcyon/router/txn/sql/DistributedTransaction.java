@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.transact.TransactionsConfig;
@@ -11,7 +12,6 @@ import io.halcyon.router.txn.BlockingTxnClient;
 import io.halcyon.router.txn.TransactionDriver;
 import io.halcyon.router.txn.Transactions;
 import io.halcyon.rpc.memory.MessageReservation;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
@@ -261,7 +261,7 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public boolean hasLockModes() {
-    return bulk.clusterVersion() >= ClusterVersions.ROW_LOCK_MODES;
+    return bulk.clusterVersion() >= FirstVersion.ROW_LOCK_MODES;
   }
 
   @Override
@@ -286,7 +286,7 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public boolean assumeAbsent(List<byte[]> keys) {
-    if (bulk.clusterVersion() < ClusterVersions.BLIND_WRITES) {
+    if (bulk.clusterVersion() < FirstVersion.BLIND_WRITES) {
       return false;
     }
     txnClient.run(new TxnCommand.AssumeAbsent(Lists.map(keys, Key::new)));
@@ -296,8 +296,7 @@ final class DistributedTransaction implements StorageTransaction {
   @Override
   public boolean supportsPatch(byte @Nullable [] patch) {
     boolean computed = patch != null && RowPatch.isComputed(patch);
-    return bulk.clusterVersion()
-        >= (computed ? ClusterVersions.SPLITS : ClusterVersions.BLIND_WRITES);
+    return bulk.clusterVersion() >= (computed ? FirstVersion.SPLITS : FirstVersion.BLIND_WRITES);
   }
 
   @Override
@@ -314,7 +313,7 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public boolean supportsOutOfLineValues() {
-    return bulk.clusterVersion() >= ClusterVersions.OUT_OF_LINE_VALUES;
+    return bulk.clusterVersion() >= FirstVersion.OUT_OF_LINE_VALUES;
   }
 
   @Override

@@ -2,12 +2,12 @@ package io.halcyon.router.txn.sql;
 
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.bulk.RunningScan;
 import io.halcyon.router.txn.TransactionDriver;
 import io.halcyon.rpc.memory.MessageReservation;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.BufferedWrites;
 import io.halcyon.sql.storage.ReadObserver;
@@ -52,13 +52,13 @@ final class FragmentScans {
   /// A node of release 0.2.0 would ignore the writes in a request.
   boolean canScan(KeyRange range) {
     ReadObserver observer = reads.observer();
-    return (bulk.clusterVersion() >= ClusterVersions.INTENT_BATCHES
+    return (bulk.clusterVersion() >= FirstVersion.INTENT_BATCHES
             || buffered.writesIn(range, 1, 0).writes().isEmpty())
         && (observer == null || observer.allowsScanAtShards(range));
   }
 
   ShardScan start(List<KeyRange> ranges, byte[] fragment, List<WritePage.Write> writes) {
-    if (!writes.isEmpty() && bulk.clusterVersion() < ClusterVersions.INTENT_BATCHES) {
+    if (!writes.isEmpty() && bulk.clusterVersion() < FirstVersion.INTENT_BATCHES) {
       throw new InvariantViolation("shards would ignore what a transaction has buffered");
     }
     long first;

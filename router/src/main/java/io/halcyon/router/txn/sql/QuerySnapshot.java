@@ -2,6 +2,7 @@ package io.halcyon.router.txn.sql;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
@@ -19,7 +20,6 @@ import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.CurrentSpan;
 import io.halcyon.rpc.trace.TraceSpan;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.storage.ReadObserver;
@@ -413,11 +413,11 @@ final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
 
   @Override
   public boolean hasLockModes() {
-    return bulk.clusterVersion() >= ClusterVersions.ROW_LOCK_MODES;
+    return bulk.clusterVersion() >= FirstVersion.ROW_LOCK_MODES;
   }
 
   @Override
   public boolean supportsOutOfLineValues() {
-    return bulk.clusterVersion() >= ClusterVersions.OUT_OF_LINE_VALUES;
+    return bulk.clusterVersion() >= FirstVersion.OUT_OF_LINE_VALUES;
   }
 }

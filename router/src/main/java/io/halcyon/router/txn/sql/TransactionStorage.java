@@ -2,6 +2,7 @@ package io.halcyon.router.txn.sql;
 
 import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.activity.LockKind;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.RunningStatement;
@@ -16,7 +17,6 @@ import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.router.watch.ChangedKeys;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.memory.MessageReservation;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.storage.ClusterPlacement;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyWatch;
@@ -78,12 +78,12 @@ public final class TransactionStorage implements Storage {
 
   @Override
   public boolean supportsLoadDeadlines() {
-    return bulk.clusterVersion() >= ClusterVersions.BOUNDED_LOADS;
+    return bulk.clusterVersion() >= FirstVersion.BOUNDED_LOADS;
   }
 
   @Override
   public boolean hasDatabases() {
-    return bulk.clusterVersion() >= ClusterVersions.DATABASES;
+    return bulk.clusterVersion() >= FirstVersion.DATABASES;
   }
 
   @Override
@@ -93,7 +93,7 @@ public final class TransactionStorage implements Storage {
 
   @Override
   public boolean supportsOutOfLineValues() {
-    return bulk.clusterVersion() >= ClusterVersions.OUT_OF_LINE_VALUES;
+    return bulk.clusterVersion() >= FirstVersion.OUT_OF_LINE_VALUES;
   }
 
   @Override
@@ -150,7 +150,7 @@ public final class TransactionStorage implements Storage {
     BlockingTxnClient.awaitRing(shards);
     long most = transactions.config().stalenessMax().toMillis();
     int ageMillis = Math.clamp(Math.min(maxStalenessMillis, most) / 2, 0, Integer.MAX_VALUE);
-    if (ageMillis == 0 || bulk.clusterVersion() < ClusterVersions.PLACEMENT) {
+    if (ageMillis == 0 || bulk.clusterVersion() < FirstVersion.PLACEMENT) {
       return null;
     }
     transactions.admit();
@@ -189,7 +189,7 @@ public final class TransactionStorage implements Storage {
 
   @Override
   public @Nullable SequenceState advanceSequence(byte[] key, SequenceSpec spec, long count) {
-    return bulk.clusterVersion() < ClusterVersions.SPLITS
+    return bulk.clusterVersion() < FirstVersion.SPLITS
         ? null
         : new SequenceCall(transactions, shards, new Key(key), spec, count).run();
   }

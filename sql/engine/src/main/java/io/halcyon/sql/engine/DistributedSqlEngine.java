@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
@@ -347,7 +348,7 @@ public final class DistributedSqlEngine implements SqlEngine {
 
   /// See {@link MoveReport#all}. Blocks.
   public List<MoveReport> moves() {
-    return storage.clusterVersion() < CatalogVersionGate.COLOCATION
+    return storage.clusterVersion() < FirstVersion.COLOCATION
         ? List.of()
         : storage.readSnapshot(
             snapshot -> MoveReport.all(snapshot, catalogs.snapshot(snapshot).whole()));

@@ -1,6 +1,7 @@
 package io.halcyon.sql.settings;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.catalog.CatalogVersionGate;
@@ -100,13 +101,13 @@ public final class StoredSettings {
         && after.entrySet().stream().anyMatch(each -> isNew(each.getKey(), each.getValue()))) {
       throw CatalogVersionGate.versionTooLow();
     }
-    if (clusterVersion < CatalogVersionGate.LOGICAL_REPLICATION
+    if (clusterVersion < FirstVersion.LOGICAL_REPLICATION
         && Lists.any(
             after.entrySet(),
             each -> SettingValues.namesUserConfiguration(each.getKey(), each.getValue()))) {
       throw CatalogVersionGate.versionTooLow();
     }
-    if (clusterVersion < CatalogVersionGate.COLOCATION
+    if (clusterVersion < FirstVersion.COLOCATION
         && (after.containsKey(Placement.SETTING) || after.containsKey(KeyBlocks.SETTING))) {
       throw CatalogVersionGate.versionTooLow();
     }

@@ -2,7 +2,7 @@ package io.halcyon.sql.pgoutput;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.engine.EngineRunner;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -17,7 +17,7 @@ class LogicalDecoderTest {
 
   /// Transactions are then decoded from their net changes.
   private void withoutChangeRecords() {
-    db.storage.level = CatalogVersionGate.CHANGE_RECORDS - 1;
+    db.storage.level = FirstVersion.CHANGE_RECORDS - 1;
   }
 
   @Test

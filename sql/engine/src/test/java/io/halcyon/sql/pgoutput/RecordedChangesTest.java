@@ -3,7 +3,7 @@ package io.halcyon.sql.pgoutput;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
@@ -82,7 +82,7 @@ class RecordedChangesTest {
     long before = records();
     InMemoryStorage.Counts now = db.storage.count();
     db.commit(work);
-    db.storage.level = CatalogVersionGate.CHANGE_RECORDS - 1;
+    db.storage.level = FirstVersion.CHANGE_RECORDS - 1;
     InMemoryStorage.Counts earlier = db.storage.count();
     db.commit(work);
 
@@ -110,7 +110,7 @@ class RecordedChangesTest {
     db.publish("table t");
     db.atOneTimestamp(() -> {
       var _ = db.sql.run("insert into t values (5), (4)");
-      db.storage.level = CatalogVersionGate.CHANGE_RECORDS - 1;
+      db.storage.level = FirstVersion.CHANGE_RECORDS - 1;
       var _ = db.sql.run("insert into t values (3), (2); delete from t where id = 1");
     });
 

@@ -3,8 +3,8 @@ package io.halcyon.sql.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.Relation;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /// Objects that were stored without references get them, and protect what they use meanwhile.
 class ReferenceMigrationTest {
-  private static final int BEFORE = CatalogVersionGate.RECORDED_REFERENCES - 1;
+  private static final int BEFORE = FirstVersion.RECORDED_REFERENCES - 1;
 
   private final EngineRunner old = new EngineRunner();
   private final InMemoryStorage storage = old.storage;
@@ -63,7 +63,7 @@ class ReferenceMigrationTest {
 
   @Test
   void theFirstDdlAfterTheUpgradeStoresTheReferencesOnce() {
-    storage.level = CatalogVersionGate.RECORDED_REFERENCES;
+    storage.level = FirstVersion.RECORDED_REFERENCES;
     EngineRunner router = new EngineRunner(storage);
     Descriptor table = (Descriptor) relation("t");
 
@@ -77,7 +77,7 @@ class ReferenceMigrationTest {
 
   @Test
   void dmlBindsAndStoresNoReferences() {
-    storage.level = CatalogVersionGate.RECORDED_REFERENCES;
+    storage.level = FirstVersion.RECORDED_REFERENCES;
     EngineRunner router = new EngineRunner(storage);
 
     router.run("insert into t (n) values (1)");
@@ -88,7 +88,7 @@ class ReferenceMigrationTest {
 
   @Test
   void aWriterCommitsAcrossTheMigrationOfItsTable() {
-    storage.level = CatalogVersionGate.RECORDED_REFERENCES;
+    storage.level = FirstVersion.RECORDED_REFERENCES;
     EngineRunner other = new EngineRunner(storage);
 
     old.block(() -> other.run("create schema first"), "insert into t (n) values (1)", "meanwhile");
@@ -99,7 +99,7 @@ class ReferenceMigrationTest {
 
   @Test
   void aRouterThatHasNotLearnedOfTheUpgradeLeavesNoStaleReferences() {
-    storage.level = CatalogVersionGate.RECORDED_REFERENCES;
+    storage.level = FirstVersion.RECORDED_REFERENCES;
     old.run("create schema first");
     storage.level = BEFORE;
 
@@ -114,7 +114,7 @@ class ReferenceMigrationTest {
   void aViewThatDoesNotBindIsKeptAndBlocksNoOtherDdl() {
     Relation broken = relation("v").saying("SELECT gone(1), n FROM t");
     storage.store(CatalogStore.objectKey(broken.id()), DescriptorCodec.format((Descriptor) broken));
-    storage.level = CatalogVersionGate.RECORDED_REFERENCES;
+    storage.level = FirstVersion.RECORDED_REFERENCES;
     EngineRunner router = new EngineRunner(storage);
 
     router.run("create schema first");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -115,7 +115,7 @@ class RestoredColocationTest {
 
   @Test
   void aClusterWhoseUpgradeIsNotFinalizedRefusesBeforeItLoads() {
-    target.storage.level = CatalogVersionGate.COLOCATION - 1;
+    target.storage.level = FirstVersion.COLOCATION - 1;
 
     assertThatThrownBy(() -> restore(List.of(), "shop", "", target))
         .isInstanceOfSatisfying(

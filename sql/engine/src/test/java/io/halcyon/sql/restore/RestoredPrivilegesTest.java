@@ -3,7 +3,7 @@ package io.halcyon.sql.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
@@ -109,7 +109,7 @@ class RestoredPrivilegesTest {
   @ValueSource(strings = {"cluster", "database", "table"})
   void anEarlierClusterVersionRefusesThem(String scope) {
     InMemoryStorage target = scope.equals("cluster") ? new InMemoryStorage() : withOtherRoleIds();
-    target.level = CatalogVersionGate.PREDEFINED_ROLES - 1;
+    target.level = FirstVersion.PREDEFINED_ROLES - 1;
     MemoryBackup backup = new MemoryBackup(source.storage);
 
     assertThatThrownBy(() ->

@@ -1,12 +1,12 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.ReferenceListener;
 import io.halcyon.sql.bound.RelationDescriptor;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Extension;
@@ -107,7 +107,7 @@ final class BindContext {
   /// Records the function that a call or an operator resolves to.
   void resolved(io.halcyon.sql.function.Function function, Position at) {
     if (Extension.needsVersion17(function) && !at.stored()) {
-      session.services().clusterVersion().requireAtLeast(CatalogVersionGate.LOGICAL_REPLICATION);
+      session.services().clusterVersion().requireAtLeast(FirstVersion.LOGICAL_REPLICATION);
     }
     if (resolutions != null && view == 0) {
       resolutions.add(function, at);

@@ -1,12 +1,12 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.bound.ReferenceListener;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
@@ -99,7 +99,7 @@ final class Coercion {
   @Nullable BoundExpression toDeclared(
       BoundExpression operand, SqlType target, int modifier, Cast.Context context, Position at) {
     if (Extension.needsVersion17(target.oid()) && !at.stored()) {
-      session.services().clusterVersion().requireAtLeast(CatalogVersionGate.LOGICAL_REPLICATION);
+      session.services().clusterVersion().requireAtLeast(FirstVersion.LOGICAL_REPLICATION);
     }
     BoundExpression value = toTarget(operand, target.declaredAs(null), modifier, context, at);
     if (value == null || (value.type().domain() == null && target.domain() == null)) {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bound.BoundExpression;
@@ -10,7 +11,6 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.ColumnUse;
 import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.RelationDescriptor;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -46,11 +46,7 @@ record SampleBinder(BindContext context, QueryBinder queries, Scope scope) {
     requireMethod(sample);
     Position at = sample.at();
     if (!at.stored()) {
-      context
-          .session
-          .services()
-          .clusterVersion()
-          .requireAtLeast(CatalogVersionGate.LOGICAL_REPLICATION);
+      context.session.services().clusterVersion().requireAtLeast(FirstVersion.LOGICAL_REPLICATION);
     }
     BoundExpression percent = argument(sample.arguments().getFirst(), Types.FLOAT4, "TABLESAMPLE");
     Expression repeatable = sample.seed();

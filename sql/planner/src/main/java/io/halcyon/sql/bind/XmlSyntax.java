@@ -1,9 +1,9 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.SpecialForm;
 import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.SqlType;
@@ -43,11 +43,7 @@ record XmlSyntax(BindContext context, ExpressionBinder expressions) {
       String kernel, BoundExpression operand, SqlType result, Position at) {
     // Earlier routers could not parse a view or a default with this syntax.
     if (!at.stored()) {
-      context
-          .session
-          .services()
-          .clusterVersion()
-          .requireAtLeast(CatalogVersionGate.LOGICAL_REPLICATION);
+      context.session.services().clusterVersion().requireAtLeast(FirstVersion.LOGICAL_REPLICATION);
     }
     Function function =
         Function.internal(

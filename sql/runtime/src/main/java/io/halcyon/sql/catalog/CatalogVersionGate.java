@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
@@ -18,83 +19,7 @@ import java.util.stream.Stream;
 /// them. Stateless.
 public final class CatalogVersionGate {
   /// The newest cluster version that added anything to descriptors.
-  static final int NEWEST = 21;
-
-  /// The first cluster version that stores the references of stored SQL.
-  public static final int RECORDED_REFERENCES = 21;
-
-  /// The first cluster version with colocated tables and key blocks.
-  public static final int COLOCATION = 20;
-
-  /// The first cluster version whose routers raise the version of a cached table that they write.
-  private static final int CACHED_TABLES = 20;
-
-  /// The first cluster version whose transactions record their changes of published tables.
-  public static final int CHANGE_RECORDS = 19;
-
-  /// The first cluster version with predefined roles, admin options, and privileges on types and
-  /// built-in functions.
-  public static final int PREDEFINED_ROLES = 18;
-
-  /// The first cluster version with logical replication, and with the types, extensions and objects
-  /// that came with it.
-  public static final int LOGICAL_REPLICATION = 17;
-
-  /// The first cluster version in which every router's transactions notice that their roles lose
-  /// privileges. Earlier routers notice only changes of their tables.
-  public static final int ROLE_VALIDATION = 16;
-
-  /// The first cluster version with stored composite values and user-defined ranges.
-  public static final int CONTAINER_TYPES = 17;
-
-  /// The first cluster version with tablespaces.
-  public static final int TABLESPACES = 15;
-
-  private static final int VECTORS = 14;
-  private static final int PARTITIONING = 14;
-
-  /// The first cluster version in which a schema may list the extension `pg_stat_statements`.
-  public static final int STATEMENT_STATISTICS = 15;
-
-  private static final int LOCAL_INDEXES = 13;
-
-  /// The first cluster version in which grants have their own rows, changes are logged, and DDL
-  /// distinguishes readers from writers.
-  public static final int INCREMENTAL = 12;
-
-  /// The first cluster version in which descriptors have collations.
-  public static final int COLLATIONS = 14;
-
-  private static final int NESTED_TYPES = 11;
-  private static final int EXTENSIONS = 11;
-
-  /// The first cluster version in which user-defined functions also overload built-in ones inside
-  /// function bodies.
-  public static final int OVERLOADS = 11;
-
-  private static final int LONG_CHAINS = 11;
-  private static final int FORGONE = 10;
-  private static final int GRANT_OPTIONS = 14;
-  private static final int AGGREGATES = 14;
-  private static final int BUILT_IN_TRIGGERS = 14;
-
-  /// The first cluster version in which transactions store a version with each row that they write.
-  public static final int ROW_VERSIONS = 14;
-
-  /// The first cluster version in which a job's time zone may be a POSIX rule.
-  public static final int POSIX_ZONES = 14;
-
-  /// The first cluster version with `ctid` in stored SQL, and `suppress_redundant_updates_trigger`.
-  public static final int ROW_IDENTIFIERS = 18;
-
-  /// The first cluster version in which a table can be marked as unlogged.
-  public static final int UNLOGGED_TABLES = 18;
-
-  private static final int RANGES = 9;
-  private static final int VIEW_TRIGGERS = 8;
-  private static final int DEFERRALS = 7;
-  private static final int POLICIES = 6;
-  private static final int INVERTED = 4;
+  static final int NEWEST = FirstVersion.RECORDED_REFERENCES;
 
   private CatalogVersionGate() {}
 
@@ -126,7 +51,7 @@ public final class CatalogVersionGate {
   /// @throws SqlError 55000
   public static void requireGrants(
       int clusterVersion, Collection<DescriptorDiff> changes, CatalogSnapshot after) {
-    if (clusterVersion < PREDEFINED_ROLES
+    if (clusterVersion < FirstVersion.PREDEFINED_ROLES
         && Lists.any(changes, each -> PrivilegeUse.in(each, after))) {
       throw versionTooLow();
     }
@@ -147,21 +72,21 @@ public final class CatalogVersionGate {
   ///
   /// @throws SqlError 55000
   public static void requireSealedCalls(ClusterVersionSource cluster) {
-    if (cluster.clusterVersion() < DEFERRALS) {
+    if (cluster.clusterVersion() < FirstVersion.DEFERRALS) {
       throw versionTooLow();
     }
   }
 
   /// Returns whether all routers support extension lists in schemas.
   public static boolean hasExtensions(ClusterVersionSource cluster) {
-    return cluster.clusterVersion() >= EXTENSIONS;
+    return cluster.clusterVersion() >= FirstVersion.EXTENSIONS;
   }
 
   /// Checks that all routers can call a function with composite values among its results.
   ///
   /// @throws SqlError 55000
   public static void requireRowResults(ClusterVersionSource cluster) {
-    if (cluster.clusterVersion() < NESTED_TYPES) {
+    if (cluster.clusterVersion() < FirstVersion.NESTED_TYPES) {
       throw versionTooLow();
     }
   }
@@ -202,46 +127,49 @@ public final class CatalogVersionGate {
   /// Returns the minimum cluster version that is stored with an object; 0 if it needs none.
   static int requiredVersion(Descriptor object) {
     return switch (object) {
-      case FunctionDescriptor function when function.bound() -> RECORDED_REFERENCES;
+      case FunctionDescriptor function when function.bound() -> FirstVersion.RECORDED_REFERENCES;
       case TableDescriptor table
           when table.colocated()
               || !table.placement().equals(Placement.DEFAULT)
               || table.keyBlocks() != KeyBlocks.NONE ->
-          COLOCATION;
+          FirstVersion.COLOCATION;
       case SequenceDescriptor sequence when StorageLocation.of(sequence.position()).colocated() ->
-          COLOCATION;
-      case DatabaseDescriptor database when database.chosenGroup() != null -> COLOCATION;
-      case TableDescriptor table when table.cached() -> CACHED_TABLES;
-      case Descriptor _ when PrivilegeUse.in(object) -> PREDEFINED_ROLES;
-      case Relation relation when suppressesUpdates(relation) -> ROW_IDENTIFIERS;
-      case TableDescriptor table when table.replication().unlogged() -> UNLOGGED_TABLES;
-      case PublicationDescriptor _, SubscriptionDescriptor _ -> LOGICAL_REPLICATION;
+          FirstVersion.COLOCATION;
+      case DatabaseDescriptor database when database.chosenGroup() != null ->
+          FirstVersion.COLOCATION;
+      case TableDescriptor table when table.cached() -> FirstVersion.CACHED_TABLES;
+      case Descriptor _ when PrivilegeUse.in(object) -> FirstVersion.PREDEFINED_ROLES;
+      case Relation relation when suppressesUpdates(relation) -> FirstVersion.ROW_IDENTIFIERS;
+      case TableDescriptor table when table.replication().unlogged() ->
+          FirstVersion.UNLOGGED_TABLES;
+      case PublicationDescriptor _, SubscriptionDescriptor _ -> FirstVersion.LOGICAL_REPLICATION;
       case RoleDescriptor role when role.is(RoleDescriptor.Attribute.REPLICATION) ->
-          LOGICAL_REPLICATION;
-      case Descriptor _ when ScalarTypeUse.in(object) -> LOGICAL_REPLICATION;
+          FirstVersion.LOGICAL_REPLICATION;
+      case Descriptor _ when ScalarTypeUse.in(object) -> FirstVersion.LOGICAL_REPLICATION;
       case TableDescriptor table when !table.replication().equals(TableReplication.DEFAULT) ->
-          LOGICAL_REPLICATION;
-      case Descriptor _ when ContainerTypeUse.in(object) -> CONTAINER_TYPES;
-      case CustomObject _ -> LOGICAL_REPLICATION;
+          FirstVersion.LOGICAL_REPLICATION;
+      case Descriptor _ when ContainerTypeUse.in(object) -> FirstVersion.CONTAINER_TYPES;
+      case CustomObject _ -> FirstVersion.LOGICAL_REPLICATION;
       case TableDescriptor table when types(table).anyMatch(CatalogVersionGate::isXid8) ->
-          LOGICAL_REPLICATION;
-      case Descriptor _ when SearchExtensionUse.in(object) -> LOGICAL_REPLICATION;
-      case TablespaceDescriptor _ -> TABLESPACES;
-      case TableDescriptor table when table.group() != 0 -> TABLESPACES;
-      case DatabaseDescriptor database when database.tablespace() != 0 -> TABLESPACES;
+          FirstVersion.LOGICAL_REPLICATION;
+      case Descriptor _ when SearchExtensionUse.in(object) -> FirstVersion.LOGICAL_REPLICATION;
+      case TablespaceDescriptor _ -> FirstVersion.PLACEMENT;
+      case TableDescriptor table when table.group() != 0 -> FirstVersion.PLACEMENT;
+      case DatabaseDescriptor database when database.tablespace() != 0 -> FirstVersion.PLACEMENT;
       case TableDescriptor table
           when Lists.any(table.triggers(), each -> BuiltInTriggers.has(each.function())) ->
-          BUILT_IN_TRIGGERS;
+          FirstVersion.BUILT_IN_TRIGGERS;
       case SchemaDescriptor schema
           when schema.extensions().contains(Extension.PG_STAT_STATEMENTS.sqlName()) ->
-          STATEMENT_STATISTICS;
-      case Descriptor _ when hasVectors(object) -> VECTORS;
+          FirstVersion.STATEMENT_STATISTICS;
+      case Descriptor _ when hasVectors(object) -> FirstVersion.VECTORS;
       case TableDescriptor table when table.partitioned() || table.partition() != null ->
-          PARTITIONING;
-      case Descriptor _ when hasCollations(object) || TextExtensionUse.in(object) -> COLLATIONS;
+          FirstVersion.PARTITIONS;
+      case Descriptor _ when hasCollations(object) || TextExtensionUse.in(object) ->
+          FirstVersion.COLLATIONS;
       case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::local) ->
-          LOCAL_INDEXES;
-      case SchemaDescriptor schema when !schema.extensions().isEmpty() -> EXTENSIONS;
+          FirstVersion.LOCAL_INDEXES;
+      case SchemaDescriptor schema when !schema.extensions().isEmpty() -> FirstVersion.EXTENSIONS;
       case RoleDescriptor role
           when !role.entries().isEmpty()
               || Lists.any(
@@ -250,62 +178,67 @@ public final class CatalogVersionGate {
                       each.grantable()
                           || each.revoked()
                           || each.kind() == DefaultPrivilege.Kind.FUNCTIONS) ->
-          GRANT_OPTIONS;
-      case FunctionDescriptor function when function.aggregate() != null -> AGGREGATES;
-      case Descriptor _ when nestsTypes(object) -> NESTED_TYPES;
-      case FunctionDescriptor function when function.overloads() -> OVERLOADS;
-      case Descriptor _ when Lists.any(gatedSql(object), Parser::hasLongChain) -> LONG_CHAINS;
-      case RoleDescriptor role when !role.forgone().isEmpty() -> FORGONE;
+          FirstVersion.GRANT_OPTIONS;
+      case FunctionDescriptor function when function.aggregate() != null -> FirstVersion.AGGREGATES;
+      case Descriptor _ when nestsTypes(object) -> FirstVersion.NESTED_TYPES;
+      case FunctionDescriptor function when function.overloads() -> FirstVersion.OVERLOADS;
+      case Descriptor _ when Lists.any(gatedSql(object), Parser::hasLongChain) ->
+          FirstVersion.LONG_CHAINS;
+      case RoleDescriptor role when !role.forgone().isEmpty() -> FirstVersion.OWNERS_PRIVILEGES;
       case TableDescriptor table
           when Lists.any(table.indexes(), index -> !index.declared().isEmpty()) ->
-          FORGONE;
+          FirstVersion.OWNERS_PRIVILEGES;
       case TableDescriptor table
           when Lists.any(table.indexes(), IndexDescriptor::excludes)
               || types(table).anyMatch(CatalogVersionGate::hasRanges) ->
-          RANGES;
-      case DomainDescriptor domain when hasRanges(domain.type()) -> RANGES;
+          FirstVersion.RANGES;
+      case DomainDescriptor domain when hasRanges(domain.type()) -> FirstVersion.RANGES;
       case FunctionDescriptor function
           when Lists.any(
               function.argumentTypes(),
               type -> type == Types.ANYRANGE.oid() || type == Types.ANYMULTIRANGE.oid()) ->
-          RANGES;
-      case ViewDescriptor view when !view.triggers().isEmpty() -> VIEW_TRIGGERS;
+          FirstVersion.RANGES;
+      case ViewDescriptor view when !view.triggers().isEmpty() -> FirstVersion.VIEW_TRIGGERS;
       case FunctionDescriptor function
           when Lists.any(function.argumentTypes(), CatalogVersionGate::isPolymorphic) ->
-          VIEW_TRIGGERS;
+          FirstVersion.VIEW_TRIGGERS;
       case TableDescriptor table
           when Lists.any(table.indexes(), index -> ordersJson(table, index)) ->
-          VIEW_TRIGGERS;
-      case CompositeDescriptor _ -> DEFERRALS;
-      case TableDescriptor table when !table.constraintComments().isEmpty() -> DEFERRALS;
+          FirstVersion.VIEW_TRIGGERS;
+      case CompositeDescriptor _ -> FirstVersion.DEFERRALS;
+      case TableDescriptor table when !table.constraintComments().isEmpty() ->
+          FirstVersion.DEFERRALS;
       case FunctionDescriptor function
           when Lists.any(
               function.parameters(),
               each -> each.type() == Types.RECORD.oid() || RowTypes.relation(each.type()) != 0) ->
-          DEFERRALS;
+          FirstVersion.DEFERRALS;
       case TableDescriptor table
           when Lists.any(table.indexes(), IndexDescriptor::deferrable)
               || Lists.any(table.triggers(), CatalogVersionGate::isNew) ->
-          DEFERRALS;
-      case TableDescriptor table when !table.security().equals(RowSecurity.NONE) -> POLICIES;
-      case TableDescriptor table when types(table).anyMatch(CatalogVersionGate::isNew) -> POLICIES;
-      case DomainDescriptor domain when isNew(domain.type()) -> POLICIES;
-      case ViewDescriptor view when Lists.any(view.types(), CatalogVersionGate::isNew) -> POLICIES;
+          FirstVersion.DEFERRALS;
+      case TableDescriptor table when !table.security().equals(RowSecurity.NONE) ->
+          FirstVersion.POLICIES;
+      case TableDescriptor table when types(table).anyMatch(CatalogVersionGate::isNew) ->
+          FirstVersion.POLICIES;
+      case DomainDescriptor domain when isNew(domain.type()) -> FirstVersion.POLICIES;
+      case ViewDescriptor view when Lists.any(view.types(), CatalogVersionGate::isNew) ->
+          FirstVersion.POLICIES;
       case FunctionDescriptor function
           when isNew(function.result())
               || Lists.any(function.parameters(), each -> isNew(each.type())) ->
-          POLICIES;
-      case ViewDescriptor view when !view.written().isEmpty() -> POLICIES;
+          FirstVersion.POLICIES;
+      case ViewDescriptor view when !view.written().isEmpty() -> FirstVersion.POLICIES;
       case RoleDescriptor role
           when role.is(RoleDescriptor.Attribute.BYPASS_ROW_SECURITY)
               || role.is(RoleDescriptor.Attribute.NO_INHERIT)
               || role.validUntil() != null ->
-          POLICIES;
+          FirstVersion.POLICIES;
       case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::inverted) ->
-          INVERTED;
+          FirstVersion.INVERTED_INDEXES;
       case FunctionDescriptor function
           when function.procedure() || function.definer() || function.restricted() ->
-          INVERTED;
+          FirstVersion.INVERTED_INDEXES;
       default -> 0;
     };
   }

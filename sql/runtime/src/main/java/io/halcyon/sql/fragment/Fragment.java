@@ -48,8 +48,6 @@ public record Fragment(
     @Nullable TopN topN,
     int enough,
     List<FragmentJoin> joins) {
-  /// The cluster version from which all nodes run joins.
-  public static final int JOINS_LEVEL = 14;
 
   private static final int VERSION = 1;
 

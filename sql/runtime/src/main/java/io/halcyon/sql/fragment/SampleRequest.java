@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// @param blocks how many blocks of adjacent keys to read
 /// @param keys how many of their keys to return, at most
 public record SampleRequest(int blocks, int keys, long seed) {
-  /// The cluster version from which all nodes draw samples.
-  public static final int LEVEL = 16;
 
   /// No {@link Fragment} begins with it.
   private static final int TAG = 126;

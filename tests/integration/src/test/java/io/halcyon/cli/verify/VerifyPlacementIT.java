@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.Run;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.ForcedClusterVersion;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -23,13 +24,13 @@ class VerifyPlacementIT {
   void tablesAreWhereTheOptionSaysIfTheClusterCanColocate() throws IOException {
     try (EmbeddedCluster cluster =
         Halcyon.cluster(1).shards(2).readyWithin(Duration.ofMinutes(5)).start()) {
-      setVersion(cluster, ClusterVersions.COLOCATION - 1);
+      setVersion(cluster, FirstVersion.COLOCATION - 1);
       assertThat(placementsOfPairs(cluster, "old", "mixed")).containsOnly("spread");
       Run refused = verify(cluster, "refused", "colocated");
       assertThat(refused.code()).as(refused.err()).isEqualTo(2);
       assertThat(refused.err()).contains("cannot colocate tables", "upgrade finalize");
 
-      setVersion(cluster, ClusterVersions.COLOCATION);
+      setVersion(cluster, FirstVersion.COLOCATION);
       assertThat(placementsOfPairs(cluster, "a", "mixed")).containsExactly("colocated", "spread");
       assertThat(placementsOfPairs(cluster, "b", "spread")).containsExactly("spread");
       assertThat(placementsOfPairs(cluster, "c", "colocated")).containsExactly("colocated");

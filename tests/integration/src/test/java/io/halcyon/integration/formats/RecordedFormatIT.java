@@ -8,6 +8,7 @@ import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.Scan;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.integration.Erasures;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.rpc.version.ClusterVersions;
@@ -60,9 +61,9 @@ class RecordedFormatIT {
   @ParameterizedTest
   @ValueSource(
       ints = {
-        ClusterVersions.OWNERS_PRIVILEGES,
-        ClusterVersions.PLACEMENT,
-        ClusterVersions.LOGICAL_REPLICATION
+        FirstVersion.OWNERS_PRIVILEGES,
+        FirstVersion.PLACEMENT,
+        FirstVersion.LOGICAL_REPLICATION
       })
   void dataOfAReleaseIsReadAndWritten(int level) throws IOException {
     readAndWrite(level);
@@ -71,21 +72,21 @@ class RecordedFormatIT {
   static IntStream unreleasedVersions() {
     return IntStream.of(
         1,
-        ClusterVersions.DATABASES,
-        ClusterVersions.INVERTED_INDEXES,
-        ClusterVersions.OUT_OF_LINE_VALUES,
-        ClusterVersions.DEFERRALS,
-        ClusterVersions.VIEW_TRIGGERS,
-        ClusterVersions.RANGES,
-        ClusterVersions.ROW_LOCK_MODES,
-        ClusterVersions.FAULT_ISOLATION,
-        ClusterVersions.SPLITS,
-        ClusterVersions.PARTITIONS,
-        ClusterVersions.INTENT_BATCHES,
-        ClusterVersions.PREDEFINED_ROLES,
-        ClusterVersions.CHANGE_RECORDS,
-        ClusterVersions.COLOCATION,
-        ClusterVersions.RECORDED_REFERENCES);
+        FirstVersion.DATABASES,
+        FirstVersion.INVERTED_INDEXES,
+        FirstVersion.OUT_OF_LINE_VALUES,
+        FirstVersion.DEFERRALS,
+        FirstVersion.VIEW_TRIGGERS,
+        FirstVersion.RANGES,
+        FirstVersion.ROW_LOCK_MODES,
+        FirstVersion.FAULT_ISOLATION,
+        FirstVersion.SPLITS,
+        FirstVersion.PARTITIONS,
+        FirstVersion.INTENT_BATCHES,
+        FirstVersion.PREDEFINED_ROLES,
+        FirstVersion.CHANGE_RECORDS,
+        FirstVersion.COLOCATION,
+        FirstVersion.RECORDED_REFERENCES);
   }
 
   @Tag("slow")
@@ -154,55 +155,55 @@ class RecordedFormatIT {
 
   private static void requireLaterFeaturesRefused(EmbeddedCluster cluster, int level) {
     SqlClient sql = cluster.client().sql();
-    if (level < ClusterVersions.DATABASES) {
+    if (level < FirstVersion.DATABASES) {
       databasesWaitForTheirLevel(sql);
     }
-    if (level < ClusterVersions.INVERTED_INDEXES) {
+    if (level < FirstVersion.INVERTED_INDEXES) {
       refusedUntilFinalized(
           sql, LevelsThreeToTen.INVERTED.getFirst(), LevelsThreeToTen.INVERTED.getLast());
     }
-    if (level < ClusterVersions.OUT_OF_LINE_VALUES) {
+    if (level < FirstVersion.OUT_OF_LINE_VALUES) {
       refusedUntilFinalized(sql, LevelsThreeToTen.OF_LEVEL_SIX.toArray(String[]::new));
     }
-    if (level < ClusterVersions.DEFERRALS) {
+    if (level < FirstVersion.DEFERRALS) {
       refusedUntilFinalized(
           sql,
           LevelsThreeToTen.OF_LEVEL_SEVEN.stream()
               .map(each -> LevelsThreeToTen.MARKS + each)
               .toArray(String[]::new));
     }
-    if (level < ClusterVersions.VIEW_TRIGGERS) {
+    if (level < FirstVersion.VIEW_TRIGGERS) {
       refusedUntilFinalized(sql, LevelsThreeToTen.OF_LEVEL_EIGHT.toArray(String[]::new));
     }
-    if (level < ClusterVersions.RANGES) {
+    if (level < FirstVersion.RANGES) {
       refusedUntilFinalized(sql, LevelsThreeToTen.OF_LEVEL_NINE.toArray(String[]::new));
     }
-    if (level < ClusterVersions.OWNERS_PRIVILEGES) {
+    if (level < FirstVersion.OWNERS_PRIVILEGES) {
       refusedUntilFinalized(sql, LevelsThreeToTen.OF_LEVEL_TEN.toArray(String[]::new));
     }
-    if (level < ClusterVersions.ROW_LOCK_MODES) {
+    if (level < FirstVersion.ROW_LOCK_MODES) {
       refusedUntilFinalized(sql, LevelsElevenToThirteen.OF_LEVEL_ELEVEN.toArray(String[]::new));
     }
-    if (level < ClusterVersions.FAULT_ISOLATION) {
+    if (level < FirstVersion.FAULT_ISOLATION) {
       sql.update(LevelsElevenToThirteen.GRANTS_BEFORE_LEVEL_TWELVE);
     }
-    if (level < ClusterVersions.SPLITS) {
+    if (level < FirstVersion.SPLITS) {
       refusedUntilFinalized(sql, LevelsElevenToThirteen.LOCAL_INDEX);
     }
-    if (level < ClusterVersions.PARTITIONS) {
+    if (level < FirstVersion.PARTITIONS) {
       refusedUntilFinalized(sql, LevelFourteen.DEFINITIONS.toArray(String[]::new));
     }
-    if (level < ClusterVersions.PLACEMENT) {
+    if (level < FirstVersion.PLACEMENT) {
       refusedUntilFinalized(sql, LevelFifteen.DEFINITIONS.toArray(String[]::new));
       LevelFifteen.historyIsRefused(cluster);
     }
-    if (level < ClusterVersions.LOGICAL_REPLICATION) {
+    if (level < FirstVersion.LOGICAL_REPLICATION) {
       refusedUntilFinalized(sql, LevelSeventeen.DEFINITIONS.toArray(String[]::new));
     }
-    if (level < ClusterVersions.PREDEFINED_ROLES) {
+    if (level < FirstVersion.PREDEFINED_ROLES) {
       refusedUntilFinalized(sql, LevelEighteen.DEFINITIONS.toArray(String[]::new));
     }
-    if (level < ClusterVersions.COLOCATION) {
+    if (level < FirstVersion.COLOCATION) {
       refusedUntilFinalized(sql, LevelTwenty.DEFINITIONS.toArray(String[]::new));
     }
   }
@@ -221,63 +222,59 @@ class RecordedFormatIT {
           }
           return level >= version || completes;
         };
-    if (has.test(ClusterVersions.RECORDED_REFERENCES, () -> LevelTwentyOne.write(sql))) {
+    if (has.test(FirstVersion.RECORDED_REFERENCES, () -> LevelTwentyOne.write(sql))) {
       LevelTwentyOne.read(sql);
     }
-    if (level >= ClusterVersions.COLOCATION) {
+    if (level >= FirstVersion.COLOCATION) {
       LevelTwenty.readAutomaticMoves(sql);
     }
-    if (has.test(ClusterVersions.COLOCATION, () -> LevelTwenty.write(sql))) {
+    if (has.test(FirstVersion.COLOCATION, () -> LevelTwenty.write(sql))) {
       LevelTwenty.read(sql);
     }
-    if (has.test(ClusterVersions.CHANGE_RECORDS, () -> LevelNineteen.write(sql))) {
+    if (has.test(FirstVersion.CHANGE_RECORDS, () -> LevelNineteen.write(sql))) {
       LevelNineteen.read(sql);
     }
-    if (has.test(ClusterVersions.PREDEFINED_ROLES, () -> LevelEighteen.write(sql))) {
+    if (has.test(FirstVersion.PREDEFINED_ROLES, () -> LevelEighteen.write(sql))) {
       LevelEighteen.read(sql);
     }
-    if (has.test(ClusterVersions.LOGICAL_REPLICATION, () -> LevelSeventeen.write(sql))) {
+    if (has.test(FirstVersion.LOGICAL_REPLICATION, () -> LevelSeventeen.write(sql))) {
       LevelSeventeen.read(sql);
     }
-    if (has.test(ClusterVersions.INTENT_BATCHES, () -> LevelSixteen.write(sql))) {
+    if (has.test(FirstVersion.INTENT_BATCHES, () -> LevelSixteen.write(sql))) {
       LevelSixteen.read(sql);
     }
-    if (has.test(ClusterVersions.PARTITIONS, () -> LevelFourteen.write(sql))) {
+    if (has.test(FirstVersion.PARTITIONS, () -> LevelFourteen.write(sql))) {
       LevelFourteen.read(sql);
     }
-    if (has.test(
-        ClusterVersions.SPLITS, () -> LevelsElevenToThirteen.writeLevelThirteen(cluster))) {
+    if (has.test(FirstVersion.SPLITS, () -> LevelsElevenToThirteen.writeLevelThirteen(cluster))) {
       LevelsElevenToThirteen.readLevelThirteen(cluster);
     }
-    if (level >= ClusterVersions.PLACEMENT) {
+    if (level >= FirstVersion.PLACEMENT) {
       LevelFifteen.readErasure(cluster);
     }
-    if (has.test(ClusterVersions.PLACEMENT, () -> LevelFifteen.write(cluster))) {
+    if (has.test(FirstVersion.PLACEMENT, () -> LevelFifteen.write(cluster))) {
       LevelFifteen.read(cluster);
     }
     if (has.test(
-        ClusterVersions.FAULT_ISOLATION, () -> LevelsElevenToThirteen.writeLevelTwelve(sql))) {
+        FirstVersion.FAULT_ISOLATION, () -> LevelsElevenToThirteen.writeLevelTwelve(sql))) {
       LevelsElevenToThirteen.readLevelTwelve(sql);
     }
-    if (has.test(
-        ClusterVersions.ROW_LOCK_MODES, () -> LevelsElevenToThirteen.writeLevelEleven(sql))) {
-      if (level < ClusterVersions.ROW_LOCK_MODES) {
+    if (has.test(FirstVersion.ROW_LOCK_MODES, () -> LevelsElevenToThirteen.writeLevelEleven(sql))) {
+      if (level < FirstVersion.ROW_LOCK_MODES) {
         LevelsElevenToThirteen.writeLease(cluster.client());
       }
       LevelsElevenToThirteen.readLease(cluster.client());
       LevelsElevenToThirteen.readLevelEleven(sql);
     }
     if (has.test(
-        ClusterVersions.OWNERS_PRIVILEGES,
-        () -> LevelsThreeToTen.OF_LEVEL_TEN.forEach(sql::update))) {
+        FirstVersion.OWNERS_PRIVILEGES, () -> LevelsThreeToTen.OF_LEVEL_TEN.forEach(sql::update))) {
       LevelsThreeToTen.readLevelTen(sql);
     }
     boolean hasNine =
-        has.test(ClusterVersions.RANGES, () -> LevelsThreeToTen.OF_LEVEL_NINE.forEach(sql::update));
+        has.test(FirstVersion.RANGES, () -> LevelsThreeToTen.OF_LEVEL_NINE.forEach(sql::update));
     boolean hasEight =
         has.test(
-            ClusterVersions.VIEW_TRIGGERS,
-            () -> LevelsThreeToTen.OF_LEVEL_EIGHT.forEach(sql::update));
+            FirstVersion.VIEW_TRIGGERS, () -> LevelsThreeToTen.OF_LEVEL_EIGHT.forEach(sql::update));
     if (hasNine) {
       LevelsThreeToTen.readLevelNine(sql);
     }
@@ -285,15 +282,15 @@ class RecordedFormatIT {
       LevelsThreeToTen.readLevelEight(sql);
     }
     boolean hasSeven =
-        has.test(ClusterVersions.DEFERRALS, () -> LevelsThreeToTen.writeLevelSeven(sql));
+        has.test(FirstVersion.DEFERRALS, () -> LevelsThreeToTen.writeLevelSeven(sql));
     boolean hasSix =
-        has.test(ClusterVersions.OUT_OF_LINE_VALUES, () -> LevelsThreeToTen.writeLevelSix(sql));
+        has.test(FirstVersion.OUT_OF_LINE_VALUES, () -> LevelsThreeToTen.writeLevelSix(sql));
     if (hasSeven) {
       LevelsThreeToTen.readLevelSeven(sql);
     }
     boolean hasFive =
         has.test(
-            ClusterVersions.INVERTED_INDEXES, () -> LevelsThreeToTen.INVERTED.forEach(sql::update));
+            FirstVersion.INVERTED_INDEXES, () -> LevelsThreeToTen.INVERTED.forEach(sql::update));
     if (hasSix) {
       LevelsThreeToTen.readLevelSix(sql);
     }
@@ -301,7 +298,7 @@ class RecordedFormatIT {
       sql.query("SELECT bt_index_check('terms')");
       assertThat(sql.query("CALL find(3, NULL)").getFirst().getLong(0)).isOne();
     }
-    if (has.test(ClusterVersions.DATABASES, () -> LevelsThreeToTen.writeDatabase(sql))) {
+    if (has.test(FirstVersion.DATABASES, () -> LevelsThreeToTen.writeDatabase(sql))) {
       assertThat(
               sql.with(LevelsThreeToTen.SHOP)
                   .query("UPDATE t SET a = a RETURNING current_setting('lock_timeout') || a"))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.ForcedClusterVersion;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.testkit.EmbeddedCluster;
@@ -30,12 +31,12 @@ class SlotLifetimeIT {
   void aSlotNeedsItsClusterVersionAndIsLostAfter72HoursWithoutProgress() throws Exception {
     try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start()) {
       try (PublisherSession sql = PublisherSession.open(url(cluster))) {
-        setVersion(cluster, ClusterVersions.LOGICAL_REPLICATION - 1);
+        setVersion(cluster, FirstVersion.LOGICAL_REPLICATION - 1);
         assertThatThrownBy(() -> sql.run(CREATE.formatted("early")))
             .hasMessageContaining("upgrade finalize");
         assertThat(sql.run(STATUS)).isEmpty();
 
-        setVersion(cluster, ClusterVersions.LOGICAL_REPLICATION);
+        setVersion(cluster, FirstVersion.LOGICAL_REPLICATION);
         sql.run(
             "create table t (id int primary key); create publication p for table t",
             CREATE.formatted("read"),

@@ -1,12 +1,12 @@
 package io.halcyon.sql.auth.role;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.RoleStatement.GrantRole;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.Membership;
@@ -120,7 +120,7 @@ record MembershipChanges(
     }
     // Earlier cluster versions have memberships, but cannot store their grantors.
     int stored =
-        clusterVersion < CatalogVersionGate.PREDEFINED_ROLES ? RoleDescriptor.FIRST.id() : grantor;
+        clusterVersion < FirstVersion.PREDEFINED_ROLES ? RoleDescriptor.FIRST.id() : grantor;
     transaction.edit().put(member.withMembership(group.id(), new Membership(stored, admin)));
   }
 

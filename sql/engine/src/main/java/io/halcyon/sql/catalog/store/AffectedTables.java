@@ -1,8 +1,8 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// @param accessIds what roles have lost, as in {@link ActingRoles#accessIds}
 public record AffectedTables(
     SortedSet<Integer> tables, SortedSet<Integer> forReaders, List<Integer> accessIds) {
-  /// @param level the cluster version. Below {@link CatalogVersionGate#ROLE_VALIDATION} a
-  ///   revocation affects every table on which the privilege may have been used.
+  /// @param level the cluster version. Below {@link FirstVersion#ROLE_VALIDATION} a revocation
+  ///   affects every table on which the privilege may have been used.
   public static AffectedTables between(CatalogSnapshot from, CatalogSnapshot to, int level) {
     CatalogSnapshot before = from.whole();
     CatalogSnapshot after = to.whole();
@@ -40,7 +40,7 @@ public record AffectedTables(
         new Revocations(before, after, Lists.map(changes, each -> each.latest().id()));
     Set<Access> lost = revocations.forDml();
     Set<Integer> reached =
-        lost.isEmpty() || level >= CatalogVersionGate.ROLE_VALIDATION
+        lost.isEmpty() || level >= FirstVersion.ROLE_VALIDATION
             ? revocations.objectsThroughOwners()
             : revocations.objectsOfAnyRole();
     for (int table : Lists.filter(reached, id -> isStoredTable(id, before))) {

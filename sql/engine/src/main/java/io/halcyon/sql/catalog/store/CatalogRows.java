@@ -3,8 +3,8 @@ package io.halcyon.sql.catalog.store;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.Grant;
@@ -22,17 +22,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Assembles objects from the catalog's rows. A row is an object or, from {@link
-/// CatalogVersionGate#INCREMENTAL} on, one {@link Grant} of a role. The row of a role with separate
-/// grant rows starts with the marker of that cluster version or of {@link
-/// CatalogVersionGate#PREDEFINED_ROLES}; any other role has its grants inline.
+/// FirstVersion#INCREMENTAL_CATALOG} on, one {@link Grant} of a role. The row of a role with
+/// separate grant rows starts with the marker of that cluster version or of {@link
+/// FirstVersion#PREDEFINED_ROLES}; any other role has its grants inline.
 ///
 /// A row id is `object id (32 bits) | 0`, or `role id | object id` for a grant, whose key is the
 /// role's followed by the object id. Not thread-safe.
 final class CatalogRows {
-  private static final Marks FIRST = new Marks(CatalogVersionGate.INCREMENTAL);
+  private static final Marks FIRST = new Marks(FirstVersion.INCREMENTAL_CATALOG);
 
   /// For rows of which an earlier release, restoring a backup, would lose a part.
-  private static final Marks LATER = new Marks(CatalogVersionGate.PREDEFINED_ROLES);
+  private static final Marks LATER = new Marks(FirstVersion.PREDEFINED_ROLES);
 
   /// The prefixes of the rows of roles and of grants that need a cluster version.
   private static final class Marks {

@@ -1,10 +1,10 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -91,7 +91,8 @@ public final class CatalogStore {
       for (int at = Long.BYTES; at < value.length; at += Integer.BYTES) {
         changed.add(CatalogRows.rowId(ByteBuffer.wrap(value).getInt(at), 0));
       }
-    } else if (known.version() == 0 || storage.clusterVersion() < CatalogVersionGate.INCREMENTAL) {
+    } else if (known.version() == 0
+        || storage.clusterVersion() < FirstVersion.INCREMENTAL_CATALOG) {
       changed = null;
     } else if (version > known.version()) {
       changed = LOG.between(transaction, known.version(), version);

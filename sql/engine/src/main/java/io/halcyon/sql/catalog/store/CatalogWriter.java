@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Descriptor;
@@ -41,7 +42,7 @@ final class CatalogWriter {
   CatalogWriter(ReadsAndWrites transaction, int level) {
     this.transaction = transaction;
     this.level = level;
-    this.incremental = level >= CatalogVersionGate.INCREMENTAL;
+    this.incremental = level >= FirstVersion.INCREMENTAL_CATALOG;
   }
 
   /// Writes the change. Each affected table is written with its next version, even if it is
@@ -96,7 +97,7 @@ final class CatalogWriter {
   /// Writes the references of redefined objects, and of others that have no row yet. The latter
   /// migrates the objects of earlier cluster versions.
   private void writeReferences(List<DescriptorDiff> redefined, CatalogSnapshot after) {
-    boolean enabled = level >= CatalogVersionGate.RECORDED_REFERENCES && !redefined.isEmpty();
+    boolean enabled = level >= FirstVersion.RECORDED_REFERENCES && !redefined.isEmpty();
     References references = (enabled ? ReferenceRecorder.complete(after) : after).references();
     Set<Integer> ids = new TreeSet<>();
     for (DescriptorDiff change : redefined) {

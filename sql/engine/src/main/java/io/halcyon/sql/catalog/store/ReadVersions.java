@@ -2,8 +2,8 @@ package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Keys: `table 1 | index 22 | table (4)`, with a catalog version (8). They are written at every
 /// cluster version, because routers learn of a new one at different times; older releases never
-/// read them. They are relied on only from {@link CatalogVersionGate#INCREMENTAL} on.
+/// read them. They are relied on only from {@link FirstVersion#INCREMENTAL_CATALOG} on.
 ///
 /// A revocation writes such a key for each {@link Access} that it takes away, with that id.
 ///
@@ -40,7 +40,7 @@ public final class ReadVersions {
 
   public ReadVersions(Storage storage) {
     this.storage = storage;
-    this.reliable = storage.clusterVersion() >= CatalogVersionGate.INCREMENTAL;
+    this.reliable = storage.clusterVersion() >= FirstVersion.INCREMENTAL_CATALOG;
   }
 
   /// Returns the key that changes when the readers of a table must not commit.

@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ColumnStatistics;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -146,7 +146,7 @@ public final class StatisticsStore {
                 .values()
                 .getFirst());
     // Another router may have learned of the cluster version before this one.
-    if (last > 0 || level >= CatalogVersionGate.INCREMENTAL) {
+    if (last > 0 || level >= FirstVersion.INCREMENTAL_CATALOG) {
       LOG.append(transaction, last + 1, tables);
       transaction.put(versionKey(), ByteBuffer.allocate(Long.BYTES).putLong(last + 1).array());
     }
@@ -247,7 +247,7 @@ public final class StatisticsStore {
     if (!stale.isEmpty()) {
       logChange(
           transaction,
-          CatalogVersionGate.TABLESPACES,
+          FirstVersion.PLACEMENT,
           stale.keySet().stream().map(Integer::longValue).toList());
       stale
           .values()

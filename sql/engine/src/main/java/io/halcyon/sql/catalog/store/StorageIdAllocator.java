@@ -6,8 +6,8 @@ import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.KeyType.Scalar;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.ColocationGroups;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SchemaConflicts;
@@ -102,7 +102,7 @@ public final class StorageIdAllocator {
   /// outside the transaction that creates the sequence, and survives its rollback.
   public static int allocateForSequence(Storage storage, DatabaseDescriptor database) {
     StorageLocation location =
-        storage.clusterVersion() < CatalogVersionGate.COLOCATION
+        storage.clusterVersion() < FirstVersion.COLOCATION
             ? StorageLocation.SPREAD
             : StorageLocation.colocatedWith(database);
     return storage.transact(transaction -> allocate(transaction, location, 1));

@@ -1,11 +1,11 @@
 package io.halcyon.sql.ddl.database;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.auth.privilege.SessionPrivileges;
 import io.halcyon.sql.auth.role.Owners;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -48,7 +48,7 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
     int id = editor.transaction().ids().take(2);
     SchemaDescriptor first = SchemaDescriptor.publicOf(id, id + 1);
     DatabaseDescriptor database = options.applyTo(DatabaseDescriptor.of(id, create.name()), true);
-    if (editor.storage().clusterVersion() >= CatalogVersionGate.COLOCATION) {
+    if (editor.storage().clusterVersion() >= FirstVersion.COLOCATION) {
       database =
           database.inColocationGroup(
               ColocationGroupChooser.chooseInTurn(

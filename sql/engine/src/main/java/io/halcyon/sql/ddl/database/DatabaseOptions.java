@@ -1,9 +1,9 @@
 package io.halcyon.sql.ddl.database;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.RoleSpec;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.storage.TablePlacement;
@@ -59,7 +59,7 @@ record DatabaseOptions(CatalogEditor editor, List<Option> options) {
   }
 
   private boolean hasCollations() {
-    return editor.storage().clusterVersion() >= CatalogVersionGate.COLLATIONS;
+    return editor.storage().clusterVersion() >= FirstVersion.COLLATIONS;
   }
 
   private void check(Option option) {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.ddl.database;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.Option;
@@ -59,11 +60,7 @@ public record ExtensionDdlExecutor(CatalogEditor editor) {
     } else if (extension == Extension.INTARRAY
         && InstalledExtensions.recordedSchema(extension, editor.snapshot()) == null) {
       // Its operators apply only where it is recorded.
-      editor
-          .session()
-          .services()
-          .clusterVersion()
-          .requireAtLeast(CatalogVersionGate.LOGICAL_REPLICATION);
+      editor.session().services().clusterVersion().requireAtLeast(FirstVersion.LOGICAL_REPLICATION);
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to create extension \"intarray\"")
           .withHint("Name a schema in which you may create objects.");
@@ -88,7 +85,7 @@ public record ExtensionDdlExecutor(CatalogEditor editor) {
         && !SchemaDescriptor.isTemporary(into)
         && CatalogVersionGate.hasExtensions(editor.storage())
         && (extension != Extension.PG_STAT_STATEMENTS
-            || editor.storage().clusterVersion() >= CatalogVersionGate.STATEMENT_STATISTICS)
+            || editor.storage().clusterVersion() >= FirstVersion.STATEMENT_STATISTICS)
         && InstalledExtensions.recordedSchema(extension, editor.snapshot()) == null
         && PrivilegeChecker.of(editor.snapshot(), editor.session())
             .hasPrivilege(Privilege.CREATE, into.id());

@@ -1,6 +1,7 @@
 package io.halcyon.sql.ddl.dependency;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.bound.RowIdentifiers;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
@@ -32,7 +33,7 @@ public final class SessionLifetimes {
       if (object == null || SchemaDescriptor.isTemporary(object)) {
         continue;
       }
-      if (clusterVersion < CatalogVersionGate.ROW_IDENTIFIERS && readsCtid(object, after)) {
+      if (clusterVersion < FirstVersion.ROW_IDENTIFIERS && readsCtid(object, after)) {
         throw CatalogVersionGate.versionTooLow();
       }
       if (storesTid(object) && !storesTid(change.oldDescriptor())) {

@@ -1,11 +1,11 @@
 package io.halcyon.sql.ddl.expression;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ClusterVersionSource;
 import io.halcyon.sql.catalog.CollationDescriptor;
@@ -66,7 +66,7 @@ public record StoredCollations(CatalogView view, ClusterVersionSource cluster) {
     Collation collation = new Collations(view).orDefault(type).implicitlyCollated().collation();
     if (collation == null
         || collation.equals(Collation.DEFAULT)
-        || (!collation.linguistic() && cluster.clusterVersion() < CatalogVersionGate.COLLATIONS)) {
+        || (!collation.linguistic() && cluster.clusterVersion() < FirstVersion.COLLATIONS)) {
       return type.collated(null);
     }
     return type.collated(collation.refreshed());
@@ -81,8 +81,7 @@ public record StoredCollations(CatalogView view, ClusterVersionSource cluster) {
     Collation collation = wanted.collation();
     boolean inherited =
         part.column() == 0
-            ? !wanted.hasLinguisticOrder()
-                && cluster.clusterVersion() < CatalogVersionGate.COLLATIONS
+            ? !wanted.hasLinguisticOrder() && cluster.clusterVersion() < FirstVersion.COLLATIONS
             : table.columnById(part.column()).sqlType().collatesLike(wanted);
     return part.collated(collation == null || inherited ? null : collation.refreshed());
   }

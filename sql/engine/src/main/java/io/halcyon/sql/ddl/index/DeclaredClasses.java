@@ -1,8 +1,8 @@
 package io.halcyon.sql.ddl.index;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.TableStatement;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.ClusterVersionSource;
 import io.halcyon.sql.catalog.DeclaredClass;
 import io.halcyon.sql.catalog.GistClass;
@@ -30,7 +30,7 @@ final class DeclaredClasses {
   static boolean isGist(
       TableStatement.CreateIndex create, List<SqlType> types, ClusterVersionSource cluster) {
     return "gist".equals(create.method())
-        && cluster.clusterVersion() >= CatalogVersionGate.LOGICAL_REPLICATION
+        && cluster.clusterVersion() >= FirstVersion.LOGICAL_REPLICATION
         && classes(create, types).size() == types.size();
   }
 

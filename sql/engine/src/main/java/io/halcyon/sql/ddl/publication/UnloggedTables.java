@@ -1,7 +1,7 @@
 package io.halcyon.sql.ddl.publication;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Persistence;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
@@ -37,7 +37,7 @@ public record UnloggedTables(CatalogEditor editor) {
       return table;
     }
     // Earlier releases accept the keyword, so it must not fail during an upgrade.
-    if (unlogged && editor.storage().clusterVersion() < CatalogVersionGate.UNLOGGED_TABLES) {
+    if (unlogged && editor.storage().clusterVersion() < FirstVersion.UNLOGGED_TABLES) {
       editor.notice("UNLOGGED has no effect until the upgrade is finalized");
       return table;
     }

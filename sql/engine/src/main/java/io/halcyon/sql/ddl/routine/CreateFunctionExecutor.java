@@ -3,6 +3,7 @@ package io.halcyon.sql.ddl.routine;
 import static io.halcyon.sql.ddl.routine.FunctionChecks.invalid;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.FunctionParameter;
 import io.halcyon.sql.ast.RoutineStatement;
@@ -108,7 +109,7 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
         attributes.definer,
         old != null && old.restricted(),
         isBuiltIn(create.name().last())
-            && editor.storage().clusterVersion() >= CatalogVersionGate.OVERLOADS,
+            && editor.storage().clusterVersion() >= FirstVersion.OVERLOADS,
         null,
         body.bound());
   }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.ddl.routine;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoutineStatement;
@@ -8,7 +9,6 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
@@ -62,7 +62,7 @@ record StandardBody(
         && isPinned(old)) {
       return unbound(old.body(), "An index or a generated column stores its results.");
     }
-    if (editor.storage().clusterVersion() < CatalogVersionGate.RECORDED_REFERENCES) {
+    if (editor.storage().clusterVersion() < FirstVersion.RECORDED_REFERENCES) {
       return unbound(unbound, "The upgrade of the cluster is not finalized.");
     }
     if (polymorphic) {

@@ -1,8 +1,8 @@
 package io.halcyon.sql.ddl.storage;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Option;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.catalog.Placement.Mode;
 import io.halcyon.sql.catalog.StorageLocation;
@@ -147,7 +147,7 @@ public record TableColocation(CatalogEditor editor) {
   }
 
   private boolean isSupported() {
-    return editor.storage().clusterVersion() >= CatalogVersionGate.COLOCATION;
+    return editor.storage().clusterVersion() >= FirstVersion.COLOCATION;
   }
 
   private StorageLocation ofDatabase() {

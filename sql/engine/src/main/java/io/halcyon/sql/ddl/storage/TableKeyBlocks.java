@@ -1,8 +1,8 @@
 package io.halcyon.sql.ddl.storage;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Option;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.KeyBlocks;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
@@ -35,7 +35,7 @@ public record TableKeyBlocks(CatalogEditor editor) {
     if (declared != null) {
       return declaring(made, declared);
     }
-    if (made.temporary() || editor.storage().clusterVersion() < CatalogVersionGate.COLOCATION) {
+    if (made.temporary() || editor.storage().clusterVersion() < FirstVersion.COLOCATION) {
       return made;
     }
     if (distributed) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.storage;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.RoleSpec;
@@ -30,7 +31,7 @@ public record TablespaceDdlExecutor(CatalogEditor editor) {
               "permission denied to create tablespace \"%s\"".formatted(name))
           .withHint("Only superusers create tablespaces.");
     }
-    if (editor.storage().clusterVersion() < CatalogVersionGate.TABLESPACES) {
+    if (editor.storage().clusterVersion() < FirstVersion.PLACEMENT) {
       throw CatalogVersionGate.versionTooLow();
     }
     if (name.startsWith("pg_")) {

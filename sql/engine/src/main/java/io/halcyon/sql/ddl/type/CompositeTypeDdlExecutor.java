@@ -1,6 +1,7 @@
 package io.halcyon.sql.ddl.type;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
@@ -118,7 +119,7 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
   /// versions cannot record that, but store no composite values. A router may see such a column
   /// before it learns of the new version.
   public boolean keepsNumbers(CompositeDescriptor type) {
-    return editor.storage().clusterVersion() >= CatalogVersionGate.CONTAINER_TYPES
+    return editor.storage().clusterVersion() >= FirstVersion.CONTAINER_TYPES
         || !type.dropped().isEmpty()
         || !editor.snapshot().tablesUsing(type).isEmpty();
   }
@@ -160,7 +161,7 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
     // A dump needs the clause even if the order is the same here, but earlier formats lack it.
     if (reorders
         || (collation != null
-            && editor.storage().clusterVersion() >= CatalogVersionGate.LOGICAL_REPLICATION)) {
+            && editor.storage().clusterVersion() >= FirstVersion.LOGICAL_REPLICATION)) {
       own = new StoredCollations(editor.view(), editor.storage()).stored(collated).collation();
       if (own == null && reorders) {
         throw SqlError.unsupported("overriding a domain's collation with the default", type.at());

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.type;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Expression;
@@ -73,7 +74,7 @@ public final class DomainDdlExecutor {
     }
     ColumnRules.requireStorable(baseType.type(), name, create.type().at());
     if (baseType.type().isContainer()
-        && editor.storage().clusterVersion() < CatalogVersionGate.CONTAINER_TYPES) {
+        && editor.storage().clusterVersion() < FirstVersion.CONTAINER_TYPES) {
       throw CatalogVersionGate.versionTooLow();
     }
     if (baseType.type().domain() != null) {

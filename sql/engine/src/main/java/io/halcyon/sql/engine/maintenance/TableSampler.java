@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.maintenance;
 
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.AccessPathEnumerator;
 import io.halcyon.sql.bound.BoundExpression;
@@ -16,7 +17,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.fragment.SampleRequest;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.memory.ExpressionMemory;
@@ -40,8 +40,6 @@ import java.util.random.RandomGenerator;
 /// Below cluster version 16 the shards count all rows instead, and then send each with the
 /// probability that fills the sample. Owned by one thread.
 final class TableSampler implements ExpressionMemory {
-  /// The cluster version from which all nodes can evaluate `random()`.
-  private static final int RANDOM_ROWS_LEVEL = 13;
 
   private static final Position NOWHERE = new Position(0);
 
@@ -77,8 +75,8 @@ final class TableSampler implements ExpressionMemory {
 
   Sample sample(TableDescriptor table, RelationDescriptor relation, List<Integer> columns) {
     int level = storage.clusterVersion();
-    if (level < SampleRequest.LEVEL) {
-      return scan(relation, columns, level < RANDOM_ROWS_LEVEL ? 0 : count(relation));
+    if (level < FirstVersion.SAMPLE_REQUESTS) {
+      return scan(relation, columns, level < FirstVersion.SAMPLED_ROWS ? 0 : count(relation));
     }
     ClusterSampler clusters = ClusterSampler.draw(storage, reader, table, context);
     if (clusters.rows() <= WHOLE_ROWS_MAX && clusters.bytes(storage) <= WHOLE_BYTES_MAX) {

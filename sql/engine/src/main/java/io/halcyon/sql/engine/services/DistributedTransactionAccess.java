@@ -1,7 +1,7 @@
 package io.halcyon.sql.engine.services;
 
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.context.TransactionAccess;
 import io.halcyon.sql.context.TransactionId;
@@ -28,7 +28,7 @@ record DistributedTransactionAccess(
     if (!always && !id.isAssigned() && !hasWritten()) {
       return null;
     }
-    clusterVersion.requireAtLeast(CatalogVersionGate.LOGICAL_REPLICATION);
+    clusterVersion.requireAtLeast(FirstVersion.LOGICAL_REPLICATION);
     return sequences.transactionId(id, Calendar.ofUnixMillis(clock.wallMillis()));
   }
 
@@ -55,14 +55,14 @@ record DistributedTransactionAccess(
     if (xmax) {
       return RowVersions.xmax(stored);
     }
-    clusterVersion.requireAtLeast(CatalogVersionGate.ROW_VERSIONS);
+    clusterVersion.requireAtLeast(FirstVersion.ROW_VERSIONS);
     return RowVersions.xmin(
         stored, Objects.requireNonNull(statement.transaction()).snapshot().table((int) table));
   }
 
   @Override
   public long rowDigest(long table, Bytes stored) {
-    clusterVersion.requireAtLeast(CatalogVersionGate.ROW_VERSIONS);
+    clusterVersion.requireAtLeast(FirstVersion.ROW_VERSIONS);
     return RowVersions.digest(
         stored, Objects.requireNonNull(statement.lastView()).snapshot().table((int) table));
   }

@@ -1,8 +1,8 @@
 package io.halcyon.sql.engine.session;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionContext;
@@ -82,7 +82,7 @@ record DdlRunner(
     // A router of an earlier release could not resume a job in such a zone.
     boolean resumable =
         !PosixZone.is(context.zone())
-            || transaction.engineStorage().clusterVersion() >= CatalogVersionGate.POSIX_ZONES;
+            || transaction.engineStorage().clusterVersion() >= FirstVersion.POSIX_ZONES;
     if (autocommit && resumable && backfill != null && runner.isOnline(backfill)) {
       // The job has transactions of its own.
       current.discard();

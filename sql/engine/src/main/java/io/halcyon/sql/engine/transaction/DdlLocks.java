@@ -3,8 +3,8 @@ package io.halcyon.sql.engine.transaction;
 import static io.halcyon.sql.engine.transaction.SchemaBoundTransaction.isShared;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.AffectedTables;
 import io.halcyon.sql.catalog.store.Footprint;
@@ -142,7 +142,7 @@ public final class DdlLocks {
 
   /// Routers of older releases do not take the writers' lock.
   private List<Integer> writerLocks(List<Integer> tables) {
-    return transaction.engineStorage().clusterVersion() >= CatalogVersionGate.INCREMENTAL
+    return transaction.engineStorage().clusterVersion() >= FirstVersion.INCREMENTAL_CATALOG
         ? MetadataLocks.writerLocks(tables)
         : tables;
   }

@@ -2,10 +2,10 @@ package io.halcyon.sql.engine.transaction;
 
 import static io.halcyon.sql.engine.transaction.SchemaBoundTransaction.isShared;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
@@ -20,7 +20,6 @@ import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.plan.explain.ExecutionProfile;
@@ -99,7 +98,7 @@ public final class EngineTransaction implements DdlTransaction {
     tables
         .locks()
         .setSharedTables(table -> !table.temporary() && catalog.hasCommittedStorage(table));
-    tables.setSupportsShardJoins(() -> cluster.clusterVersion() >= Fragment.JOINS_LEVEL);
+    tables.setSupportsShardJoins(() -> cluster.clusterVersion() >= FirstVersion.SHARD_JOINS);
   }
 
   private void onRebase(CatalogSnapshot previous) {
@@ -483,7 +482,7 @@ public final class EngineTransaction implements DdlTransaction {
   /// Returns the version that the transaction writes into rows.
   public int rowVersion() {
     if (rowVersion == RowVersions.NONE
-        && resources.cluster().clusterVersion() >= CatalogVersionGate.ROW_VERSIONS) {
+        && resources.cluster().clusterVersion() >= FirstVersion.ROW_VERSIONS) {
       rowVersion = RowVersions.next();
     }
     return rowVersion;

@@ -3,6 +3,7 @@ package io.halcyon.sql.table.write;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogVersionGate;
@@ -80,7 +81,7 @@ public final class ChangeRecorder {
   public ChangeRecorder(StorageTransaction transaction, CatalogEdit edit, int level) {
     this.transaction = transaction;
     this.edit = edit;
-    this.enabled = level >= CatalogVersionGate.CHANGE_RECORDS;
+    this.enabled = level >= FirstVersion.CHANGE_RECORDS;
     this.described = new Described(edit.base(), IdSet.EMPTY);
   }
 

@@ -2,7 +2,7 @@ package io.halcyon.sql.ddl.routine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.engine.SessionRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,11 +111,11 @@ class StandardBodyTest {
   @Test
   void aBodyIsBoundOnceTheUpgradeIsFinalizedAndItIsReplaced() {
     String create = "create or replace function f() returns int return (select n from t)";
-    sql.storage.level = CatalogVersionGate.RECORDED_REFERENCES - 1;
+    sql.storage.level = FirstVersion.RECORDED_REFERENCES - 1;
     sql.run("create table t as select 1 as n; " + create);
     assertThat(sql.notices).singleElement().asString().contains("will be bound at each call");
 
-    sql.storage.level = CatalogVersionGate.RECORDED_REFERENCES;
+    sql.storage.level = FirstVersion.RECORDED_REFERENCES;
     assertThat(sql.run("select f(), prosqlbody is null from pg_proc where proname = 'f'"))
         .containsExactly("1,t");
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +93,7 @@ class KeyBlocksTest {
 
   @Test
   void tablesOfAnEarlierVersionKeepTheirTokensUntilTheyAskForBlocks() {
-    sql.storage.level = CatalogVersionGate.COLOCATION - 1;
+    sql.storage.level = FirstVersion.COLOCATION - 1;
     sql.run("create table t (id int primary key)");
     assertThat(sql.sqlState("alter table t set (key_blocks = on)")).isEqualTo("55000");
     assertThat(sql.sqlState("create table u (id int) with (key_blocks = on)")).isEqualTo("55000");

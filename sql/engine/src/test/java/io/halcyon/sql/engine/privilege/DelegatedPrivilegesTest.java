@@ -3,7 +3,7 @@ package io.halcyon.sql.engine.privilege;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.error.SqlError;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,17 +125,17 @@ class DelegatedPrivilegesTest {
       })
   void whatEarlierRoutersWouldIgnoreWaitsForTheClusterVersion(String sql) {
     admin.run("drop table t");
-    admin.storage.level = CatalogVersionGate.PREDEFINED_ROLES - 1;
+    admin.storage.level = FirstVersion.PREDEFINED_ROLES - 1;
     admin.run("create table t (n int)");
     fails(admin, sql, "55000");
 
-    admin.storage.level = CatalogVersionGate.PREDEFINED_ROLES;
+    admin.storage.level = FirstVersion.PREDEFINED_ROLES;
     admin.run(sql);
   }
 
   @Test
   void plainMembershipsAndGrantsNeedNoNewClusterVersion() {
-    admin.storage.level = CatalogVersionGate.PREDEFINED_ROLES - 1;
+    admin.storage.level = FirstVersion.PREDEFINED_ROLES - 1;
     admin.run("alter role ann createrole");
     ann.run("grant team to bob");
     admin.run("grant all on t to team");

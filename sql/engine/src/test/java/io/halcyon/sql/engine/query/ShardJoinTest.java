@@ -2,8 +2,8 @@ package io.halcyon.sql.engine.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.engine.SessionRunner;
-import io.halcyon.sql.fragment.Fragment;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,7 +83,7 @@ class ShardJoinTest {
 
   @Test
   void anOlderClusterJoinsAtTheRouter() {
-    SQL.storage.level = Fragment.JOINS_LEVEL - 1;
+    SQL.storage.level = FirstVersion.SHARD_JOINS - 1;
     assertThat(checked(TOTALS)).contains("Hash Join").doesNotContain("Shard Fragment");
   }
 

@@ -3,7 +3,7 @@ package io.halcyon.sql.engine.schemachange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.InMemoryStorage;
@@ -203,7 +203,7 @@ class CollationsTest {
 
   @Test
   void anOlderClusterVersionStoresNothingNew() {
-    sql.storage.level = CatalogVersionGate.COLLATIONS - 1;
+    sql.storage.level = FirstVersion.COLLATIONS - 1;
     sql.run(
         "create table t (w text collate \"C\"); create index on t (lower(w) collate \"C\"); create view v as select w collate \"C\" from t");
     sql.run("create database d locale 'en_US.UTF-8'");

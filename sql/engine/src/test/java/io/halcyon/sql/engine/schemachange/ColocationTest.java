@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.ColocationGroups;
-import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.engine.EngineRunner;
@@ -293,7 +293,7 @@ class ColocationTest {
 
   @Test
   void tablesFromBeforeTheUpgradeStayAsTheyAre() {
-    sql.storage.level = CatalogVersionGate.COLOCATION - 1;
+    sql.storage.level = FirstVersion.COLOCATION - 1;
     run("set default_table_placement = colocated; create table t (k serial) partition by list (k)");
     run(
         "create table t1 partition of t for values in (1); insert into t default values; create database old");
@@ -303,7 +303,7 @@ class ColocationTest {
     assertThat(sql.sqlState("alter database old set default_table_placement = spread"))
         .isEqualTo("55000");
 
-    sql.storage.level = CatalogVersionGate.COLOCATION;
+    sql.storage.level = FirstVersion.COLOCATION;
     run("truncate t; create table t2 partition of t default; insert into t default values");
 
     assertThat(tokens()).doesNotContain(TOKEN);

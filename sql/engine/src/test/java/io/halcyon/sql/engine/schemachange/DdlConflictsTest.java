@@ -2,8 +2,8 @@ package io.halcyon.sql.engine.schemachange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -78,7 +78,7 @@ class DdlConflictsTest {
           """)
   void exactlyTheConcernedTablesBecomeOthersBesideAnOldRouter(
       String change, @Nullable String tables) {
-    sql.storage.level = CatalogVersionGate.ROLE_VALIDATION - 1;
+    sql.storage.level = FirstVersion.ROLE_VALIDATION - 1;
     CatalogSnapshot before = sql.engine.catalog();
     sql.run(change);
     CatalogSnapshot after = sql.engine.catalog();

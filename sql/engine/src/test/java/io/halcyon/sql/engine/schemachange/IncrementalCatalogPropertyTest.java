@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
@@ -171,7 +171,7 @@ class IncrementalCatalogPropertyTest {
         (base, change) ->
             assertThat(
                     List.copyOf(
-                        AffectedTables.between(base, change, CatalogVersionGate.ROLE_VALIDATION - 1)
+                        AffectedTables.between(base, change, FirstVersion.ROLE_VALIDATION - 1)
                             .tables()))
                 .isEqualTo(FullScans.concerned(base, change)));
   }
@@ -209,10 +209,9 @@ class IncrementalCatalogPropertyTest {
   /// A transaction that may no longer do what it did on a table must notice, on any router.
   private void requireLossesNoticed(CatalogSnapshot before, CatalogSnapshot after) {
     Predicate<Descriptor> kept = view -> view.equals(after.find(view.id()));
-    AffectedTables byRole =
-        AffectedTables.between(before, after, CatalogVersionGate.ROLE_VALIDATION);
+    AffectedTables byRole = AffectedTables.between(before, after, FirstVersion.ROLE_VALIDATION);
     AffectedTables byTable =
-        AffectedTables.between(before, after, CatalogVersionGate.ROLE_VALIDATION - 1);
+        AffectedTables.between(before, after, FirstVersion.ROLE_VALIDATION - 1);
     for (RoleDescriptor role : Lists.filter(before.roles(), each -> !each.isBuiltIn())) {
       ActingRoles acting = new ActingRoles();
       acting.add(
@@ -279,7 +278,7 @@ class IncrementalCatalogPropertyTest {
   /// The cluster version is finalized on the way, and routers learn of that at different times.
   @SeededTest(runs = 4)
   void refreshingFromAnyVersionGivesWhatAFullLoadGives(RandomGenerator random) {
-    storage.level = CatalogVersionGate.INCREMENTAL - 1;
+    storage.level = FirstVersion.INCREMENTAL_CATALOG - 1;
     RandomDdl.SETUP.forEach(admin::run);
     EngineRunner inline = new EngineRunner();
     inline.storage.level = storage.level;
@@ -287,7 +286,7 @@ class IncrementalCatalogPropertyTest {
     List<StorageTransaction> snapshots = new ArrayList<>();
     CatalogSnapshot known = admin.engine.catalog();
     for (int i = 0; i < 200; i++) {
-      storage.level = CatalogVersionGate.INCREMENTAL - (i < random.nextInt(20, 100) ? 1 : 0);
+      storage.level = FirstVersion.INCREMENTAL_CATALOG - (i < random.nextInt(20, 100) ? 1 : 0);
       String sql = RandomDdl.next(random);
       String user = random.nextBoolean() ? "r0" : "halcyon";
       assertThat(succeeds(() -> admin.as(user).run(sql)))

@@ -3,8 +3,8 @@ package io.halcyon.sql.engine.schemachange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.PublicationDescriptor;
@@ -118,7 +118,7 @@ class PublicationsTest {
 
   @Test
   void anEarlierClusterVersionRefusesThem() {
-    sql.storage.level = CatalogVersionGate.LOGICAL_REPLICATION - 1;
+    sql.storage.level = FirstVersion.LOGICAL_REPLICATION - 1;
     sql.run("create table t (a int); alter table t replica identity default");
 
     for (String statement :

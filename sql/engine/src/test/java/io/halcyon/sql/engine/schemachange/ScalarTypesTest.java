@@ -2,7 +2,7 @@ package io.halcyon.sql.engine.schemachange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.text.BinaryFormats;
@@ -142,7 +142,7 @@ class ScalarTypesTest {
 
   @Test
   void anEarlierClusterVersionStoresNoneOfThem() {
-    sql.storage.level = CatalogVersionGate.LOGICAL_REPLICATION - 1;
+    sql.storage.level = FirstVersion.LOGICAL_REPLICATION - 1;
     sql.run("create table t (b bit(2), point float8 check (point > 0), money text default 'xml(')");
 
     for (String statement :

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.PlacementOptions;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.store.CheckpointKeys;
@@ -295,7 +295,7 @@ class TablespacesTest {
   @Test
   void anOlderClusterVersionHasNoTablespaces() {
     SessionRunner old = new SessionRunner();
-    old.storage.level = CatalogVersionGate.TABLESPACES - 1;
+    old.storage.level = FirstVersion.PLACEMENT - 1;
     assertThatThrownBy(() -> old.run("create tablespace x location ''"))
         .hasMessageContaining("newer cluster version");
     old.run("set default_tablespace = x; create table x (i int)");

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.sql.catalog.CatalogVersionGate;
+import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.EngineConfig;
 import io.halcyon.sql.engine.InMemoryStorage;
@@ -92,7 +92,7 @@ class CumulativeStatisticsTest {
 
   @Test
   void theExtensionIsNotStoredBeforeTheUpgradeIsFinalized() {
-    storage.level = CatalogVersionGate.STATEMENT_STATISTICS - 1;
+    storage.level = FirstVersion.STATEMENT_STATISTICS - 1;
     sql.run("create extension pg_stat_statements");
 
     assertThat(sql.run("select extname from pg_extension")).containsExactly("plpgsql");
