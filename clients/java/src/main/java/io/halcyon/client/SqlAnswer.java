@@ -3,6 +3,7 @@ package io.halcyon.client;
 import io.halcyon.client.rpc.SqlStream;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlCancel;
 import io.halcyon.proto.v1.SqlEnd;
 import io.halcyon.proto.v1.SqlRequest;
@@ -12,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// The responses to one request of a SQL session. Only the session's thread may use it, but any
 /// thread may call {@link #cancel}.
 final class SqlAnswer {
-  private static final String QUERY_CANCELED = "57014";
-  private static final String COMPLETION_UNKNOWN = "40003";
 
   private final SqlSession session;
   private final SqlStream stream;
@@ -95,8 +94,10 @@ final class SqlAnswer {
 
   /// Converts an error caused by the client's own cancellation at the deadline into a timeout.
   private RuntimeException explained(SqlException error) {
-    boolean canceled = error.sqlState().equals(QUERY_CANCELED);
-    if (!timedOut || abandoned || !(canceled || error.sqlState().equals(COMPLETION_UNKNOWN))) {
+    boolean canceled = error.sqlState().equals(SqlState.QUERY_CANCELED);
+    if (!timedOut
+        || abandoned
+        || !(canceled || error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN))) {
       return error;
     }
     boolean mayHaveWritten =

@@ -2,6 +2,7 @@ package io.halcyon.client;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -172,7 +173,8 @@ public final class SqlClient {
 
   private <T> T selfContained(String sql, Function<SqlSession, T> call) {
     if (SqlText.needsOpenTransaction(sql)) {
-      throw SqlException.of("25P01", "there is no transaction in progress" + USE_INSTEAD);
+      throw SqlException.of(
+          SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in progress" + USE_INSTEAD);
     }
     return pooled(
         limit.started(),
@@ -182,7 +184,8 @@ public final class SqlClient {
           T result = call.apply(each);
           if (each.transaction() != SqlSession.Transaction.NONE) {
             throw SqlException.of(
-                "25001", "the text left a transaction open, which was rolled back" + USE_INSTEAD);
+                SqlState.ACTIVE_SQL_TRANSACTION,
+                "the text left a transaction open, which was rolled back" + USE_INSTEAD);
           }
           return result;
         });

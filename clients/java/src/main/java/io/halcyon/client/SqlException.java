@@ -1,5 +1,6 @@
 package io.halcyon.client;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlErrorDetail;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -97,7 +98,8 @@ public final class SqlException extends RuntimeException {
   /// Returns whether this is a serialization failure (40001) or a deadlock (40P01). The caller
   /// should then retry the whole transaction.
   public boolean isRetryable() {
-    return error.getCode().equals("40001") || error.getCode().equals("40P01");
+    return error.getCode().equals(SqlState.SERIALIZATION_FAILURE)
+        || error.getCode().equals(SqlState.DEADLOCK_DETECTED);
   }
 
   private static Optional<String> given(String text) {

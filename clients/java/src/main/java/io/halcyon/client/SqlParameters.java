@@ -1,6 +1,7 @@
 package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlParameter;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
@@ -172,7 +173,7 @@ final class SqlParameters {
   private static String array(Collection<?> elements, int dimension) {
     if (dimension > SqlArrayText.DIMENSIONS_MAX) {
       throw SqlException.of(
-          "54000",
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
           "an array parameter has more than " + SqlArrayText.DIMENSIONS_MAX + " dimensions");
     }
     StringJoiner text = new StringJoiner(",", "{", "}");

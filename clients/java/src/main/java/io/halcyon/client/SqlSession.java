@@ -3,6 +3,7 @@ package io.halcyon.client;
 import com.google.protobuf.ByteString;
 import io.halcyon.client.rpc.SqlStream;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlCopyData;
 import io.halcyon.proto.v1.SqlCopyEnd;
 import io.halcyon.proto.v1.SqlDescribe;
@@ -408,7 +409,7 @@ public final class SqlSession implements AutoCloseable {
     SqlRequest message = request.setId(lastId).setTraceparent(traceparent.get()).build();
     if (message.getSerializedSize() > FrameMethods.FRAME_BYTES_MAX) {
       throw SqlException.of(
-          "54000",
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
           "a statement of %d bytes with its parameters exceeds the gRPC limit of %d bytes; use COPY or the PostgreSQL protocol"
               .formatted(message.getSerializedSize(), FrameMethods.FRAME_BYTES_MAX));
     }

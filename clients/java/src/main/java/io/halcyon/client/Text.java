@@ -2,12 +2,12 @@ package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import java.nio.charset.StandardCharsets;
 
 /// Encodes text as UTF-8 and rejects unpaired surrogates. Java and protobuf would encode them as
 /// `?`, so different keys could collide.
 final class Text {
-  private static final String CHARACTER_NOT_IN_REPERTOIRE = "22021";
 
   private Text() {}
 
@@ -42,7 +42,7 @@ final class Text {
     int at = nul >= 0 ? nul : unpairedSurrogate(text);
     if (at >= 0) {
       throw SqlException.of(
-          CHARACTER_NOT_IN_REPERTOIRE,
+          SqlState.CHARACTER_NOT_IN_REPERTOIRE,
           "invalid character for encoding \"UTF8\" in " + place + ": " + describe(text, at));
     }
     return text;

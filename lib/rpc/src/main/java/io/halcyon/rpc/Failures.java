@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
@@ -89,40 +90,40 @@ public final class Failures {
         || failure instanceof Failure.NotOwner
         || failure instanceof Failure.Unavailable
         || failure instanceof Failure.Blocked) {
-      return "57P03"; // cannot_connect_now: nothing was applied, try again
+      return SqlState.CANNOT_CONNECT_NOW; // nothing was applied, try again
     }
     if (failure instanceof Failure.Overloaded) {
-      return "53000"; // insufficient_resources
+      return SqlState.INSUFFICIENT_RESOURCES;
     }
     if (failure instanceof Failure.DeadlineExceeded) {
-      return "57014"; // query_canceled
+      return SqlState.QUERY_CANCELED;
     }
     if (failure instanceof Failure.Ambiguous || failure instanceof Failure.RetryWindowPassed) {
-      return "40003"; // statement_completion_unknown
+      return SqlState.STATEMENT_COMPLETION_UNKNOWN;
     }
     if (failure instanceof Failure.Invalid) {
-      return "22023"; // invalid_parameter_value
+      return SqlState.INVALID_PARAMETER_VALUE;
     }
     if (failure instanceof Failure.Denied) {
-      return "42501"; // insufficient_privilege
+      return SqlState.INSUFFICIENT_PRIVILEGE;
     }
     if (failure instanceof Failure.Unsupported) {
-      return "0A000"; // feature_not_supported
+      return SqlState.FEATURE_NOT_SUPPORTED;
     }
     if (failure instanceof Failure.WrongValue) {
-      return "22P02"; // invalid_text_representation
+      return SqlState.INVALID_TEXT_REPRESENTATION;
     }
     if (failure instanceof Failure.OutOfRange) {
-      return "72000"; // snapshot_too_old
+      return SqlState.SNAPSHOT_TOO_OLD;
     }
     if (failure instanceof Failure.ClockSkew) {
-      return "58000"; // system_error
+      return SqlState.SYSTEM_ERROR;
     }
     if (failure instanceof Failure.Corrupted) {
-      return "XX001"; // data_corrupted
+      return SqlState.DATA_CORRUPTED;
     }
     if (failure instanceof Failure.Internal) {
-      return "XX000"; // internal_error
+      return SqlState.INTERNAL_ERROR;
     }
     if (failure instanceof Failure.Conflicted f) {
       return f.conflict().cause().sqlState();
@@ -136,15 +137,15 @@ public final class Failures {
     if (failure instanceof Failure.TxnEnded f) {
       return sqlState(f.cause());
     }
-    return "54000"; // program_limit_exceeded
+    return SqlState.PROGRAM_LIMIT_EXCEEDED;
   }
 
   private static String sqlState(Failure.EndCause cause) {
     return switch (cause) {
-      case IDLE -> "25P03"; // idle_in_transaction_session_timeout
-      case TIMEOUT -> "25P04"; // transaction_timeout
-      case OPERATOR -> "57P01"; // admin_shutdown
-      case UNKNOWN -> "25P01"; // no_active_sql_transaction
+      case IDLE -> SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT;
+      case TIMEOUT -> SqlState.TRANSACTION_TIMEOUT;
+      case OPERATOR -> SqlState.ADMIN_SHUTDOWN;
+      case UNKNOWN -> SqlState.NO_ACTIVE_SQL_TRANSACTION;
     };
   }
 

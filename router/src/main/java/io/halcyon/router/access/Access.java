@@ -3,6 +3,7 @@ package io.halcyon.router.access;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.load.BackgroundTimer;
@@ -19,7 +20,6 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -45,9 +45,6 @@ import org.slf4j.LoggerFactory;
 /// Methods may block. Thread-safe.
 public final class Access {
   private static final Logger log = LoggerFactory.getLogger(Access.class);
-
-  /// The password is wrong, or the role has none. The client does not learn which.
-  public static final String INVALID_PASSWORD = "28P01";
 
   private static final Duration ROLES_REFRESH_INTERVAL = Duration.ofSeconds(1);
   private static final Duration AUDIT_FLUSH_INTERVAL = Duration.ofMinutes(1);
@@ -217,7 +214,9 @@ public final class Access {
   /// Returns the error for a wrong password.
   public static SqlError wrongPassword(String user) {
     return refused(
-        user, INVALID_PASSWORD, "password authentication failed for user \"%s\"".formatted(user));
+        user,
+        SqlState.INVALID_PASSWORD,
+        "password authentication failed for user \"%s\"".formatted(user));
   }
 
   /// Returns the current verifier of a user's password. If the user has no password or it has
@@ -255,7 +254,7 @@ public final class Access {
   private static SqlError needsNewPassword(String user, String why) {
     return refused(
         user,
-        INVALID_PASSWORD,
+        SqlState.INVALID_PASSWORD,
         ("password authentication failed for user \"%s\": %s; have an administrator set the"
                 + " password with ALTER ROLE")
             .formatted(user, why));

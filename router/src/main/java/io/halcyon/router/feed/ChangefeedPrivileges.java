@@ -1,5 +1,6 @@
 package io.halcyon.router.feed;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.sql.auth.privilege.KeyAccess;
@@ -11,7 +12,6 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 
 /// Checks that a change feed's caller may read its sources. Thread-safe; blocks.
 record ChangefeedPrivileges(Access access, DistributedSqlEngine engine, Caller caller) {

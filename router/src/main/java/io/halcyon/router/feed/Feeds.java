@@ -2,6 +2,7 @@ package io.halcyon.router.feed;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.FollowRequest;
@@ -19,7 +20,6 @@ import io.halcyon.sql.context.Client.ClientGone;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

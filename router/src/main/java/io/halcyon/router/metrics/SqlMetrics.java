@@ -1,6 +1,6 @@
 package io.halcyon.router.metrics;
 
-import io.halcyon.sql.error.SqlState;
+import io.halcyon.core.failure.SqlState;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -1,5 +1,6 @@
 package io.halcyon.router.peers;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
@@ -13,7 +14,6 @@ import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.context.ReplicationSlots;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.monitor.StatisticsSource;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.halcyon.router.peers;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.RouterAnswer;
@@ -10,7 +11,6 @@ import io.halcyon.proto.internal.v1.StatisticsAnswer;
 import io.halcyon.proto.internal.v1.StatisticsQuestion;
 import io.halcyon.proto.internal.v1.StatisticsQuestion.Kind;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.monitor.StatementKey;
 import io.halcyon.sql.monitor.StatisticsReport;

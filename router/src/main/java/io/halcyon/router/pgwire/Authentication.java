@@ -1,10 +1,10 @@
 package io.halcyon.router.pgwire;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.router.access.Access;
 import io.halcyon.rpc.tls.PeerRole;
 import io.halcyon.sql.auth.login.ScramExchange;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;

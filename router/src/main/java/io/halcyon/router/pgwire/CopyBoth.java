@@ -1,11 +1,11 @@
 package io.halcyon.router.pgwire;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.router.replication.ReplicationClient;
 import io.halcyon.router.replication.WalSender;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.value.Lsn;
 import java.io.IOException;

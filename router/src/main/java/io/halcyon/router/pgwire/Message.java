@@ -1,7 +1,7 @@
 package io.halcyon.router.pgwire;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.Encoding;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

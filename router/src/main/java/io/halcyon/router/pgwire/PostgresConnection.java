@@ -2,13 +2,13 @@ package io.halcyon.router.pgwire;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.sql.context.Client.ClientGone;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionState;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.settings.Settings;

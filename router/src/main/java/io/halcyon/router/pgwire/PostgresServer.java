@@ -1,11 +1,11 @@
 package io.halcyon.router.pgwire;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.router.replication.WalSenders;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -1,5 +1,6 @@
 package io.halcyon.router.pgwire;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.replication.ReplicationCommand;
@@ -10,7 +11,6 @@ import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.ReplicationSlots;
 import io.halcyon.sql.context.SnapshotName;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SilentClient;
 import io.halcyon.sql.session.SqlSession;
@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// Runs the replication commands of a connection with `replication=database`. Owned by the
 /// connection's thread.
 final class ReplicationSession {
-  private static final String INVALID_TRANSACTION_STATE = "25000";
   private static final int TIMELINE = 1;
 
   private final WalSenders senders;
@@ -131,7 +130,7 @@ final class ReplicationSession {
 
   private static SqlError misplaced(String action, String problem) {
     return new SqlError(
-        INVALID_TRANSACTION_STATE,
+        SqlState.INVALID_TRANSACTION_STATE,
         "CREATE_REPLICATION_SLOT ... (SNAPSHOT '%s') %s".formatted(action, problem));
   }
 

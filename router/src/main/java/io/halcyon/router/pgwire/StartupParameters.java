@@ -1,8 +1,8 @@
 package io.halcyon.router.pgwire;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.router.replication.ReplicationCommandParser;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.settings.SettingValues;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;

@@ -3,11 +3,11 @@ package io.halcyon.router.replication;
 import static java.util.Objects.requireNonNull;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.store.StoredSlot;
 import io.halcyon.sql.context.ReplicationSlots.Reader;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.Lsn;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;

@@ -1,9 +1,9 @@
 package io.halcyon.router.replication;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.router.replication.ReplicationCommand.SnapshotAction;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.pgoutput.PgOutputOptions;
 import io.halcyon.sql.value.Lsn;
 import java.util.LinkedHashMap;

@@ -1,5 +1,6 @@
 package io.halcyon.router.replication;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.internal.v1.HistoryChange;
@@ -8,7 +9,6 @@ import io.halcyon.proto.v1.HistoryState;
 import io.halcyon.rpc.state.Protections;
 import io.halcyon.sql.catalog.store.StoredSlot;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

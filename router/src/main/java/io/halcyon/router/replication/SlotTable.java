@@ -2,6 +2,7 @@ package io.halcyon.router.replication;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.sql.catalog.store.SlotStore;
 import io.halcyon.sql.catalog.store.StoredSlot;
@@ -10,7 +11,6 @@ import io.halcyon.sql.catalog.store.StoredSlot.State;
 import io.halcyon.sql.context.ReplicationSlots;
 import io.halcyon.sql.context.ReplicationSlots.Reader;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.version.FirstVersion;
@@ -21,7 +22,6 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.transaction.SqlFailureTranslator;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.storage.KeyWatch;
@@ -194,7 +194,7 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
               ? "is too short"
               : name.length() > NAME_CHARS_MAX ? "is too long" : "contains invalid character";
       throw new SqlError(
-              name.length() > NAME_CHARS_MAX ? "42622" : "42602",
+              name.length() > NAME_CHARS_MAX ? SqlState.NAME_TOO_LONG : SqlState.INVALID_NAME,
               "replication slot name \"%s\" %s".formatted(name, problem))
           .withHint("A name has 1 to 63 lower case letters, digits and underscores.");
     }

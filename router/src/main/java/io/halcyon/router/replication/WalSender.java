@@ -1,11 +1,11 @@
 package io.halcyon.router.replication;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.context.ReplicationSlots.Progress;
 import io.halcyon.sql.context.ReplicationSlots.Reader;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.pgoutput.DecoderOutput;
 import io.halcyon.sql.pgoutput.ValueFormat;
 import io.halcyon.sql.session.SqlSession;

@@ -1,6 +1,7 @@
 package io.halcyon.router.replication;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.internal.v1.SessionInfo;
 import io.halcyon.router.activity.OpenSession;
@@ -12,7 +13,6 @@ import io.halcyon.sql.encoding.EntryDigest;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.transaction.SqlFailureTranslator;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.Timeouts;
 import java.nio.ByteBuffer;

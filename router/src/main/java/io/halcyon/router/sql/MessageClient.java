@@ -1,6 +1,7 @@
 package io.halcyon.router.sql;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlCopyData;
 import io.halcyon.proto.v1.SqlCopyIn;
 import io.halcyon.proto.v1.SqlDone;
@@ -13,7 +14,6 @@ import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.Batch;
 import java.io.ByteArrayOutputStream;
 import java.util.List;

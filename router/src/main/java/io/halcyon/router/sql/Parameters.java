@@ -1,8 +1,8 @@
 package io.halcyon.router.sql;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.v1.SqlParameter;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.ClientParameters;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.type.SqlType;

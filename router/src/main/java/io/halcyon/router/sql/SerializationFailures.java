@@ -1,8 +1,8 @@
 package io.halcyon.router.sql;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import java.time.Duration;
 import java.util.ArrayDeque;

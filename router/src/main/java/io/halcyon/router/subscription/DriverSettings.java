@@ -1,5 +1,6 @@
 package io.halcyon.router.subscription;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.subscription.ConnectionString;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,6 @@ import org.postgresql.Driver;
 /// `halcyon migrate`. Only the keys that are named here reach the driver, which has others that
 /// load classes or read files. Stateless.
 public final class DriverSettings {
-  private static final String NOT_CONNECTED = "08001";
   private static final List<String> OPTIONAL_TLS = List.of("disable", "allow", "prefer");
 
   /// The keys that mean the same to libpq and to the driver, with the driver's names.
@@ -42,7 +42,10 @@ public final class DriverSettings {
     } catch (SQLException e) {
       Optional<TlsSockets.UnusableFile> file = causeOf(e, TlsSockets.UnusableFile.class);
       SQLException failure =
-          file.isEmpty() ? e : new SQLException(file.get().getMessage(), NOT_CONNECTED, e);
+          file.isEmpty()
+              ? e
+              : new SQLException(
+                  file.get().getMessage(), SqlState.SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION, e);
       if (!target.sslMode().equals("prefer")
           || (file.isEmpty() && causeOf(e, SSLHandshakeException.class).isEmpty())) {
         throw failure;
@@ -67,10 +70,13 @@ public final class DriverSettings {
     // Anyone can get a certificate for some name from a public authority.
     if (target.get("sslrootcert", "").equals("system") && !mode.equals("verify-full")) {
       throw new SQLException(
-          weak.formatted(mode, "sslrootcert=system (use \"verify-full\")"), NOT_CONNECTED);
+          weak.formatted(mode, "sslrootcert=system (use \"verify-full\")"),
+          SqlState.SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION);
     }
     if (target.get("sslnegotiation", "").equals("direct") && OPTIONAL_TLS.contains(mode)) {
-      throw new SQLException(weak.formatted(mode, "sslnegotiation=direct"), NOT_CONNECTED);
+      throw new SQLException(
+          weak.formatted(mode, "sslnegotiation=direct"),
+          SqlState.SQLCLIENT_UNABLE_TO_ESTABLISH_SQLCONNECTION);
     }
   }
 

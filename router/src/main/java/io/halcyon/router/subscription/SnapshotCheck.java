@@ -1,7 +1,7 @@
 package io.halcyon.router.subscription;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.subscription.Source;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.halcyon.router.subscription;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLWarning;

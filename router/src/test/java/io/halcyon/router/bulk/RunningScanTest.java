@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.SeededTest;
@@ -11,7 +12,6 @@ import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

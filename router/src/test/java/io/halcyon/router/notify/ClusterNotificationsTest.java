@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.router.watch.ShardStream;
@@ -12,7 +13,6 @@ import io.halcyon.router.watch.WatchConfig;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.Listener;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;

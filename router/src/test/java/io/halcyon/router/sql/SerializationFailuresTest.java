@@ -2,9 +2,9 @@ package io.halcyon.router.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -10,13 +10,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Package descriptions and the hard limit of a file's length.
+/// Package descriptions, the hard limit of a file's length, and what only one class may spell out.
 class SourceFilesTest {
-  private static final int LINES_MAX = 800;
+  private static final int LINES_MAX = 600;
 
   /// The name of a C, Yacc or Lex file; not a call such as `point.y()`.
   private static final Pattern C_SOURCE =
       Pattern.compile("\\b\\w{3,}\\.(?:[chly]|dat)\\b(?![(.]\\w|\\(\\))");
+
+  /// A string of five characters in a class of errors that Halcyon reports.
+  private static final Pattern SQLSTATE =
+      Pattern.compile("\"(?:0[8A]|2[2-8BDF]|3[49BDF]|4[024]|5[3-8]|P0|XX)[0-9P][0-9][0-9A-Z]\"");
+
+  private static final Pattern DOUBLED_QUOTE =
+      Pattern.compile("replace\\(\"('|\\\\\")\", \"\\1\\1\"\\)");
 
   @Test
   void noFileExceedsTheHardLimit() {
@@ -28,6 +35,26 @@ class SourceFilesTest {
       }
     }
     assertThat(wrong).isEmpty();
+  }
+
+  @Test
+  void onlyOneClassListsSqlStates() {
+    assertThat(mainSourcesWith(SQLSTATE)).containsExactly("SqlState.java");
+  }
+
+  /// The checkers use nothing of the SQL engine that they test.
+  @Test
+  void onlyOneClassEachQuotesLiteralsAndNames() {
+    assertThat(mainSourcesWith(DOUBLED_QUOTE))
+        .containsExactly("QuotedLiteral.java", "QuotedName.java", "SqlSubscriber.java");
+  }
+
+  private static Set<String> mainSourcesWith(Pattern pattern) {
+    return SourceTree.sources().stream()
+        .filter(file -> file.toString().contains("/src/main/"))
+        .filter(file -> pattern.matcher(SourceTree.read(file)).find())
+        .map(file -> String.valueOf(file.getFileName()))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// Behaviour is described by PostgreSQL's manual and by recorded answers, never by its code.

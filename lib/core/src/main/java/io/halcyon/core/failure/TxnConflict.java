@@ -19,22 +19,22 @@ public record TxnConflict(Cause cause, String other, byte[] key, long waitedMill
   /// The kind of conflict, with its PostgreSQL SQLSTATE.
   public enum Cause {
     /// A key or range that the transaction read has changed.
-    READ_CHANGED("40001"),
+    READ_CHANGED(SqlState.SERIALIZATION_FAILURE),
     /// A key that the transaction writes has a version newer than its snapshot.
-    WRITE_CHANGED("40001"),
+    WRITE_CHANGED(SqlState.SERIALIZATION_FAILURE),
     /// The transaction was the youngest in a deadlock, and was chosen as the victim.
-    DEADLOCK("40P01"),
+    DEADLOCK(SqlState.DEADLOCK_DETECTED),
     /// Another transaction holds the lock, and the statement specified `NOWAIT`.
-    LOCK_NOT_AVAILABLE("55P03"),
+    LOCK_NOT_AVAILABLE(SqlState.LOCK_NOT_AVAILABLE),
     /// The wait for a lock timed out.
-    LOCK_TIMEOUT("55P03"),
+    LOCK_TIMEOUT(SqlState.LOCK_NOT_AVAILABLE),
     /// Another transaction or an operator aborted the transaction, for example after missed
     /// heartbeats, or it lost a lock.
-    ABORTED_BY_OTHER("40001"),
+    ABORTED_BY_OTHER(SqlState.SERIALIZATION_FAILURE),
     /// Concurrent reads repeatedly pushed the transaction's commit timestamp.
-    PUSHED("40001"),
+    PUSHED(SqlState.SERIALIZATION_FAILURE),
     /// The transaction could not commit before its commit deadline.
-    TOO_LATE("40001");
+    TOO_LATE(SqlState.SERIALIZATION_FAILURE);
 
     private final String sqlState;
 

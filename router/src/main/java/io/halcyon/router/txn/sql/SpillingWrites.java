@@ -2,13 +2,13 @@ package io.halcyon.router.txn.sql;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.router.txn.BlockingTxnClient;
 import io.halcyon.router.txn.SpillFiles;
 import io.halcyon.router.txn.TransactionDriver;
 import io.halcyon.router.txn.TxnFailures;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.record.Key;

@@ -1,8 +1,8 @@
 package io.halcyon.sql.copy;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.Encoding;
 import java.util.HashSet;
 import java.util.List;

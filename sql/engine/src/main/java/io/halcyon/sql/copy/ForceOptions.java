@@ -1,9 +1,9 @@
 package io.halcyon.sql.copy;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

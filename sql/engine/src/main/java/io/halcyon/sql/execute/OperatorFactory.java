@@ -1,5 +1,6 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Maps;
 import io.halcyon.sql.bound.BoundExpression;
@@ -10,7 +11,6 @@ import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;

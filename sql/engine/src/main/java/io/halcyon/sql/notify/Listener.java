@@ -1,7 +1,7 @@
 package io.halcyon.sql.notify;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;

@@ -2,10 +2,10 @@ package io.halcyon.sql.pgoutput;
 
 import static java.util.Objects.requireNonNull;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.table.write.ChangeRecords;
 import io.halcyon.sql.table.write.EntrySorter;

@@ -1,9 +1,9 @@
 package io.halcyon.sql.pgoutput;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.write.ChangeRecords;

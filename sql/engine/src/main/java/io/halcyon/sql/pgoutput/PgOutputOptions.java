@@ -1,7 +1,7 @@
 package io.halcyon.sql.pgoutput;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,12 @@
 package io.halcyon.sql.pgoutput;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.PublicationDescriptor.Operation;
 import io.halcyon.sql.catalog.PublishedTable;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.ReplacedStorage;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.ProcessMemory;
 import java.util.HashSet;
 import java.util.Map;

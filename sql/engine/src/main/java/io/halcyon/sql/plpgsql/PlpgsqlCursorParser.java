@@ -1,8 +1,8 @@
 package io.halcyon.sql.plpgsql;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.SessionStatement.Direction;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.plpgsql;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.Lexer;
 import io.halcyon.sql.lexer.TokenKind;
 import io.halcyon.sql.lexer.TokenList;

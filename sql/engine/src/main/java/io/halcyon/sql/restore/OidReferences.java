@@ -1,11 +1,11 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import java.util.HashMap;
 import java.util.HashSet;

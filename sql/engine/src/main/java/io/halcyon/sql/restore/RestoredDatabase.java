@@ -1,5 +1,6 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -8,7 +9,6 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Grant;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
@@ -19,7 +20,6 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.reference.ReferenceRecorder;
 import io.halcyon.sql.type.Collation;

@@ -1,9 +1,9 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.auth.check.Audit;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.settings.SettingText;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.settings.SystemSettingRules;

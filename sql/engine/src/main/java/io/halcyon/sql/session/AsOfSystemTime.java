@@ -1,9 +1,9 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.statement.Prepared;

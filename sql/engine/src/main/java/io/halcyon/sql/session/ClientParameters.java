@@ -1,9 +1,9 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.coercion.TypeModifierCoercion;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;

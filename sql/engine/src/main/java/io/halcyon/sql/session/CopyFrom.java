@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.coercion.TypeModifierCoercion;
@@ -10,7 +11,6 @@ import io.halcyon.sql.copy.CopyFormat;
 import io.halcyon.sql.copy.CopyReader;
 import io.halcyon.sql.copy.ForceOptions;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.RowSink;

@@ -1,12 +1,12 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionResources.NamedCursor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.plpgsql.interpreter.RoutineCursors;

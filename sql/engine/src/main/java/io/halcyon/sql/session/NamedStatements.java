@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Query;
@@ -12,7 +13,6 @@ import io.halcyon.sql.coercion.TypeModifierCoercion;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionResources.NamedStatement;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.parser.Scripts;

@@ -1,8 +1,8 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.statement.RetryControl;
 import io.halcyon.sql.storage.TransactionMode;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.TransactionId;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.plpgsql.Step;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.Rows;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.catalog.CatalogView;
@@ -27,7 +28,6 @@ import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.context.UserPrivileges;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.plpgsql.interpreter.FunctionRunner;
 import io.halcyon.sql.plpgsql.interpreter.PlpgsqlEnvironment;
 import io.halcyon.sql.plpgsql.interpreter.Variables;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.replay.ReplayLog;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
@@ -8,7 +9,6 @@ import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.StatementText;

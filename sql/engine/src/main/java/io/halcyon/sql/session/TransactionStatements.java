@@ -1,12 +1,12 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.TransactionStatement;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.SnapshotName;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.settings.TransactionModes;
 import io.halcyon.sql.storage.TransactionMode;

@@ -1,12 +1,12 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.auth.privilege.SetRole;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.Client;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.settings.PlpgsqlSettings;
 import io.halcyon.sql.settings.SettingText;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.settings;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import java.util.Map;
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.settings;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.catalog.KeyBlocks;
 import io.halcyon.sql.catalog.Placement;
@@ -8,7 +9,6 @@ import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.ReplicationSlots;
 import io.halcyon.sql.context.VectorSettings;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.plan.logical.RuleName;
 import io.halcyon.sql.plan.optimizer.PlanCacheMode;

@@ -1,11 +1,11 @@
 package io.halcyon.sql.settings;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.SetRole;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionSettings;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.text.scalar.Encoding;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.settings;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.SessionStatement;
@@ -9,7 +10,6 @@ import io.halcyon.sql.catalog.KeyBlocks;
 import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.text.scalar.BytesText;
 import java.util.Locale;

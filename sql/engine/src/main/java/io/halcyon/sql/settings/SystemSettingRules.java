@@ -1,9 +1,9 @@
 package io.halcyon.sql.settings;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.Objects;
 import java.util.Set;
 

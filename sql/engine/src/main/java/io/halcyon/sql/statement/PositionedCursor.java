@@ -1,9 +1,9 @@
 package io.halcyon.sql.statement;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.Batch;
 import java.util.Arrays;
 import java.util.List;

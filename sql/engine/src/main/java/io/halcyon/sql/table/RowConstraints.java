@@ -1,10 +1,10 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.DomainCheck;
 import io.halcyon.sql.evaluate.EvaluationContext;

@@ -2,10 +2,10 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.sql.catalog.PlacementOptions;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.ClusterPlacement;
 import java.util.HashSet;
 import java.util.List;

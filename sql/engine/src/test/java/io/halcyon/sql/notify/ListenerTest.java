@@ -3,9 +3,9 @@ package io.halcyon.sql.notify;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.Listener.CommittedBatch;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Expression.CallQuantifier;
 import io.halcyon.sql.ast.QualifiedName;
@@ -7,7 +8,6 @@ import io.halcyon.sql.bind.CallBinder.Given;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
 import java.util.ArrayList;
 import java.util.List;

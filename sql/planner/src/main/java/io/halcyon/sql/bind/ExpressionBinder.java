@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Accessor;
 import io.halcyon.sql.ast.Expression;
@@ -10,7 +11,6 @@ import io.halcyon.sql.bound.BoundExpression.ContextValue;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.text.scalar.NumericText;

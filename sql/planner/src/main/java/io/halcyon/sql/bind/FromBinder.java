@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
@@ -15,7 +16,6 @@ import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.bound.WholeRow;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Maps;
 import io.halcyon.sql.bound.BoundExpression;
@@ -12,7 +13,6 @@ import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.bound.ReferenceListener;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function.Volatility;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;

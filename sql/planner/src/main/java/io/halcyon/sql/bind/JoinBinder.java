@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bound.BoundExpression;
@@ -9,7 +10,6 @@ import io.halcyon.sql.bound.BoundQuery.Join.Kind;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 
 /// PostgreSQL's limits on the width of a query (its manual, appendix K). Stored SQL text is exempt,
 /// because it was already accepted. Stateless.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.bound.BoundExpression;
@@ -7,7 +8,6 @@ import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.CandidateChoice;
 import io.halcyon.sql.function.CandidateChoice.Candidate;
 import io.halcyon.sql.function.Extension;

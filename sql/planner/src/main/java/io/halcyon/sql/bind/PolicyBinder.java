@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundDml.Merge;
 import io.halcyon.sql.bound.BoundDml.Target;
@@ -16,7 +17,6 @@ import io.halcyon.sql.bound.RowChecks;
 import io.halcyon.sql.bound.RowChecks.Check;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Collection;

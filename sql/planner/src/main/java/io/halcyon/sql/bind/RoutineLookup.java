@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.FunctionParameter;
 import io.halcyon.sql.ast.ObjectKind;
@@ -9,7 +10,6 @@ import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Expression;
@@ -13,7 +14,6 @@ import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.function.SampleFunctions;
@@ -102,7 +102,7 @@ record SampleBinder(BindContext context, QueryBinder queries, Scope scope) {
     }
     if (sample.arguments().size() != 1) {
       throw new SqlError(
-          "2202H",
+          SqlState.INVALID_TABLESAMPLE_ARGUMENT,
           "tablesample method %s requires 1 argument, not %d"
               .formatted(method, sample.arguments().size()),
           sample.method().at());

@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.SortItem;
@@ -11,7 +12,6 @@ import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Order;
 import java.util.ArrayList;

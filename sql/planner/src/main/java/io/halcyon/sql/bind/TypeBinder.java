@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TypeName;
@@ -7,7 +8,6 @@ import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.IntervalFields;
 import io.halcyon.sql.type.NumericModifier;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Expression.CallQuantifier;
 import io.halcyon.sql.ast.SortItem;
@@ -10,7 +11,6 @@ import io.halcyon.sql.bound.BoundWindow;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.halcyon.sql.aggregate;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.aggregate.Aggregates.Call;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.kernel.JsonBuild;
 import io.halcyon.sql.text.scalar.XmlText;

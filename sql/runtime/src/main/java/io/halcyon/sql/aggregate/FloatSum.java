@@ -1,7 +1,7 @@
 package io.halcyon.sql.aggregate;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.DoubleVector;
 import io.halcyon.sql.value.Vector;
 import org.jspecify.annotations.Nullable;

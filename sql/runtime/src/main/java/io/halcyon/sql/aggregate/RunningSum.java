@@ -1,7 +1,7 @@
 package io.halcyon.sql.aggregate;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 
 /// The count and sum of floats, and the deviations from which Youngs and Cramer (1971) update sums
 /// of squares and products in one pass. A value that is not finite has the deviation NaN, which

@@ -1,7 +1,7 @@
 package io.halcyon.sql.bytes;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.Encoding;
 import io.halcyon.sql.value.TsQuery;
 import io.halcyon.sql.value.TsQuery.Joint;

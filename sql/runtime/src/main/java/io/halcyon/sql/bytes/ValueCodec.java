@@ -1,7 +1,7 @@
 package io.halcyon.sql.bytes;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.JsonText;
 import io.halcyon.sql.text.scalar.QueryText;
 import io.halcyon.sql.type.PhysicalType;

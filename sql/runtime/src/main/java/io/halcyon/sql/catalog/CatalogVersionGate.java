@@ -1,9 +1,9 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.parser.Parser;

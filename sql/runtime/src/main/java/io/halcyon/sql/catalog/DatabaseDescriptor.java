@@ -1,10 +1,10 @@
 package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Collation;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.PublicationDescriptor.Operation;
 import io.halcyon.sql.catalog.TableReplication.Membership;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;

@@ -1,8 +1,8 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 
 /// Creates the serialization failures for conflicts with concurrent DDL. Stateless.
 public final class SchemaConflicts {

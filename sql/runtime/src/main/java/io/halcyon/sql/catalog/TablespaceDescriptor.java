@@ -1,7 +1,7 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// A tablespace: SQL's name for a placement group (docs/internals/tablespaces.md). Tables do not

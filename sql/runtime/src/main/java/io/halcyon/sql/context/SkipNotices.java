@@ -1,7 +1,7 @@
 package io.halcyon.sql.context;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 
 /// Turns the errors that `IF EXISTS` and `IF NOT EXISTS` suppress into notices. Stateless.
 public final class SkipNotices {

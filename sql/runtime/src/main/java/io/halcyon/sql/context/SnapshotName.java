@@ -1,7 +1,7 @@
 package io.halcyon.sql.context;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 

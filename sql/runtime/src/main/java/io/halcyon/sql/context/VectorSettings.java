@@ -1,7 +1,7 @@
 package io.halcyon.sql.context;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

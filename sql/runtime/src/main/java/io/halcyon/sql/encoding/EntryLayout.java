@@ -1,5 +1,6 @@
 package io.halcyon.sql.encoding;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.KeyCodecException;
 import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyEncoder;
@@ -12,7 +13,6 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.VectorBuilder;

@@ -1,9 +1,9 @@
 package io.halcyon.sql.encoding;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.encoding;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.StoredKey;
@@ -9,7 +10,6 @@ import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.value.Bytes;
 import java.nio.ByteBuffer;

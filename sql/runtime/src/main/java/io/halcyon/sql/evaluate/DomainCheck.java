@@ -1,8 +1,8 @@
 package io.halcyon.sql.evaluate;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;

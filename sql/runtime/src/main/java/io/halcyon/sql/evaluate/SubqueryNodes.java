@@ -1,8 +1,8 @@
 package io.halcyon.sql.evaluate;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.type.SqlType;

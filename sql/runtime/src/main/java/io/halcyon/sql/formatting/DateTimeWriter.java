@@ -1,7 +1,7 @@
 package io.halcyon.sql.formatting;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.formatting.DateTimeTemplate.Item;
 import io.halcyon.sql.formatting.DateTimeTemplate.Literal;
 import io.halcyon.sql.formatting.DateTimeTemplate.Pattern;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.formatting;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.formatting.DateTimeTemplate.Pattern;
 import io.halcyon.sql.text.scalar.Spaces;
 import java.util.List;

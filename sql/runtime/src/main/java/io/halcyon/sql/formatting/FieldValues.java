@@ -20,8 +20,8 @@ import static io.halcyon.sql.formatting.DateTimeField.YEAR;
 import static io.halcyon.sql.formatting.DateTimeField.ZONE_HOURS;
 import static io.halcyon.sql.formatting.DateTimeField.ZONE_MINUTES;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.formatting.DateTimeTemplate.Pattern;
 import io.halcyon.sql.text.scalar.Calendar;
 import java.time.DayOfWeek;

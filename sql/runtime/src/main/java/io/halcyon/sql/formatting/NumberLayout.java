@@ -8,8 +8,8 @@ import static io.halcyon.sql.formatting.NumberSymbol.POINT;
 import static io.halcyon.sql.formatting.NumberSymbol.SIGN;
 import static io.halcyon.sql.formatting.NumberSymbol.ZERO;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.formatting.NumberTemplate.Item;
 import io.halcyon.sql.text.scalar.Spaces;
 import java.util.ArrayList;

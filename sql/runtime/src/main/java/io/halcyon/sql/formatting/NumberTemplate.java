@@ -14,8 +14,8 @@ import static io.halcyon.sql.formatting.NumberSymbol.SIGN;
 import static io.halcyon.sql.formatting.NumberSymbol.TEXT;
 import static io.halcyon.sql.formatting.NumberSymbol.ZERO;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.fragment;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.DeterminismAnalyzer;
@@ -16,7 +17,6 @@ import io.halcyon.sql.encoding.OutOfLineValues;
 import io.halcyon.sql.encoding.PackedColumn;
 import io.halcyon.sql.encoding.RowCodec;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.function;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Collation;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.jsonpath;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.numeric.NumericArithmetic;
 import io.halcyon.sql.text.scalar.FloatText;
 import io.halcyon.sql.value.Json;
@@ -124,7 +124,7 @@ final class PathMethods {
       return negative ? new Json.Numeral(value.negate()) : item;
     }
     throw new SqlError(
-        "2203B",
+        SqlState.SQL_JSON_NUMBER_NOT_FOUND,
         "operand of unary jsonpath operator " + (negative ? "-" : "+") + " is not a numeric value");
   }
 

@@ -1,8 +1,8 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
@@ -97,7 +97,8 @@ final class ArrayFunctions {
       return SqlArray.of(element, new @Nullable Object[] {value});
     }
     if (array.dimensions() > 1) {
-      throw new SqlError("22000", "argument must be empty or one-dimensional array");
+      throw new SqlError(
+          SqlState.DATA_EXCEPTION, "argument must be empty or one-dimensional array");
     }
     List<@Nullable Object> elements = new ArrayList<>(array.list());
     elements.add(first ? 0 : elements.size(), value);

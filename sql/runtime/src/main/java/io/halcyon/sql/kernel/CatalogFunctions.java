@@ -1,5 +1,6 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CustomObject;
@@ -10,7 +11,6 @@ import io.halcyon.sql.context.RoutineText;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.StorageInspection.Measured;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.CatalogFunction;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;

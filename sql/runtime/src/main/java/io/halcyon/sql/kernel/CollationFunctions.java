@@ -1,11 +1,11 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.PredefinedCollations;
 import io.halcyon.sql.type.SqlType;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.text.scalar.Encoding;
@@ -58,6 +59,6 @@ final class CryptoFunctions {
 
   /// Returns an error with the SQLSTATE that `pgcrypto` uses for all OpenPGP errors.
   static SqlError failure(String message) {
-    return new SqlError("39000", message);
+    return new SqlError(SqlState.EXTERNAL_ROUTINE_INVOCATION_EXCEPTION, message);
   }
 }

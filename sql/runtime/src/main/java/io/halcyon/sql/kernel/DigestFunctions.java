@@ -1,5 +1,6 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.numeric.Failures;
@@ -76,7 +77,7 @@ final class DigestFunctions {
 
   private static Bytes randomBytes(Integer count, SessionContext session) {
     if (count < 1 || count > RANDOM_BYTES_MAX) {
-      throw new SqlError("39000", "Length not in range");
+      throw new SqlError(SqlState.EXTERNAL_ROUTINE_INVOCATION_EXCEPTION, "Length not in range");
     }
     return new Bytes(session.services().inputs().secret(count));
   }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.numeric.Failures;
 import java.nio.charset.StandardCharsets;
@@ -105,7 +106,7 @@ final class FuzzyMatchFunctions {
               .formatted(length > LENGTH_MAX ? "output" : "argument", LENGTH_MAX));
     }
     if (length <= 0) {
-      throw new SqlError("2200F", "output cannot be empty string");
+      throw new SqlError(SqlState.ZERO_LENGTH_CHARACTER_STRING, "output cannot be empty string");
     }
     String code = Metaphone.of(letters(text, " "));
     return code.substring(0, Math.min(length, code.length()));

@@ -1,5 +1,6 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.Lookup3;
@@ -13,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /// `hashtext`, and the {@link SampleFunctions} of `TABLESAMPLE`.
 final class HashFunctions {
-  private static final String INVALID_SAMPLE_ARGUMENT = "2202H";
-  private static final String INVALID_SAMPLE_REPEAT = "2202G";
 
   private HashFunctions() {}
 
@@ -59,10 +58,12 @@ final class HashFunctions {
 
   private static long threshold(@Nullable Double percent) {
     if (percent == null) {
-      throw new SqlError(INVALID_SAMPLE_ARGUMENT, "TABLESAMPLE parameter cannot be null");
+      throw new SqlError(
+          SqlState.INVALID_TABLESAMPLE_ARGUMENT, "TABLESAMPLE parameter cannot be null");
     }
     if (percent.isNaN() || percent < 0 || percent > 100) {
-      throw new SqlError(INVALID_SAMPLE_ARGUMENT, "sample percentage must be between 0 and 100");
+      throw new SqlError(
+          SqlState.INVALID_TABLESAMPLE_ARGUMENT, "sample percentage must be between 0 and 100");
     }
     // The conversion saturates, so 100 percent is the greatest hash.
     return (long) Math.scalb(percent / 100 - 0.5, Long.SIZE);
@@ -70,7 +71,8 @@ final class HashFunctions {
 
   private static long seed(@Nullable Double given) {
     if (given == null) {
-      throw new SqlError(INVALID_SAMPLE_REPEAT, "TABLESAMPLE REPEATABLE parameter cannot be null");
+      throw new SqlError(
+          SqlState.INVALID_TABLESAMPLE_REPEAT, "TABLESAMPLE REPEATABLE parameter cannot be null");
     }
     return given == 0 ? 0 : Double.doubleToLongBits(given);
   }

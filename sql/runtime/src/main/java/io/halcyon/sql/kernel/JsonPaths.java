@@ -1,7 +1,7 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.numeric.Failures;
 import io.halcyon.sql.text.scalar.Spaces;
 import io.halcyon.sql.value.Json;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.MacAddressText;
 import io.halcyon.sql.value.Bytes;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.search.Headline;
 import io.halcyon.sql.search.HeadlineOptions;
@@ -235,7 +235,8 @@ final class SearchFunctions {
     TsVector.Builder vector = new TsVector.Builder();
     for (Object lexeme : lexemes.elements()) {
       if (present(lexeme, "lexeme array may not contain nulls").equals("")) {
-        throw new SqlError("2200F", "lexeme array may not contain empty strings");
+        throw new SqlError(
+            SqlState.ZERO_LENGTH_CHARACTER_STRING, "lexeme array may not contain empty strings");
       }
       vector.add(String.valueOf(lexeme), List.of());
     }

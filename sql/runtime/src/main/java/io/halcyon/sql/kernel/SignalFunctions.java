@@ -2,11 +2,11 @@ package io.halcyon.sql.kernel;
 
 import static java.util.Objects.requireNonNull;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 

@@ -1,7 +1,7 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 
 /// Converts a pattern of `SIMILAR TO` to a regular expression (PostgreSQL manual, 9.7.2).
@@ -33,7 +33,7 @@ final class SimilarPattern {
   private String convert() {
     if (section("^(?:") && section("){1,1}?(") && section("){1,1}(?:")) {
       throw new SqlError(
-          "2200C",
+          SqlState.INVALID_USE_OF_ESCAPE_CHARACTER,
           "SQL regular expression may not contain more than two escape-double-quote separators");
     }
     return regex.append(")$").toString();

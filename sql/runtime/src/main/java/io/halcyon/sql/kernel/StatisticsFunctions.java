@@ -2,9 +2,9 @@ package io.halcyon.sql.kernel;
 
 import static java.util.Objects.requireNonNull;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.monitor.StatementKey;
 import io.halcyon.sql.monitor.StatisticsSource;
 import io.halcyon.sql.text.scalar.Calendar;

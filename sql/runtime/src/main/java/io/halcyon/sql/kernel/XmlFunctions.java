@@ -1,12 +1,12 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.text.scalar.XmlText;
 
 /// The casts of `xml`, and the functions that need no more than its text.
 final class XmlFunctions {
-  private static final String NOT_A_DOCUMENT = "2200L";
 
   private XmlFunctions() {}
 
@@ -29,7 +29,7 @@ final class XmlFunctions {
 
   private static String requireDocument(String text) {
     if (!XmlText.isWellFormed(text, true)) {
-      throw new SqlError(NOT_A_DOCUMENT, "not an XML document");
+      throw new SqlError(SqlState.NOT_AN_XML_DOCUMENT, "not an XML document");
     }
     return text;
   }

@@ -1,9 +1,9 @@
 package io.halcyon.sql.memory;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 
 /// The memory pool for the state that a process's sessions retain between requests: prepared
 /// statements, portals, settings and savepoints. Thread-safe.

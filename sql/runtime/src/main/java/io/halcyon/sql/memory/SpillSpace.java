@@ -1,9 +1,9 @@
 package io.halcyon.sql.memory;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.numeric;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 
 /// The errors that many functions share.
 public final class Failures {

@@ -1,7 +1,7 @@
 package io.halcyon.sql.regex;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 
 /// Limits the number of steps of one match. Not thread-safe.
 final class StepBudget {

@@ -1,7 +1,7 @@
 package io.halcyon.sql.search;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.BooleanText;
 import io.halcyon.sql.value.LetterCase;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.search;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.IntegerText;
 import java.util.HashMap;
 import java.util.Locale;

@@ -1,10 +1,10 @@
 package io.halcyon.sql.text;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bytes.SearchBytes;
 import io.halcyon.sql.context.FieldCoercion;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.jsonpath.JsonPath;
 import io.halcyon.sql.text.scalar.Encoding;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.text;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.numeric.Failures;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.IntervalFields;

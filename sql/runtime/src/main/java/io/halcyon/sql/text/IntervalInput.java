@@ -1,7 +1,7 @@
 package io.halcyon.sql.text;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.DateTimeTokens.Kind;
 import io.halcyon.sql.text.DateTimeTokens.Token;
 import io.halcyon.sql.text.scalar.Calendar;

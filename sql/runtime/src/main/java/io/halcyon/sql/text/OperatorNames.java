@@ -1,12 +1,12 @@
 package io.halcyon.sql.text;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CustomResolver;
 import io.halcyon.sql.catalog.OperatorDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.lexer.QuotedName;

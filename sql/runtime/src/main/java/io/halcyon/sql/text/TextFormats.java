@@ -1,8 +1,8 @@
 package io.halcyon.sql.text;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.jsonpath.JsonPath;
 import io.halcyon.sql.search.QueryReader;
 import io.halcyon.sql.text.scalar.BitText;

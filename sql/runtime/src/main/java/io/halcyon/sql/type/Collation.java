@@ -1,7 +1,7 @@
 package io.halcyon.sql.type;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 

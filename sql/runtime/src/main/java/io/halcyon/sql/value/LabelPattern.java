@@ -1,8 +1,8 @@
 package io.halcyon.sql.value;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.List;
 
 /// A word of an `lquery` or `ltxtquery`, which matches single labels.

@@ -1,9 +1,9 @@
 package io.halcyon.sql.value;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.Hashes;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.value;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.function.IntPredicate;
 
 /// A scanner over the text of a `tsvector` or `tsquery`. Not thread-safe.

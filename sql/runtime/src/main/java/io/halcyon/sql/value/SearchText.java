@@ -1,7 +1,7 @@
 package io.halcyon.sql.value;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.value.TsQuery.Joint;
 import io.halcyon.sql.value.TsQuery.Pair;

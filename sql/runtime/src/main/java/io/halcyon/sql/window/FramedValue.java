@@ -1,8 +1,8 @@
 package io.halcyon.sql.window;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.AllocationTracker;
 import java.util.List;
 

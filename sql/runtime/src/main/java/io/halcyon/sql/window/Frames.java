@@ -1,5 +1,6 @@
 package io.halcyon.sql.window;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Window.BoundKind;
 import io.halcyon.sql.ast.Window.Exclusion;
 import io.halcyon.sql.ast.Window.FrameUnit;
@@ -8,7 +9,6 @@ import io.halcyon.sql.bound.BoundWindow;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Function;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.error;
 
+import io.halcyon.core.failure.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// A statement's failure, with PostgreSQL's SQLSTATE and message for the client.

@@ -1,5 +1,7 @@
 package io.halcyon.sql.error;
 
+import io.halcyon.core.failure.SqlState;
+
 /// Limits the memory of a single value. Code that can expand a small input into a large value
 /// (`repeat`, a parser) checks the limit before or while it allocates, because a JVM that runs out
 /// of heap exits with all its sessions.

@@ -8,6 +8,7 @@ import static io.halcyon.sql.lexer.Characters.isOperator;
 import static io.halcyon.sql.lexer.Characters.isSelf;
 import static io.halcyon.sql.lexer.Characters.isSpace;
 
+import io.halcyon.core.failure.SqlState;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -245,7 +246,9 @@ public final class Lexer {
     }
     String kept = new String(bytes, 0, end, StandardCharsets.UTF_8);
     out.remark(
-        new Notice("42622", "identifier \"" + value + "\" will be truncated to \"" + kept + "\""));
+        new Notice(
+            SqlState.NAME_TOO_LONG,
+            "identifier \"" + value + "\" will be truncated to \"" + kept + "\""));
     return kept;
   }
 
@@ -406,6 +409,6 @@ public final class Lexer {
         start >= length
             ? " at end of input"
             : " at or near \"" + sql.substring(start, Math.min(end, length)) + "\"";
-    return SyntaxError.at(SyntaxError.SYNTAX, message + suffix, sql, start);
+    return SyntaxError.at(SqlState.SYNTAX_ERROR, message + suffix, sql, start);
   }
 }

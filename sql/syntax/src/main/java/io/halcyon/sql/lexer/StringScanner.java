@@ -3,6 +3,7 @@ package io.halcyon.sql.lexer;
 import static io.halcyon.sql.lexer.Characters.isNewline;
 import static io.halcyon.sql.lexer.Characters.isSpace;
 
+import io.halcyon.core.failure.SqlState;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -71,7 +72,7 @@ final class StringScanner {
                 : parts.append(sql, segment, quote).toString();
         if (value.isEmpty()) {
           throw SyntaxError.at(
-              SyntaxError.SYNTAX,
+              SqlState.SYNTAX_ERROR,
               "zero-length delimited identifier at or near \""
                   + sql.substring(start, quote + 1)
                   + "\"",
@@ -149,7 +150,11 @@ final class StringScanner {
   }
 
   private static SyntaxError invalidBytes() {
-    return new SyntaxError("22021", "invalid byte sequence for encoding \"UTF8\"", 0, null);
+    return new SyntaxError(
+        SqlState.CHARACTER_NOT_IN_REPERTOIRE,
+        "invalid byte sequence for encoding \"UTF8\"",
+        0,
+        null);
   }
 
   /// Returns the byte that an octal or hexadecimal escape stands for, -1 for any other escape.
@@ -186,7 +191,7 @@ final class StringScanner {
       int code = UnicodeEscapes.hex(sql, at + 1, size);
       if (code < 0) {
         throw new SyntaxError(
-            "22025",
+            SqlState.INVALID_ESCAPE_SEQUENCE,
             "invalid Unicode escape",
             sql.codePointCount(0, at - 1) + 1,
             "Unicode escapes must be \\uXXXX or \\UXXXXXXXX.");
@@ -234,6 +239,9 @@ final class StringScanner {
 
   private SyntaxError near(String message, int start) {
     return SyntaxError.at(
-        SyntaxError.SYNTAX, message + " at or near \"" + sql.substring(start) + "\"", sql, start);
+        SqlState.SYNTAX_ERROR,
+        message + " at or near \"" + sql.substring(start) + "\"",
+        sql,
+        start);
   }
 }

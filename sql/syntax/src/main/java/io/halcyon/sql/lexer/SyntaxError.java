@@ -9,15 +9,6 @@ import org.jspecify.annotations.Nullable;
 public final class SyntaxError extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /// The SQLSTATE of a syntax error.
-  public static final String SYNTAX = "42601";
-
-  /// The SQLSTATE of valid syntax for an unsupported feature.
-  public static final String UNSUPPORTED = "0A000";
-
-  /// The SQLSTATE of a statement that is too large or nested too deeply.
-  public static final String TOO_COMPLEX = "54001";
-
   private final String sqlState;
   private final int position;
   private final @Nullable String hint;

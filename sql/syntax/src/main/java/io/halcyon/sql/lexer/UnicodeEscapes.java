@@ -1,5 +1,7 @@
 package io.halcyon.sql.lexer;
 
+import io.halcyon.core.failure.SqlState;
+
 /// The escapes of `U&'…'` and `U&"…"`: `\XXXX`, `\+XXXXXX`, and the doubled escape character.
 final class UnicodeEscapes {
   private UnicodeEscapes() {}
@@ -40,7 +42,7 @@ final class UnicodeEscapes {
       int code = hex(raw, digitsFrom, size);
       if (code < 0) {
         throw new SyntaxError(
-            SyntaxError.SYNTAX,
+            SqlState.SYNTAX_ERROR,
             "invalid Unicode escape",
             sql.codePointCount(0, Math.min(offset + at, sql.length())) + 1,
             "Unicode escapes must be \\XXXX or \\+XXXXXX.");
@@ -70,7 +72,7 @@ final class UnicodeEscapes {
 
   static void append(StringBuilder value, int code, String sql, int offset) {
     if (code == 0 || code > Character.MAX_CODE_POINT) {
-      throw SyntaxError.at(SyntaxError.SYNTAX, "invalid Unicode escape value", sql, offset);
+      throw SyntaxError.at(SqlState.SYNTAX_ERROR, "invalid Unicode escape value", sql, offset);
     }
     if (code < 0x10000) {
       value.append((char) code);
@@ -90,7 +92,7 @@ final class UnicodeEscapes {
       if (paired) {
         i++;
       } else if (Character.isSurrogate(c)) {
-        throw SyntaxError.at(SyntaxError.SYNTAX, "invalid Unicode surrogate pair", sql, offset);
+        throw SyntaxError.at(SqlState.SYNTAX_ERROR, "invalid Unicode surrogate pair", sql, offset);
       }
     }
   }

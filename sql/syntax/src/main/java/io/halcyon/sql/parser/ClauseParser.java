@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.OperatorName;
@@ -179,7 +180,7 @@ final class ClauseParser {
   }
 
   private SyntaxError frame(String message, Position at) {
-    return cursor.error("42P20", message, at);
+    return cursor.error(SqlState.WINDOWING_ERROR, message, at);
   }
 
   private Window.Bound bound() {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Constraint.Attributes;
 import io.halcyon.sql.ast.Constraint.Body;
@@ -191,7 +192,7 @@ final class ConstraintParser {
         onUpdate = action();
         if (!onUpdate.columns().isEmpty()) {
           throw cursor.error(
-              SyntaxError.UNSUPPORTED,
+              SqlState.FEATURE_NOT_SUPPORTED,
               "a column list with SET NULL or SET DEFAULT is only supported for ON DELETE actions",
               at);
         }
@@ -212,7 +213,7 @@ final class ConstraintParser {
       return Constraint.Match.SIMPLE;
     }
     if (cursor.accept("partial")) {
-      throw cursor.error(SyntaxError.UNSUPPORTED, "MATCH PARTIAL not yet implemented", at);
+      throw cursor.error(SqlState.FEATURE_NOT_SUPPORTED, "MATCH PARTIAL not yet implemented", at);
     }
     if (cursor.accept("full")) {
       return Constraint.Match.FULL;
@@ -396,6 +397,6 @@ final class ConstraintParser {
 
   private SyntaxError cannotBeMarked(String kind, String mark, Position at) {
     return cursor.error(
-        SyntaxError.UNSUPPORTED, kind + " constraints cannot be marked " + mark, at);
+        SqlState.FEATURE_NOT_SUPPORTED, kind + " constraints cannot be marked " + mark, at);
   }
 }

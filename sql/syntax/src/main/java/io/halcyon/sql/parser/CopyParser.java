@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Option;
@@ -72,7 +73,8 @@ final class CopyParser {
   private @Nullable String file(boolean program) {
     if (cursor.accept("stdin") || cursor.accept("stdout")) {
       if (program) {
-        throw new SyntaxError(SyntaxError.SYNTAX, "STDIN/STDOUT not allowed with PROGRAM", 0, null);
+        throw new SyntaxError(
+            SqlState.SYNTAX_ERROR, "STDIN/STDOUT not allowed with PROGRAM", 0, null);
       }
       return null;
     }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.Option;
@@ -282,7 +283,10 @@ final class CreateTableParser {
       } else if (name.equals("remainder") && remainder == null) {
         remainder = value;
       } else if (name.equals("modulus") || name.equals("remainder")) {
-        throw cursor.error("42710", name + " for hash partition provided more than once", itemAt);
+        throw cursor.error(
+            SqlState.DUPLICATE_OBJECT,
+            name + " for hash partition provided more than once",
+            itemAt);
       } else {
         throw cursor.invalid(
             "unrecognized hash partition bound specification \"" + name + "\"", itemAt);
@@ -292,7 +296,7 @@ final class CreateTableParser {
     if (modulus == null || remainder == null) {
       String missing = modulus == null ? "modulus" : "remainder";
       throw new SyntaxError(
-          SyntaxError.SYNTAX, missing + " for hash partition must be specified", 0, null);
+          SqlState.SYNTAX_ERROR, missing + " for hash partition must be specified", 0, null);
     }
     return new TableStatement.HashBound(modulus, remainder);
   }

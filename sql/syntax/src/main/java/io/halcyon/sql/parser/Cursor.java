@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression.Binary;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.lexer.Keyword;
@@ -211,7 +212,7 @@ final class Cursor {
     depth += levels;
     if (depth > nestingMax) {
       throw new SyntaxError(
-          SyntaxError.TOO_COMPLEX,
+          SqlState.STATEMENT_TOO_COMPLEX,
           "stack depth limit exceeded",
           characters(tokens.start(index)),
           "Nesting is limited to %d levels, and each operator of a chain is one. Use IN, VALUES or WITH, or split the statement."
@@ -236,7 +237,7 @@ final class Cursor {
             : " at or near \""
                 + tokens.source().substring(tokens.start(index), tokens.end(index))
                 + "\"";
-    return error(SyntaxError.SYNTAX, message + where, position());
+    return error(SqlState.SYNTAX_ERROR, message + where, position());
   }
 
   SyntaxError error(String sqlState, String message, Position at) {
@@ -245,10 +246,10 @@ final class Cursor {
 
   /// Returns the error of a statement that is complete but says what may not be said.
   SyntaxError invalid(String message, Position at) {
-    return error(SyntaxError.SYNTAX, message, at);
+    return error(SqlState.SYNTAX_ERROR, message, at);
   }
 
   SyntaxError unsupported(String what, Position at) {
-    return error(SyntaxError.UNSUPPORTED, what + " is not supported", at);
+    return error(SqlState.FEATURE_NOT_SUPPORTED, what + " is not supported", at);
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
@@ -11,7 +12,6 @@ import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.error.Position;
-import io.halcyon.sql.lexer.SyntaxError;
 import io.halcyon.sql.lexer.TokenKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,7 +112,7 @@ final class DatabaseParser {
     }
     if (ifNotExists && !elements.isEmpty()) {
       throw cursor.error(
-          SyntaxError.UNSUPPORTED,
+          SqlState.FEATURE_NOT_SUPPORTED,
           "CREATE SCHEMA IF NOT EXISTS cannot include schema elements",
           elementsAt);
     }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.error.Position;
@@ -185,7 +186,7 @@ final class Names {
       return new RoleSpec(at, RoleSpec.Kind.PUBLIC, "");
     }
     if (name.equals("none")) {
-      throw cursor.error("42939", "role name \"none\" is reserved", at);
+      throw cursor.error(SqlState.RESERVED_NAME, "role name \"none\" is reserved", at);
     }
     return new RoleSpec(at, RoleSpec.Kind.NAMED, name);
   }
@@ -195,10 +196,13 @@ final class Names {
     RoleSpec role = role();
     return switch (role.kind()) {
       case NAMED -> role.name();
-      case PUBLIC -> throw cursor.error("42939", "role name \"public\" is reserved", role.at());
+      case PUBLIC ->
+          throw cursor.error(SqlState.RESERVED_NAME, "role name \"public\" is reserved", role.at());
       case CURRENT_ROLE, CURRENT_USER, SESSION_USER ->
           throw cursor.error(
-              "42939", role.kind().name() + " cannot be used as a role name here", role.at());
+              SqlState.RESERVED_NAME,
+              role.kind().name() + " cannot be used as a role name here",
+              role.at());
     };
   }
 

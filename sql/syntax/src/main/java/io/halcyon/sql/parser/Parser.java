@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.error.Position;
@@ -101,14 +102,14 @@ public final class Parser {
       Object _ = grammar.queries.atQuery() ? script(grammar) : expression(grammar);
       return false;
     } catch (SyntaxError refused) {
-      return refused.sqlState().equals(SyntaxError.TOO_COMPLEX);
+      return refused.sqlState().equals(SqlState.STATEMENT_TOO_COMPLEX);
     }
   }
 
   private Grammar grammar(String sql, boolean stored) {
     if (sql.length() > config.statementCharsMax()) {
       throw new SyntaxError(
-          SyntaxError.TOO_COMPLEX,
+          SqlState.STATEMENT_TOO_COMPLEX,
           "statement is longer than " + config.statementCharsMax() + " characters",
           0,
           "Split the statement, or load the data with COPY.");

@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Accessor;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Expression.ColumnRef;
@@ -7,7 +8,6 @@ import io.halcyon.sql.ast.Expression.Row;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.error.Position;
-import io.halcyon.sql.lexer.SyntaxError;
 import io.halcyon.sql.lexer.TokenKind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,7 +67,8 @@ final class PrimaryParser {
       cursor.advance();
       return new Expression.Parameter(at, number);
     } catch (NumberFormatException tooLarge) {
-      throw cursor.error("42P02", "there is no parameter $" + cursor.text(), at);
+      throw cursor.error(
+          SqlState.UNDEFINED_PARAMETER, "there is no parameter $" + cursor.text(), at);
     }
   }
 
@@ -98,7 +99,7 @@ final class PrimaryParser {
       case "unique" -> {
         if (cursor.ahead(1, "(")) {
           throw cursor.error(
-              SyntaxError.UNSUPPORTED, "UNIQUE predicate is not yet implemented", at);
+              SqlState.FEATURE_NOT_SUPPORTED, "UNIQUE predicate is not yet implemented", at);
         }
         throw cursor.unexpected();
       }

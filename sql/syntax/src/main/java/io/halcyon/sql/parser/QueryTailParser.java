@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
@@ -62,12 +63,12 @@ final class QueryTailParser {
     }
     if (query.orderBy().isEmpty()) {
       throw new SyntaxError(
-          SyntaxError.SYNTAX, "WITH TIES cannot be specified without ORDER BY clause", 0, null);
+          SqlState.SYNTAX_ERROR, "WITH TIES cannot be specified without ORDER BY clause", 0, null);
     }
     for (Locking lock : query.locking()) {
       if (lock.waiting() == Query.Wait.SKIP_LOCKED) {
         throw new SyntaxError(
-            SyntaxError.SYNTAX,
+            SqlState.SYNTAX_ERROR,
             "SKIP LOCKED and WITH TIES options cannot be used together",
             0,
             null);
@@ -175,7 +176,7 @@ final class QueryTailParser {
       if (cursor.at(",")) {
         SyntaxError plain = cursor.invalid("LIMIT #,# syntax is not supported", at);
         throw new SyntaxError(
-            SyntaxError.SYNTAX,
+            SqlState.SYNTAX_ERROR,
             "LIMIT #,# syntax is not supported",
             plain.position(),
             "Use separate LIMIT and OFFSET clauses.");

@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
@@ -8,7 +9,6 @@ import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.error.Position;
-import io.halcyon.sql.lexer.SyntaxError;
 import io.halcyon.sql.lexer.TokenKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +76,7 @@ final class RoleParser {
     }
     if (cursor.at("unencrypted")) {
       throw cursor.error(
-          SyntaxError.UNSUPPORTED, "UNENCRYPTED PASSWORD is no longer supported", at);
+          SqlState.FEATURE_NOT_SUPPORTED, "UNENCRYPTED PASSWORD is no longer supported", at);
     }
     boolean encrypted = cursor.accept("encrypted");
     if (encrypted || cursor.at("password")) {

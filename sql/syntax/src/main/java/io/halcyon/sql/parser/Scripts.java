@@ -1,12 +1,12 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.Lexer;
 import io.halcyon.sql.lexer.SyntaxError;
 import io.halcyon.sql.lexer.TokenKind;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.QualifiedName;
@@ -142,7 +143,8 @@ final class SettingParser {
       case "catalog" -> {
         cursor.advance();
         var _ = names.string();
-        throw cursor.error("0A000", "current database cannot be changed", at);
+        throw cursor.error(
+            SqlState.FEATURE_NOT_SUPPORTED, "current database cannot be changed", at);
       }
       default -> generic(at, scope);
     };

@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Expression.IntegerLiteral;
 import io.halcyon.sql.ast.QualifiedName;
@@ -253,10 +254,16 @@ final class TypeParser {
     int bits = names.integer();
     cursor.expect(")");
     if (bits < 1) {
-      throw cursor.error("22023", "precision for type float must be at least 1 bit", bitsAt);
+      throw cursor.error(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "precision for type float must be at least 1 bit",
+          bitsAt);
     }
     if (bits > 53) {
-      throw cursor.error("22023", "precision for type float must be less than 54 bits", bitsAt);
+      throw cursor.error(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "precision for type float must be less than 54 bits",
+          bitsAt);
     }
     return named(at, bits <= 24 ? "float4" : "float8", List.of());
   }

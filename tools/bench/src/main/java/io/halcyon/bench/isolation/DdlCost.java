@@ -3,6 +3,7 @@ package io.halcyon.bench.isolation;
 import io.halcyon.bench.cluster.Cluster;
 import io.halcyon.bench.cluster.Sql;
 import io.halcyon.bench.cluster.Waits;
+import io.halcyon.core.failure.SqlState;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +21,6 @@ final class DdlCost {
   private static final int WARM_UP_CYCLES = 40;
   private static final int CYCLES = 21;
   private static final int TABLES_PER_COMMIT = 250;
-  private static final String QUERY_CANCELED = "57014";
 
   private final Cluster cluster;
   private final Report report;
@@ -49,7 +49,7 @@ final class DdlCost {
       try {
         report.outcome(figure, Report.number(sql.time(ddl)) + " ms", "completes", true, "");
       } catch (SQLException e) {
-        if (!QUERY_CANCELED.equals(e.getSQLState())) {
+        if (!SqlState.QUERY_CANCELED.equals(e.getSQLState())) {
           throw e;
         }
         report.outcome(figure, "> 10 s", "completes", false, "timed out");

@@ -5,6 +5,7 @@ import io.halcyon.bench.cluster.Sql;
 import io.halcyon.bench.cluster.Waits;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.cluster.Topology;
+import io.halcyon.core.failure.SqlState;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,6 @@ final class PlannedChanges {
   private static final int HOLDERS = 12;
   private static final List<String> ISOLATION =
       List.of("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE");
-  private static final String LOCK_NOT_AVAILABLE = "55P03";
 
   private interface Change {
     void run() throws InterruptedException;
@@ -81,7 +81,7 @@ final class PlannedChanges {
       rival.execute(lock(table, id) + " NOWAIT");
       return false;
     } catch (SQLException e) {
-      if (!LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
+      if (!SqlState.LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
         throw e;
       }
       return true;

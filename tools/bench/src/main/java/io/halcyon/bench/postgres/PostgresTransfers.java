@@ -3,6 +3,7 @@ package io.halcyon.bench.postgres;
 import io.halcyon.bench.load.TransactionTarget.Completion;
 import io.halcyon.bench.load.TransferPlan;
 import io.halcyon.bench.load.TransferTarget;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Randomness;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -31,8 +32,6 @@ import java.util.random.RandomGenerator;
 /// or deadlock, the attempt is rolled back and retried with the default backoff of Halcyon's
 /// client. Thread-safe.
 public final class PostgresTransfers implements TransferTarget {
-  private static final String SERIALIZATION_FAILURE = "40001";
-  private static final String DEADLOCK = "40P01";
   private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long GIVE_UP_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -140,8 +139,8 @@ public final class PostgresTransfers implements TransferTarget {
   }
 
   private static boolean lost(SQLException failed) {
-    return SERIALIZATION_FAILURE.equals(failed.getSQLState())
-        || DEADLOCK.equals(failed.getSQLState());
+    return SqlState.SERIALIZATION_FAILURE.equals(failed.getSQLState())
+        || SqlState.DEADLOCK_DETECTED.equals(failed.getSQLState());
   }
 
   @Override

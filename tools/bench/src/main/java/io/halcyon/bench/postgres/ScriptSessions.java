@@ -2,6 +2,7 @@ package io.halcyon.bench.postgres;
 
 import io.halcyon.bench.load.TransactionTarget;
 import io.halcyon.bench.load.TransactionTarget.Completion;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Randomness;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -22,7 +23,8 @@ import java.util.concurrent.Executors;
 /// own connection and thread.
 public final class ScriptSessions implements AutoCloseable {
   /// Serialization failure and deadlock.
-  private static final Set<String> RETRYABLE = Set.of("40001", "40P01");
+  private static final Set<String> RETRYABLE =
+      Set.of(SqlState.SERIALIZATION_FAILURE, SqlState.DEADLOCK_DETECTED);
 
   private static final int ATTEMPTS_MAX = 100;
 

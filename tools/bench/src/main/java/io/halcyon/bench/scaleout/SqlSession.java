@@ -1,5 +1,6 @@
 package io.halcyon.bench.scaleout;
 
+import io.halcyon.core.failure.SqlState;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -51,7 +52,9 @@ final class SqlSession implements AutoCloseable {
         connection.setAutoCommit(true);
         return;
       } catch (SQLException e) {
-        boolean conflict = "40001".equals(e.getSQLState()) || "40P01".equals(e.getSQLState());
+        boolean conflict =
+            SqlState.SERIALIZATION_FAILURE.equals(e.getSQLState())
+                || SqlState.DEADLOCK_DETECTED.equals(e.getSQLState());
         if (!conflict || attempt == ATTEMPTS_MAX) {
           throw e;
         }

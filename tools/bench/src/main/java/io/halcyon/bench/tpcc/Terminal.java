@@ -1,5 +1,6 @@
 package io.halcyon.bench.tpcc;
 
+import io.halcyon.core.failure.SqlState;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Set;
@@ -9,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 /// One emulated user, with a home warehouse and district (clause 5.2). Owned by one thread.
 final class Terminal {
   /// Serialization failure and deadlock.
-  private static final Set<String> RETRYABLE = Set.of("40001", "40P01");
+  private static final Set<String> RETRYABLE =
+      Set.of(SqlState.SERIALIZATION_FAILURE, SqlState.DEADLOCK_DETECTED);
 
   private final Session session;
   private final Generator random;

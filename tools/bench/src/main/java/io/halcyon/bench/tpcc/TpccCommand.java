@@ -1,6 +1,7 @@
 package io.halcyon.bench.tpcc;
 
 import io.halcyon.bench.tpcc.Session.Isolation;
+import io.halcyon.core.failure.SqlState;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.sql.SQLException;
@@ -33,7 +34,6 @@ import picocli.CommandLine.Spec;
       "The tables are in the schema tpcc, which must not exist before the load. The results are not comparable with published TPC-C results. Exits with 1 if a statement or a check fails."
     })
 public final class TpccCommand implements Callable<Integer> {
-  private static final String DUPLICATE_SCHEMA = "42P06";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -84,7 +84,7 @@ public final class TpccCommand implements Callable<Integer> {
     } catch (SQLException e) {
       problems =
           List.of(
-              DUPLICATE_SCHEMA.equals(e.getSQLState())
+              SqlState.DUPLICATE_SCHEMA.equals(e.getSQLState())
                   ? "the schema tpcc exists: pass --no-load, or run DROP SCHEMA tpcc CASCADE"
                   : String.valueOf(e.getMessage()));
     }

@@ -2,6 +2,7 @@ package io.halcyon.bench.tpch;
 
 import io.halcyon.bench.report.Table;
 import io.halcyon.bench.report.Table.Column;
+import io.halcyon.core.failure.SqlState;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -33,7 +34,6 @@ import picocli.CommandLine.Spec;
       "The tables are in the schema tpch, which must not exist before the load. The results are not comparable with published TPC-H results. Exits with 1 if a query fails or an answer differs."
     })
 public final class TpchCommand implements Callable<Integer> {
-  private static final String DUPLICATE_SCHEMA = "42P06";
 
   /// Below it, the generator repeats primary keys.
   private static final double SCALE_MIN = 0.01;
@@ -95,7 +95,7 @@ public final class TpchCommand implements Callable<Integer> {
       spec.commandLine()
           .getErr()
           .println(
-              DUPLICATE_SCHEMA.equals(e.getSQLState())
+              SqlState.DUPLICATE_SCHEMA.equals(e.getSQLState())
                   ? "the schema tpch exists: pass --no-load, or run DROP SCHEMA tpch CASCADE"
                   : e.getMessage());
       return 1;

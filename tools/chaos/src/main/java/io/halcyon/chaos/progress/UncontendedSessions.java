@@ -10,6 +10,7 @@ import io.halcyon.client.Watch;
 import io.halcyon.client.WatchSpec;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.verify.database.Placement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,8 +124,11 @@ final class UncontendedSessions implements AutoCloseable {
 
   static Outcome outcomeOf(String sqlState) {
     return switch (sqlState) {
-      case "53000" -> Outcome.SHED;
-      case "40003", "57014", "57P03" -> Outcome.UNAVAILABLE;
+      case SqlState.INSUFFICIENT_RESOURCES -> Outcome.SHED;
+      case SqlState.STATEMENT_COMPLETION_UNKNOWN,
+          SqlState.QUERY_CANCELED,
+          SqlState.CANNOT_CONNECT_NOW ->
+          Outcome.UNAVAILABLE;
       default -> Outcome.ABORTED;
     };
   }

@@ -8,6 +8,7 @@ import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlOptions;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -16,15 +17,17 @@ import java.util.Set;
 /// so transactions span placement groups.
 record PinnedPairs(SqlClient sql, SqlSchema schema) {
 
-  private static final String DUPLICATE = "42710";
-
   /// A rule without labels is refused only for a while: by release 0.2.0 while a node is down, or
   /// because dropped rules still count towards the limit.
-  private static final String RULE_REFUSED = "22023";
+  private static final String RULE_REFUSED = SqlState.INVALID_PARAMETER_VALUE;
 
   /// The user is not a superuser, or the cluster is too old. Both partitions then stay unpinned, so
   /// that all workloads still run there.
-  private static final Set<String> NO_TABLESPACES = Set.of("42501", "55000", "0A000");
+  private static final Set<String> NO_TABLESPACES =
+      Set.of(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          SqlState.FEATURE_NOT_SUPPORTED);
 
   /// Creating a tablespace starts shards, which takes longer than the timeout of an operation.
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -47,7 +50,8 @@ record PinnedPairs(SqlClient sql, SqlSchema schema) {
       if (e.sqlState().equals(RULE_REFUSED)) {
         throw new HalcyonException(new Failure.Unavailable(e.text()), e);
       }
-      if (!NO_TABLESPACES.contains(e.sqlState()) && !e.sqlState().equals(DUPLICATE)) {
+      if (!NO_TABLESPACES.contains(e.sqlState())
+          && !e.sqlState().equals(SqlState.DUPLICATE_OBJECT)) {
         throw e;
       }
       return 0;

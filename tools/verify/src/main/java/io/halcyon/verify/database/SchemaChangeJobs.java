@@ -7,6 +7,7 @@ import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlOptions;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import java.time.Duration;
 import java.util.List;
 
@@ -22,7 +23,7 @@ final class SchemaChangeJobs {
   private static final Duration STATEMENT_TIMEOUT = Duration.ofMinutes(1);
 
   /// The SQLSTATE of a job that concurrent activity has restarted too often.
-  private static final String OUTDATED = "55000";
+  private static final String OUTDATED = SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE;
 
   /// The statements of each change: any cleanup that it needs, then the job.
   private static final List<List<String>> CHANGES =

@@ -3,6 +3,7 @@ package io.halcyon.verify.database;
 import io.halcyon.client.SqlException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -43,12 +44,23 @@ final class SqlFailures {
     return Optional.ofNullable(
         switch (sqlState) {
           // 58030 is an I/O error of a spill file, which can also occur during a commit.
-          case "40003", "58030" -> new Failure.Ambiguous(text);
-          case "40001", "40P01", "25P01", "25P03", "25P04", "55P03", "57P01" ->
+          case SqlState.STATEMENT_COMPLETION_UNKNOWN, SqlState.IO_ERROR ->
+              new Failure.Ambiguous(text);
+          case SqlState.SERIALIZATION_FAILURE,
+              SqlState.DEADLOCK_DETECTED,
+              SqlState.NO_ACTIVE_SQL_TRANSACTION,
+              SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
+              SqlState.TRANSACTION_TIMEOUT,
+              SqlState.LOCK_NOT_AVAILABLE,
+              SqlState.ADMIN_SHUTDOWN ->
               new Failure.TxnEnded(Failure.EndCause.UNKNOWN, text);
-          case "57P03" -> new Failure.Unavailable(text);
-          case "57014" -> new Failure.DeadlineExceeded(text);
-          case "53000", "53100", "53200", "53300", "53400" ->
+          case SqlState.CANNOT_CONNECT_NOW -> new Failure.Unavailable(text);
+          case SqlState.QUERY_CANCELED -> new Failure.DeadlineExceeded(text);
+          case SqlState.INSUFFICIENT_RESOURCES,
+              SqlState.DISK_FULL,
+              SqlState.OUT_OF_MEMORY,
+              SqlState.TOO_MANY_CONNECTIONS,
+              SqlState.CONFIGURATION_LIMIT_EXCEEDED ->
               new Failure.Overloaded(text, Duration.ofMillis(100));
           default -> null;
         });

@@ -8,6 +8,7 @@ import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlRow;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -16,7 +17,7 @@ import java.util.Objects;
 /// affects both ends. The database, the subscription and its slot have the same name.
 final class SqlSubscriber implements Ledger.Subscriber {
   /// The error of a transaction whose snapshot an erasure has removed. The next attempt succeeds.
-  private static final String SNAPSHOT_TOO_OLD = "22023";
+  private static final String SNAPSHOT_TOO_OLD = SqlState.INVALID_PARAMETER_VALUE;
 
   private final SqlClient publisher;
   private final SqlClient subscriber;

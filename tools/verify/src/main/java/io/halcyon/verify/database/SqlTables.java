@@ -7,6 +7,7 @@ import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlRow;
 import io.halcyon.client.SqlSession;
+import io.halcyon.core.failure.SqlState;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,9 +15,6 @@ import java.util.stream.Collectors;
 
 /// Accesses the workloads' tables through SQL.
 final class SqlTables implements Tables {
-  private static final String UNIQUE_VIOLATION = "23505";
-  private static final String FOREIGN_KEY_VIOLATION = "23503";
-  private static final String EXCLUSION_VIOLATION = "23P01";
   private static final List<String> ISOLATIONS =
       List.of("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED");
 
@@ -138,13 +136,13 @@ final class SqlTables implements Tables {
 
   @Override
   public boolean removeTeam(long team) {
-    return allowed(FOREIGN_KEY_VIOLATION, "DELETE FROM @team WHERE id = $1", team);
+    return allowed(SqlState.FOREIGN_KEY_VIOLATION, "DELETE FROM @team WHERE id = $1", team);
   }
 
   @Override
   public boolean put(Member member) {
     return allowed(
-        UNIQUE_VIOLATION + FOREIGN_KEY_VIOLATION,
+        SqlState.UNIQUE_VIOLATION + SqlState.FOREIGN_KEY_VIOLATION,
         """
         INSERT INTO @member (id, badge, team, score) VALUES ($1, $2, $3, $4)
         ON CONFLICT (id) DO UPDATE SET badge = excluded.badge, team = excluded.team,
@@ -215,7 +213,7 @@ final class SqlTables implements Tables {
   public void book(Booking booking, int choice) {
     var _ =
         allowed(
-            EXCLUSION_VIOLATION,
+            SqlState.EXCLUSION_VIOLATION,
             () -> {
               try (SqlSession session = sql.open()) {
                 session.update(

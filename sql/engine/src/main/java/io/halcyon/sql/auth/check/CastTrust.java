@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.check;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CastDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -7,7 +8,6 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.Objects;
 
 /// The caller of a polymorphic or trigger function chooses the types of its values, and could have

@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.check;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Statement;
@@ -31,7 +32,6 @@ import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.check;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
@@ -32,7 +33,6 @@ import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;

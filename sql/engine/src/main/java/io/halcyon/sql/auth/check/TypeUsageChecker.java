@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.check;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
@@ -14,7 +15,6 @@ import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

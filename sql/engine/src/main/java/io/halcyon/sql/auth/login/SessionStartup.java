@@ -1,12 +1,12 @@
 package io.halcyon.sql.auth.login;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.settings.PlpgsqlSettings;
 import java.util.Map;
 import java.util.TreeMap;

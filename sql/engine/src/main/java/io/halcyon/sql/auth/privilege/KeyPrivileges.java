@@ -1,10 +1,10 @@
 package io.halcyon.sql.auth.privilege;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.text.scalar.BytesText;
 import io.halcyon.sql.value.Bytes;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.privilege;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -24,7 +25,6 @@ import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

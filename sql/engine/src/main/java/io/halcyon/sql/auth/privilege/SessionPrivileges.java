@@ -1,11 +1,11 @@
 package io.halcyon.sql.auth.privilege;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 
 /// A user's privileges to inspect and signal other sessions, by PostgreSQL's rules. Immutable.
 public final class SessionPrivileges {

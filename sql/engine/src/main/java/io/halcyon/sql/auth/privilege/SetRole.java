@@ -1,11 +1,11 @@
 package io.halcyon.sql.auth.privilege;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 
 /// The setting `role`, which names the role whose privileges replace those of the session user.
 /// Stateless.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.role;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement.AlterDefaultPrivileges;
@@ -38,7 +39,7 @@ public final class DefaultPrivileges {
     GrantPrivileges grant = alter.action();
     if (Lists.any(grant.privileges(), each -> !each.columns().isEmpty())) {
       throw new SqlError(
-          PrivilegeChanges.INVALID_GRANT_OPERATION, "default privileges cannot be set for columns");
+          SqlState.INVALID_GRANT_OPERATION, "default privileges cannot be set for columns");
     }
     Set<DefaultPrivilege> named = named(alter);
     for (RoleSpec grantee : grant.grantees()) {
@@ -101,7 +102,7 @@ public final class DefaultPrivileges {
     }
     if (kind == Kind.SCHEMAS) {
       throw new SqlError(
-          PrivilegeChanges.INVALID_GRANT_OPERATION,
+          SqlState.INVALID_GRANT_OPERATION,
           "cannot use IN SCHEMA clause when using GRANT/REVOKE ON SCHEMAS");
     }
     return alter.schemas().stream()

@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.role;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.FunctionParameter;
 import io.halcyon.sql.ast.ObjectKind;
@@ -20,7 +21,6 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.SqlType;
@@ -136,8 +136,7 @@ record GrantTargets(CatalogView view) {
     }
     int oid = type.declaredOid();
     if (type.domain() == null ? type.isArray() : DomainDescriptor.isArray(oid)) {
-      throw new SqlError(
-              PrivilegeChanges.INVALID_GRANT_OPERATION, "cannot set privileges of array types")
+      throw new SqlError(SqlState.INVALID_GRANT_OPERATION, "cannot set privileges of array types")
           .withHint("Set the privileges of the element type instead.");
     }
     if (domain && type.domain() == null) {

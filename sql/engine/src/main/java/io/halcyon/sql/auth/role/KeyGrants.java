@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.role;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.RoleStatement.GrantKeys;
@@ -10,7 +11,6 @@ import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -64,6 +64,6 @@ record KeyGrants(CatalogTransaction transaction, SessionContext session) {
   }
 
   private static SqlError invalid(String message, RoleStatement.Privilege at) {
-    return new SqlError(PrivilegeChanges.INVALID_GRANT_OPERATION, message, at.at());
+    return new SqlError(SqlState.INVALID_GRANT_OPERATION, message, at.at());
   }
 }

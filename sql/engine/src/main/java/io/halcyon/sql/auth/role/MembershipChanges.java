@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.role;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Option;
@@ -14,7 +15,6 @@ import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.catalog.store.Memberships;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.List;
 import java.util.Objects;
 
@@ -29,7 +29,7 @@ record MembershipChanges(
     for (RoleStatement.Privilege named : grant.roles()) {
       if (!named.columns().isEmpty()) {
         throw new SqlError(
-            PrivilegeChanges.INVALID_GRANT_OPERATION,
+            SqlState.INVALID_GRANT_OPERATION,
             "column names cannot be included in GRANT/REVOKE ROLE");
       }
       RoleSpec group = new RoleSpec(named.at(), RoleSpec.Kind.NAMED, named.name());
@@ -108,7 +108,7 @@ record MembershipChanges(
   private void add(RoleDescriptor member, RoleDescriptor group, int grantor, boolean admin) {
     if (Memberships.closure(group.id(), transaction.snapshot()).contains(member.id())) {
       throw new SqlError(
-          PrivilegeChanges.INVALID_GRANT_OPERATION,
+          SqlState.INVALID_GRANT_OPERATION,
           "role \"%s\" is a member of role \"%s\"".formatted(group.name(), member.name()));
     }
     Membership held = member.membershipIn(group.id());

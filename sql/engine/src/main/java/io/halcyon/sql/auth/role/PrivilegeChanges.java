@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.role;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement.GrantPrivileges;
@@ -18,7 +19,6 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -29,8 +29,6 @@ import java.util.TreeMap;
 /// Executes `GRANT` and `REVOKE` of privileges on tables, views, columns, sequences, schemas,
 /// functions, types, databases and tablespaces.
 final class PrivilegeChanges {
-  private static final String NOT_GRANTED = "01007";
-  private static final String NOT_REVOKED = "01006";
 
   private final CatalogTransaction transaction;
   private final SessionContext session;
@@ -97,7 +95,8 @@ final class PrivilegeChanges {
         Acl.Item item = new Acl.Item(grantee, grantor, column, privilege, grant.grantOption());
         if (item.grantable() && !change.acl().isIndependentOfGrantee(item)) {
           throw new SqlError(
-              INVALID_GRANT_OPERATION, "grant options cannot be granted back to your own grantor");
+              SqlState.INVALID_GRANT_OPERATION,
+              "grant options cannot be granted back to your own grantor");
         }
         change.acl().grant(item);
       }
@@ -159,7 +158,7 @@ final class PrivilegeChanges {
           .notices()
           .send(
               new SqlError(
-                  grants ? NOT_GRANTED : NOT_REVOKED,
+                  grants ? SqlState.PRIVILEGE_NOT_GRANTED : SqlState.PRIVILEGE_NOT_REVOKED,
                   "%s privileges %s for %s"
                       .formatted(
                           all ? "no" : "not all",
@@ -171,7 +170,8 @@ final class PrivilegeChanges {
   static RoleDescriptor grantee(
       GrantPrivileges grant, RoleSpec spec, CatalogSnapshot catalog, SessionContext session) {
     if (grant.grant() && grant.grantOption() && spec.kind() == RoleSpec.Kind.PUBLIC) {
-      throw new SqlError(INVALID_GRANT_OPERATION, "grant options can only be granted to roles");
+      throw new SqlError(
+          SqlState.INVALID_GRANT_OPERATION, "grant options can only be granted to roles");
     }
     return RoleChanges.role(catalog, session, spec);
   }
@@ -197,7 +197,7 @@ final class PrivilegeChanges {
       for (String column : each.columns()) {
         if (kind != Kind.TABLES) {
           throw new SqlError(
-              INVALID_GRANT_OPERATION, "column privileges are only valid for relations");
+              SqlState.INVALID_GRANT_OPERATION, "column privileges are only valid for relations");
         }
         named
             .computeIfAbsent(
@@ -234,10 +234,9 @@ final class PrivilegeChanges {
         .findFirst()
         .orElseThrow(() ->
             new SqlError(
-                INVALID_GRANT_OPERATION, "invalid privilege type %s for %s".formatted(name, kind)));
+                SqlState.INVALID_GRANT_OPERATION,
+                "invalid privilege type %s for %s".formatted(name, kind)));
   }
-
-  static final String INVALID_GRANT_OPERATION = "0LP01";
 
   private static String word(Kind kind) {
     return switch (kind) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.role;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.RoleSpec;
@@ -22,7 +23,6 @@ import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SkipNotices;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Types;
@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes role statements against a transaction's catalog.
 public final class RoleChanges {
-  private static final String RESERVED = "42939";
   private static final String REPLICATION_DENIED =
       "must be superuser to alter replication roles or change replication attribute";
   private static final Set<String> SERVERS = Set.of("node", "router");
@@ -134,7 +133,8 @@ public final class RoleChanges {
     if (name.startsWith("pg_")
         || name.equals(RoleDescriptor.PUBLIC.name())
         || SERVERS.contains(name)) {
-      throw new SqlError(RESERVED, "role name \"%s\" is reserved".formatted(name), create.at());
+      throw new SqlError(
+          SqlState.RESERVED_NAME, "role name \"%s\" is reserved".formatted(name), create.at());
     }
     if (catalog().role(name) != null) {
       throw new SqlError(
@@ -167,7 +167,8 @@ public final class RoleChanges {
   /// @throws SqlError 42939 for a predefined role
   static void requireUnreserved(RoleDescriptor role) {
     if (PredefinedRole.has(role.id())) {
-      throw new SqlError(RESERVED, "role name \"%s\" is reserved".formatted(role.name()))
+      throw new SqlError(
+              SqlState.RESERVED_NAME, "role name \"%s\" is reserved".formatted(role.name()))
           .withDetail("Cannot alter reserved roles.");
     }
   }
@@ -245,7 +246,8 @@ public final class RoleChanges {
   private static int limit(String text, String what) {
     int limit = Integer.parseInt(text);
     if (limit < RoleDescriptor.UNLIMITED) {
-      throw new SqlError("22023", "invalid %s limit: %s".formatted(what, text));
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "invalid %s limit: %s".formatted(what, text));
     }
     return limit;
   }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.auth.role;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
@@ -9,7 +10,6 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.settings.StoredSettings;
 import java.util.Map;
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog.store;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
@@ -8,7 +9,6 @@ import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

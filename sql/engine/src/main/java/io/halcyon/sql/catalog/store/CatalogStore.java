@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog.store;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.bound.LockStrength;
@@ -8,7 +9,6 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.RowLocks;

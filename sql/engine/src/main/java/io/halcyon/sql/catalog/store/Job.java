@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog.store;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -14,7 +15,6 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionlessServices;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.settings.ReadOnlySettings;
 import io.halcyon.sql.text.PosixZone;

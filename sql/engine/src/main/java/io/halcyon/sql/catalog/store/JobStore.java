@@ -1,12 +1,12 @@
 package io.halcyon.sql.catalog.store;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.KeyType.Scalar;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.ReadsAndWrites;

@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
@@ -9,7 +10,6 @@ import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.StorageLocation;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.ClusterPlacement;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.alter;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
@@ -41,7 +42,6 @@ import io.halcyon.sql.ddl.storage.TableColocation;
 import io.halcyon.sql.ddl.storage.TableKeyBlocks;
 import io.halcyon.sql.ddl.storage.TablePlacement;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.printer.Printer;
 import java.util.ArrayList;

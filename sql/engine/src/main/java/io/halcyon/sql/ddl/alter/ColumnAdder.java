@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.alter;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.bind.RowExpressions;
@@ -17,7 +18,6 @@ import io.halcyon.sql.ddl.relation.CreateTableExecutor;
 import io.halcyon.sql.ddl.relation.PartitionInheritance;
 import io.halcyon.sql.ddl.type.DomainDdlExecutor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.alter;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -12,7 +13,6 @@ import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.relation.CreateTableExecutor;
 import io.halcyon.sql.ddl.relation.SequenceDdlExecutor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

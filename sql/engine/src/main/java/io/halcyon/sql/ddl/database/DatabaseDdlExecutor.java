@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.database;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
@@ -22,7 +23,6 @@ import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.subscription.SubscriptionDdlExecutor;
 import io.halcyon.sql.ddl.type.CollationDdlExecutor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Collation;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.database;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Option;
@@ -10,7 +11,6 @@ import io.halcyon.sql.ddl.storage.TablePlacement;
 import io.halcyon.sql.ddl.type.CollationOptions;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.database;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.ObjectRef;
@@ -12,7 +13,6 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.ddl.drop.ExtensionUsers;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
 import java.util.ArrayList;

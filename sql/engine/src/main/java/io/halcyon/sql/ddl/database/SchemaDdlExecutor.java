@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.database;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.auth.role.Owners;
@@ -7,7 +8,6 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import java.util.Objects;
 
@@ -40,7 +40,7 @@ public record SchemaDdlExecutor(CatalogEditor editor) {
   /// @throws SqlError 42939 if the name is reserved for system schemas
   public boolean isNameUnused(String name) {
     if (name.startsWith("pg_")) {
-      throw new SqlError("42939", "unacceptable schema name \"%s\"".formatted(name))
+      throw new SqlError(SqlState.RESERVED_NAME, "unacceptable schema name \"%s\"".formatted(name))
           .withDetail("The prefix \"pg_\" is reserved for system schemas.");
     }
     return editor.snapshot().schema(name) == null && !SystemTables.byName().containsKey(name);

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.dependency;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.QueryBinder;
@@ -27,7 +28,6 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.reference.TextBinder;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.drop;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.TableStatement;
@@ -11,7 +12,6 @@ import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.reference.TextBinder;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.edit;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.RowExpressions;
@@ -14,7 +15,6 @@ import io.halcyon.sql.catalog.TypeUsers;
 import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;

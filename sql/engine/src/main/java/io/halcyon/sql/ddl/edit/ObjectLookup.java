@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.edit;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -9,7 +10,6 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves the names in DDL statements, and fails if an object is missing or of another kind.

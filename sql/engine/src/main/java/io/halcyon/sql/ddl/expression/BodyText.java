@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.expression;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
@@ -25,7 +26,6 @@ import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.printer.Printer;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.expression;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Constraint;
@@ -12,7 +13,6 @@ import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.index;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.IndexElement;
@@ -8,7 +9,6 @@ import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ddl.storage.LocalOption;
 import io.halcyon.sql.ddl.storage.StorageParameter;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.index;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.IndexElement;
@@ -30,7 +31,6 @@ import io.halcyon.sql.ddl.storage.TablePlacement;
 import io.halcyon.sql.encoding.KeyTypes;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.index;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.Option;
@@ -12,7 +13,6 @@ import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.storage.LocalOption;
 import io.halcyon.sql.ddl.storage.StorageHints;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

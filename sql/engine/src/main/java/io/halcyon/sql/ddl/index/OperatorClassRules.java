@@ -1,9 +1,9 @@
 package io.halcyon.sql.ddl.index;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ddl.storage.StorageParameter;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Casts;
 import io.halcyon.sql.type.CatalogResource;
 import io.halcyon.sql.type.SqlType;

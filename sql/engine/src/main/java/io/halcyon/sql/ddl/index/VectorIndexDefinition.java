@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.index;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.QualifiedName;
@@ -14,7 +15,6 @@ import io.halcyon.sql.catalog.VectorIndexOptions.Method;
 import io.halcyon.sql.catalog.VectorIndexOptions.Parameter;
 import io.halcyon.sql.ddl.edit.OptionText;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;

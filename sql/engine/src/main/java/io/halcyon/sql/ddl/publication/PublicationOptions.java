@@ -1,11 +1,11 @@
 package io.halcyon.sql.ddl.publication;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.PublicationDescriptor.Operation;
 import io.halcyon.sql.ddl.edit.OptionText;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.publication;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.QualifiedName;
@@ -11,7 +12,6 @@ import io.halcyon.sql.catalog.TableReplication;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 
 /// Executes `ALTER TABLE … REPLICA IDENTITY`. Partitions do not inherit the identity.
 public record ReplicaIdentityChanger(CatalogEditor editor, TableDescriptor table) {

@@ -1,11 +1,11 @@
 package io.halcyon.sql.ddl.publication;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Persistence;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 
 /// Marks tables as `UNLOGGED`. Such a table is as durable as any other, but no publication has it.
 public record UnloggedTables(CatalogEditor editor) {

@@ -1,9 +1,9 @@
 package io.halcyon.sql.ddl.relation;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.relation;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Constraint.ActionKind;
@@ -26,7 +27,6 @@ import io.halcyon.sql.ddl.storage.LocalOption;
 import io.halcyon.sql.ddl.storage.TablePlacement;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.table.dml.ForeignKeyTypes;
 import java.util.ArrayList;
 import java.util.HashSet;

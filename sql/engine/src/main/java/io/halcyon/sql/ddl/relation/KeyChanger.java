@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.relation;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.bound.BoundExpression;
@@ -13,7 +14,6 @@ import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.ddl.index.CreateIndexExecutor;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.relation;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableStatement;
@@ -32,7 +33,6 @@ import io.halcyon.sql.ddl.publication.ReplicaIdentityChanger;
 import io.halcyon.sql.ddl.publication.UnloggedTables;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.reference.ReferenceRecorder;
 import io.halcyon.sql.statement.Outcome;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.relation;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
@@ -16,7 +17,6 @@ import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.ddl.storage.TablePlacement;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.table.backfill.PartitionValidator;
 import java.util.ArrayList;

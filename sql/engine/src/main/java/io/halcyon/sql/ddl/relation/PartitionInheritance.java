@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.relation;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Statement;
@@ -21,7 +22,6 @@ import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.routine.TriggerDdlExecutor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import java.util.List;
 import java.util.Objects;

@@ -2,6 +2,7 @@ package io.halcyon.sql.ddl.routine;
 
 import static io.halcyon.sql.ddl.routine.FunctionChecks.invalid;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.FunctionParameter;
 import io.halcyon.sql.ast.Option;
@@ -16,7 +17,6 @@ import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.OptionText;
 import io.halcyon.sql.ddl.edit.RelationSchemas;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Casts;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Polymorphism;

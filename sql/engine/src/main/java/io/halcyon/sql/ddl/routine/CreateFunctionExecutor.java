@@ -2,6 +2,7 @@ package io.halcyon.sql.ddl.routine;
 
 import static io.halcyon.sql.ddl.routine.FunctionChecks.invalid;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Expression;
@@ -28,7 +29,6 @@ import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.RelationSchemas;
 import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;

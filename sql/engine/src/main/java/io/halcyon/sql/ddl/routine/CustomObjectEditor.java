@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.routine;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
@@ -21,7 +22,6 @@ import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Signatures;
 import io.halcyon.sql.kernel.Kernels;

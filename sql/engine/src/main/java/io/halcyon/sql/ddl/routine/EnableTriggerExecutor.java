@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.routine;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
@@ -7,7 +8,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.function.UnaryOperator;
 
 /// Executes `ALTER TABLE … DISABLE TRIGGER` and `ENABLE TRIGGER`. `ALL` includes the system

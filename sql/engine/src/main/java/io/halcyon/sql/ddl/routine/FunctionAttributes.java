@@ -1,11 +1,11 @@
 package io.halcyon.sql.ddl.routine;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function.Volatility;
 import io.halcyon.sql.settings.StoredSettings;
 import java.util.List;

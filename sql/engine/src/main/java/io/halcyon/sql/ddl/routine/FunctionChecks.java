@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.routine;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Query;
@@ -10,7 +11,6 @@ import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.plpgsql.FunctionBodyParser;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.routine;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
@@ -9,7 +10,6 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// Executes `ALTER` and `COMMENT` for functions and procedures.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.routine;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Expression;
@@ -19,7 +20,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.expression.BodyText;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;

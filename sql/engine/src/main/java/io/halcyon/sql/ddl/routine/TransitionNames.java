@@ -1,9 +1,9 @@
 package io.halcyon.sql.ddl.routine;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// The validated transition table names of a trigger's `REFERENCING` clause (PostgreSQL manual,

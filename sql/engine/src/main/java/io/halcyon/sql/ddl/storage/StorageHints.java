@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.storage;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Option;
@@ -7,7 +8,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.OptionText;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.scalar.BooleanText;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;

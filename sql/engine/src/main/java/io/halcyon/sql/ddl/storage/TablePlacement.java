@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.storage;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -15,7 +16,6 @@ import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.TableRewritePlan;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

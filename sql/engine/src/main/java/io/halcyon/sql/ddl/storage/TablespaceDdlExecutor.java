@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.storage;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
@@ -15,7 +16,6 @@ import io.halcyon.sql.catalog.store.TablespaceRules;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.Objects;
 import java.util.Set;
 
@@ -35,7 +35,8 @@ public record TablespaceDdlExecutor(CatalogEditor editor) {
       throw CatalogVersionGate.versionTooLow();
     }
     if (name.startsWith("pg_")) {
-      throw new SqlError("42939", "unacceptable tablespace name \"%s\"".formatted(name))
+      throw new SqlError(
+              SqlState.RESERVED_NAME, "unacceptable tablespace name \"%s\"".formatted(name))
           .withDetail("The prefix \"pg_\" is reserved.");
     }
     if (!create.location().isEmpty()) {

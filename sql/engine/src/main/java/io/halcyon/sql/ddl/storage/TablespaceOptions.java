@@ -1,10 +1,10 @@
 package io.halcyon.sql.ddl.storage;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.catalog.PlacementOptions;
 import io.halcyon.sql.ddl.edit.OptionText;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

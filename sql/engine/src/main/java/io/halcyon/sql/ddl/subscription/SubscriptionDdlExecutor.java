@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.subscription;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.SubscriptionStatement;
@@ -12,7 +13,6 @@ import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.subscription.ConnectionString;
 import io.halcyon.sql.value.Lsn;
 import java.util.HashSet;

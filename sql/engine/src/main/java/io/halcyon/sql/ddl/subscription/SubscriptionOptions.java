@@ -1,11 +1,11 @@
 package io.halcyon.sql.ddl.subscription;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.SubscriptionStatement;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.ddl.edit.OptionText;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.Lsn;
 import java.util.HashMap;
 import java.util.List;
@@ -126,11 +126,12 @@ public final class SubscriptionOptions {
       return old;
     }
     if (name.length() > SLOT_NAME_MAX) {
-      throw new SqlError("42622", "replication slot name \"%s\" is too long".formatted(name));
+      throw new SqlError(
+          SqlState.NAME_TOO_LONG, "replication slot name \"%s\" is too long".formatted(name));
     }
     if (!name.matches("[a-z0-9_]+")) {
       throw new SqlError(
-              "42602",
+              SqlState.INVALID_NAME,
               "replication slot name \"%s\" %s"
                   .formatted(name, name.isEmpty() ? "is too short" : "contains invalid character"))
           .withHint(

@@ -1,10 +1,10 @@
 package io.halcyon.sql.ddl.type;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.edit.OptionText;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.PredefinedCollations;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.type;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
@@ -26,7 +27,6 @@ import io.halcyon.sql.ddl.edit.DefaultObjectNames;
 import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.DomainCheck;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;

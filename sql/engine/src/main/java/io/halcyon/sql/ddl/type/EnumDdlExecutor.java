@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.type;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.ObjectStatement.EnumType;
 import io.halcyon.sql.ast.QualifiedName;
@@ -13,7 +14,6 @@ import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.TypeDetails.Label;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ public final class EnumDdlExecutor {
 
   private static void requireShort(String label) {
     if (label.getBytes(StandardCharsets.UTF_8).length > LABEL_BYTES_MAX) {
-      throw new SqlError("42602", "invalid enum label \"%s\"".formatted(label))
+      throw new SqlError(SqlState.INVALID_NAME, "invalid enum label \"%s\"".formatted(label))
           .withDetail("Labels must be %d bytes or less.".formatted(LABEL_BYTES_MAX));
     }
   }

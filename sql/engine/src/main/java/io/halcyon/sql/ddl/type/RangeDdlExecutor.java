@@ -1,5 +1,6 @@
 package io.halcyon.sql.ddl.type;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.QualifiedName;
@@ -19,7 +20,6 @@ import io.halcyon.sql.ddl.edit.ColumnRules;
 import io.halcyon.sql.ddl.edit.OptionText;
 import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.RangeConstructors;
 import io.halcyon.sql.pgcatalog.schema.PgRanges;

@@ -1,10 +1,10 @@
 package io.halcyon.sql.engine.apply;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.store.SubscriptionProgress;
 import io.halcyon.sql.engine.transaction.SqlFailureTranslator;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.Lsn;
 import java.util.Objects;
 import java.util.regex.Matcher;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.apply;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -7,7 +8,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.coercion.TypeModifierCoercion;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;

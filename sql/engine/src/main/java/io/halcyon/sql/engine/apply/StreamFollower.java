@@ -1,11 +1,11 @@
 package io.halcyon.sql.engine.apply;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.store.SubscriptionProgress;
 import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.subscription.ChangeStream;
 import io.halcyon.sql.subscription.StreamMessage;
 import io.halcyon.sql.text.scalar.Calendar;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.apply;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
@@ -8,7 +9,6 @@ import io.halcyon.sql.catalog.store.SubscribedTable;
 import io.halcyon.sql.catalog.store.SubscriptionProgress;
 import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.subscription.ChangeStream;
 import io.halcyon.sql.subscription.Source;
 import io.halcyon.sql.value.Lsn;

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.apply;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -12,7 +13,6 @@ import io.halcyon.sql.copy.ForceOptions;
 import io.halcyon.sql.engine.dml.RowLoad;
 import io.halcyon.sql.engine.dml.TableSink;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.storage.ReadsAndWrites;

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.dml;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -13,7 +14,6 @@ import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.prepare.PreparedStatement.OfDml;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.statement.StatementOptions;
 import io.halcyon.sql.storage.Storage;

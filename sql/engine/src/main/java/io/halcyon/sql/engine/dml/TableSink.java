@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.dml;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
 import io.halcyon.sql.bound.BoundExpression;
@@ -16,7 +17,6 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.prepare.CommandVisibility;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;

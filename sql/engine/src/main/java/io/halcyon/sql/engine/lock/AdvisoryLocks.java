@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.lock;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.store.AdvisoryLockStore;
@@ -11,7 +12,6 @@ import io.halcyon.sql.context.AdvisoryLock;
 import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.statement.RetryControl;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.Storage;

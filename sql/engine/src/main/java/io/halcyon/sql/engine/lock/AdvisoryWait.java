@@ -1,13 +1,13 @@
 package io.halcyon.sql.engine.lock;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.store.AdvisoryLockStore;
 import io.halcyon.sql.catalog.store.AdvisoryLockStore.Holder;
 import io.halcyon.sql.catalog.store.AdvisoryLockStore.Wait;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
 import java.time.Duration;

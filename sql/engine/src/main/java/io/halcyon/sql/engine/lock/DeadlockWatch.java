@@ -1,10 +1,10 @@
 package io.halcyon.sql.engine.lock;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package io.halcyon.sql.engine.prepare;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.Locale;

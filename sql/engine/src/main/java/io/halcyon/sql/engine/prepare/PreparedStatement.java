@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.prepare;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.MaintenanceStatement;
@@ -25,7 +26,6 @@ import io.halcyon.sql.ddl.expression.ScannedRelations;
 import io.halcyon.sql.engine.lock.TableLockMode;
 import io.halcyon.sql.engine.transaction.StatementStack;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.plan.optimizer.PlanCache;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;

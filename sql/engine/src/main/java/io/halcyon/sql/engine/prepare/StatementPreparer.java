@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.prepare;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.MaintenanceStatement;
@@ -29,7 +30,6 @@ import io.halcyon.sql.ddl.relation.Materializer;
 import io.halcyon.sql.engine.lock.TableLockMode;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.type.SqlType;

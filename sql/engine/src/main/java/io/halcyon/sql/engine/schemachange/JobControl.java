@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.schemachange;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.store.Job;
@@ -7,7 +8,6 @@ import io.halcyon.sql.catalog.store.JobReport;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.schemachange;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.ObjectStatement;
@@ -16,7 +17,6 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.DdlExecutor;
 import io.halcyon.sql.ddl.storage.TableColocation;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.printer.Printer;
 import java.util.List;

@@ -4,6 +4,7 @@ import static io.halcyon.sql.catalog.SequenceDescriptor.TRANSACTION_IDS;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.sequence.SequenceSpec;
@@ -13,7 +14,6 @@ import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.context.SequenceAccess.SequencePosition;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.RowLocks;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.sequence;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
@@ -15,7 +16,6 @@ import io.halcyon.sql.engine.transaction.InputOrder;
 import io.halcyon.sql.engine.transaction.ObservedState;
 import io.halcyon.sql.engine.transaction.WriteAccess;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.pgcatalog.schema.RelationArgument;
 import java.util.HashMap;
 import java.util.Map;

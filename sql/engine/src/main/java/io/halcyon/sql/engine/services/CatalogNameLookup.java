@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.services;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -10,7 +11,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.NameLookup;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Scripts;

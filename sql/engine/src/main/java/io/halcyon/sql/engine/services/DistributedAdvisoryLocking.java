@@ -1,11 +1,11 @@
 package io.halcyon.sql.engine.services;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.context.AdvisoryLock;
 import io.halcyon.sql.context.AdvisoryLocking;
 import io.halcyon.sql.engine.lock.AdvisoryLocks;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.concurrent.TimeUnit;
 
 /// Takes a session's advisory locks within its `lock_timeout`, and tells the replay of them.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.services;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -19,7 +20,6 @@ import io.halcyon.sql.context.SessionClock;
 import io.halcyon.sql.context.StorageInspection;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Storage;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.services;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.auth.privilege.SetRole;
 import io.halcyon.sql.catalog.SearchObjects;
@@ -7,7 +8,6 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionSettings;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.settings.PlpgsqlSettings;
 import io.halcyon.sql.settings.SettingValues;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.services.DistributedSessionServices;
@@ -10,7 +11,6 @@ import io.halcyon.sql.engine.transaction.RetryEscalation;
 import io.halcyon.sql.engine.transaction.TemporaryTables;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.monitor.DatabaseCounters;
 import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.storage.TransactionMode;

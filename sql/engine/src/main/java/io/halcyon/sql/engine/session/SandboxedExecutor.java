@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
@@ -20,7 +21,6 @@ import io.halcyon.sql.context.SessionlessServices;
 import io.halcyon.sql.ddl.expression.ScannedRelations;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.statement.Prepared;

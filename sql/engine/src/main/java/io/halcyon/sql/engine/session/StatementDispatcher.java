@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.session;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.ast.DataStatement;
@@ -19,7 +20,6 @@ import io.halcyon.sql.engine.transaction.StatementStack.StatementFrame;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.engine.transaction.WriteAccess;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.subscription;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectKind;
@@ -19,7 +20,6 @@ import io.halcyon.sql.ddl.subscription.SubscriptionOptions;
 import io.halcyon.sql.engine.schemachange.Jobs;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.subscription.Source;
 import io.halcyon.sql.subscription.Watchdog;

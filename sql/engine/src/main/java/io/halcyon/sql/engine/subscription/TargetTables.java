@@ -1,11 +1,11 @@
 package io.halcyon.sql.engine.subscription;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 
 /// Finds the local table for a published one, which has the same qualified name. Stateless.
 public final class TargetTables {

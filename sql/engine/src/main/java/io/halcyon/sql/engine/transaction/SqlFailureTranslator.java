@@ -2,10 +2,10 @@ package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.failure.TxnConflict;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Function;

@@ -1,10 +1,10 @@
 package io.halcyon.sql.engine.transaction;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.statement.StackDepth;

@@ -1,9 +1,9 @@
 package io.halcyon.sql.engine.transaction;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.LocalScans;
 import io.halcyon.sql.storage.Savepoints;

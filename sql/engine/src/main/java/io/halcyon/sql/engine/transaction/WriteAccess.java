@@ -1,11 +1,11 @@
 package io.halcyon.sql.engine.transaction;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.TransactionMode;
 
 /// Rejects writes in read-only transactions. Stateless.

@@ -1,9 +1,9 @@
 package io.halcyon.sql.execute.operator;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.RowByRowRetry;

@@ -1,7 +1,7 @@
 package io.halcyon.sql.execute.operator;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.GroupKey;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.SpillPartitions;

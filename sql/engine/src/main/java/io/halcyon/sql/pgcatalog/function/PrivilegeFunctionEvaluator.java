@@ -1,5 +1,6 @@
 package io.halcyon.sql.pgcatalog.function;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.BuiltInObject;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
@@ -15,7 +16,6 @@ import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.pgcatalog.AclColumns;
 import io.halcyon.sql.pgcatalog.ObjectClass;
 import io.halcyon.sql.pgcatalog.ObjectDirectory;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.pgcatalog.monitoring;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.KeyDescriber;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -13,7 +14,6 @@ import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.encoding.DecodedKey;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
 import io.halcyon.sql.text.scalar.Calendar;

@@ -1,10 +1,10 @@
 package io.halcyon.sql.pgcatalog.schema;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Casts;
 import io.halcyon.sql.pgcatalog.RecordedRows;
 import io.halcyon.sql.pgcatalog.SystemRow;

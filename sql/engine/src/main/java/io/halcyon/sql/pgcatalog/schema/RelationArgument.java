@@ -1,5 +1,6 @@
 package io.halcyon.sql.pgcatalog.schema;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.bound.RelationDescriptor;
@@ -13,7 +14,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.pgcatalog.ObjectDirectory;
 import io.halcyon.sql.pgcatalog.SystemTables;
@@ -74,7 +74,7 @@ public record RelationArgument(long oid, String name, Kind kind, int owned) {
       return oid;
     }
     if (((String) argument).isBlank()) {
-      throw new SqlError("42602", "invalid name syntax");
+      throw new SqlError(SqlState.INVALID_NAME, "invalid name syntax");
     }
     List<String> parts = QuotedName.parts((String) argument);
     if (parts.size() > 3) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.pgcatalog.schema;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -8,7 +9,6 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.context.SequenceAccess.SequencePosition;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Row;
 import java.util.List;

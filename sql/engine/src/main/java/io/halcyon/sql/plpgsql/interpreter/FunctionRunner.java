@@ -1,5 +1,6 @@
 package io.halcyon.sql.plpgsql.interpreter;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
@@ -14,7 +15,6 @@ import io.halcyon.sql.context.FunctionCalls;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;

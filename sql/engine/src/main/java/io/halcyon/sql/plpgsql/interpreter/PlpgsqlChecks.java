@@ -1,7 +1,7 @@
 package io.halcyon.sql.plpgsql.interpreter;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.plpgsql.Step;
 import io.halcyon.sql.settings.PlpgsqlSettings.Check;

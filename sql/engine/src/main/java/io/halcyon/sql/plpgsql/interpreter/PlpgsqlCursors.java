@@ -1,10 +1,10 @@
 package io.halcyon.sql.plpgsql.interpreter;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.plpgsql.Step;
 import io.halcyon.sql.statement.PositionedCursor;
 import io.halcyon.sql.statement.TypedValue;

@@ -1,11 +1,11 @@
 package io.halcyon.sql.plpgsql.interpreter;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.plpgsql.Step;
 import io.halcyon.sql.statement.TypedValue;

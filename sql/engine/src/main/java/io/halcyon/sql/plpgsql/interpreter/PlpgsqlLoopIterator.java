@@ -1,8 +1,8 @@
 package io.halcyon.sql.plpgsql.interpreter;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.plpgsql.Step;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TypedValue;

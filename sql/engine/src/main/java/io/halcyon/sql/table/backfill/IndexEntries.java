@@ -1,11 +1,11 @@
 package io.halcyon.sql.table.backfill;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.encoding.EntryDigest;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;

@@ -1,8 +1,8 @@
 package io.halcyon.sql.table.dml;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.table.KeyText;
 import io.halcyon.sql.table.dml.ForeignKeys.Check;
 import java.util.List;

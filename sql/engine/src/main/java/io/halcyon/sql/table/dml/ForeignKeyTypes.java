@@ -1,11 +1,11 @@
 package io.halcyon.sql.table.dml;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.type.SqlType;

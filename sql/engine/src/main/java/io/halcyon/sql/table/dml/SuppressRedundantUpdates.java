@@ -1,5 +1,6 @@
 package io.halcyon.sql.table.dml;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -38,7 +39,7 @@ final class SuppressRedundantUpdates {
   /// Returns the error for any other firing than `BEFORE UPDATE`, for each row.
   static SqlError misplaced(TriggerDescriptor trigger, Event event) {
     return new SqlError(
-        "39P01",
+        SqlState.TRIGGER_PROTOCOL_VIOLATED,
         "suppress_redundant_updates_trigger: must be called "
             + (event != Event.UPDATE
                 ? "on update"

@@ -1,10 +1,10 @@
 package io.halcyon.sql.table.dml;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.write.StatementWriteBuffer;
 import io.halcyon.sql.table.write.TableWriter;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.table.dml;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
@@ -12,7 +13,6 @@ import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.memory.SizeEstimator;

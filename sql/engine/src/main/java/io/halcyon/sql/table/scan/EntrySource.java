@@ -1,5 +1,6 @@
 package io.halcyon.sql.table.scan;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.sql.access.AccessCosts;
@@ -7,7 +8,6 @@ import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.BlockLayout;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.LockingReads;
 import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.StorageReads;

@@ -1,10 +1,10 @@
 package io.halcyon.sql.table.write;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Deferrable;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.storage.Savepoints;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.table.write;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundDml;
@@ -12,7 +13,6 @@ import io.halcyon.sql.encoding.ComputedPatch;
 import io.halcyon.sql.encoding.ExpressionCodec;
 import io.halcyon.sql.encoding.RowCodec;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.Folding;

@@ -1,8 +1,8 @@
 package io.halcyon.sql.engine.apply;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.subscription.ChangeStream;
 import io.halcyon.sql.subscription.Source;
 import io.halcyon.sql.subscription.StreamMessage;

@@ -2,10 +2,10 @@ package io.halcyon.sql.engine.dml;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.engine.SessionRunner;
-import io.halcyon.sql.error.SqlState;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

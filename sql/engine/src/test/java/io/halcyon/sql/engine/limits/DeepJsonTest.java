@@ -2,8 +2,8 @@ package io.halcyon.sql.engine.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.engine.SessionRunner;
-import io.halcyon.sql.error.SqlState;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.testing.ChildJvm;
 import io.halcyon.sql.answer.Answer;
@@ -10,7 +11,6 @@ import io.halcyon.sql.catalog.ColumnStatistics;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.statistics.Sample;
 import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.Types;

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.schemachange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.Tier;
@@ -13,7 +14,6 @@ import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

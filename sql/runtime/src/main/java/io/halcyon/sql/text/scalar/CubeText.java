@@ -1,7 +1,7 @@
 package io.halcyon.sql.text.scalar;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.Cube;
 import java.util.ArrayList;
 import java.util.List;

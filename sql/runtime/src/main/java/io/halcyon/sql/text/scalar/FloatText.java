@@ -59,7 +59,7 @@ public final class FloatText {
 
   private static RuntimeException outOfRange(String text, String typeName) {
     return new io.halcyon.sql.error.SqlError(
-        io.halcyon.sql.error.SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+        io.halcyon.core.failure.SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
         "\"" + text + "\" is out of range for type " + typeName);
   }
 

@@ -1,7 +1,7 @@
 package io.halcyon.sql.text.scalar;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.error.ValueLimit;
 import io.halcyon.sql.value.LabelPath;
 import io.halcyon.sql.value.LabelPattern;

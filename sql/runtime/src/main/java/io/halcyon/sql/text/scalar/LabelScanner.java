@@ -1,13 +1,12 @@
 package io.halcyon.sql.text.scalar;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.LabelPath;
 import java.util.function.IntPredicate;
 
 /// A cursor in the text of an `ltree` or of a query for one. Owned by one thread.
 final class LabelScanner {
-  private static final String NAME_TOO_LONG = "42622";
 
   private final String text;
   private final String typeName;
@@ -48,7 +47,7 @@ final class LabelScanner {
       throw unexpected();
     }
     if (length > LabelPath.LABEL_LENGTH_MAX) {
-      throw new SqlError(NAME_TOO_LONG, "label string is too long")
+      throw new SqlError(SqlState.NAME_TOO_LONG, "label string is too long")
           .withDetail(
               "Label length is %d, must be at most %d, at character %d."
                   .formatted(length, LabelPath.LABEL_LENGTH_MAX, position()));

@@ -1,5 +1,6 @@
 package io.halcyon.sql.text.scalar;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.ValueLimit;
 import java.io.IOException;
@@ -22,8 +23,6 @@ public final class XmlText {
   /// The setting that chooses between documents and content.
   public static final String SETTING = "xmloption";
 
-  private static final String INVALID_DOCUMENT = "2200M";
-  private static final String INVALID_CONTENT = "2200N";
   private static final int DEPTH_MAX = 256;
   private static final int ATTRIBUTES_MAX = 10_000;
   private static final int NAME_CHARS_MAX = 50_000;
@@ -46,7 +45,7 @@ public final class XmlText {
     String flaw = flaw(text, document);
     if (flaw != null) {
       throw new SqlError(
-              document ? INVALID_DOCUMENT : INVALID_CONTENT,
+              document ? SqlState.INVALID_XML_DOCUMENT : SqlState.INVALID_XML_CONTENT,
               document ? "invalid XML document" : "invalid XML content")
           .withDetail(flaw);
     }

@@ -4,6 +4,7 @@ import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +84,7 @@ final class EncodingChecks {
       source.execute("select %s from only %s".formatted(String.join(", ", counts), table.sql()));
       return Optional.empty();
     } catch (MigrationException e) {
-      if (!e.is("22021", "22P05")) {
+      if (!e.is(SqlState.CHARACTER_NOT_IN_REPERTOIRE, SqlState.UNTRANSLATABLE_CHARACTER)) {
         throw e;
       }
       return Optional.of(e.reason());

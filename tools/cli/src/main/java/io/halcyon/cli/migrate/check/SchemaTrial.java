@@ -11,6 +11,7 @@ import io.halcyon.cli.migrate.schema.DatabaseLocale;
 import io.halcyon.cli.migrate.schema.Roles;
 import io.halcyon.cli.migrate.schema.SchemaObject;
 import io.halcyon.cli.migrate.schema.SchemaPlan;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
@@ -34,7 +35,12 @@ final class SchemaTrial {
           "INDEX", "Use another kind of index",
           "FOREIGN TABLE", "Copy its rows into an ordinary table");
 
-  private static final String[] MISSING = {"42P01", "42704", "42883", "3F000"};
+  private static final String[] MISSING = {
+    SqlState.UNDEFINED_TABLE,
+    SqlState.UNDEFINED_OBJECT,
+    SqlState.UNDEFINED_FUNCTION,
+    SqlState.INVALID_SCHEMA_NAME
+  };
 
   /// An object that Halcyon refuses for a reason of its own.
   ///

@@ -6,6 +6,7 @@ import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
 import io.halcyon.cli.migrate.schema.Roles;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -96,7 +97,7 @@ record SourcePrivileges(List<Finding> findings, Set<String> inaccessible, boolea
       return true;
     } catch (MigrationException e) {
       // The other checks name the other causes, such as wal_level or a lack of senders.
-      return !e.is("42501");
+      return !e.is(SqlState.INSUFFICIENT_PRIVILEGE);
     }
   }
 

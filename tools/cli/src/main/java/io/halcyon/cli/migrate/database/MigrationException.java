@@ -1,5 +1,6 @@
 package io.halcyon.cli.migrate.database;
 
+import io.halcyon.core.failure.SqlState;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Set;
@@ -12,7 +13,16 @@ public final class MigrationException extends RuntimeException {
 
   /// Shutdowns, failovers, conflicts and unknown outcomes. Class 08 counts too.
   private static final Set<String> TRANSIENT =
-      Set.of("57P01", "57P02", "57P03", "40001", "40003", "40P01", "25P04", "53300", "53000");
+      Set.of(
+          SqlState.ADMIN_SHUTDOWN,
+          SqlState.CRASH_SHUTDOWN,
+          SqlState.CANNOT_CONNECT_NOW,
+          SqlState.SERIALIZATION_FAILURE,
+          SqlState.STATEMENT_COMPLETION_UNKNOWN,
+          SqlState.DEADLOCK_DETECTED,
+          SqlState.TRANSACTION_TIMEOUT,
+          SqlState.TOO_MANY_CONNECTIONS,
+          SqlState.INSUFFICIENT_RESOURCES);
 
   private final String sqlState;
   private final String reason;

@@ -14,6 +14,7 @@ import io.halcyon.cli.migrate.schema.Roles;
 import io.halcyon.cli.migrate.schema.SchemaChanges;
 import io.halcyon.cli.migrate.schema.SchemaObject;
 import io.halcyon.cli.migrate.schema.SchemaPlan;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import java.time.Duration;
@@ -249,7 +250,7 @@ public final class InitialCopy {
           throw e;
         }
         // An interrupted run may have completed its last statement without recording that.
-        if (done > 0 || !e.is("42P07", "42710")) {
+        if (done > 0 || !e.is(SqlState.DUPLICATE_TABLE, SqlState.DUPLICATE_OBJECT)) {
           throw new MigrationException(
               "cannot create %s: %s\nRemove the cause and run the command again, or add --exclude %s"
                   .formatted(object, e.reason(), ShellWord.of(name.label())),

@@ -5,6 +5,7 @@ import io.halcyon.cli.migrate.database.Deadline;
 import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Sql;
+import io.halcyon.core.failure.SqlState;
 import java.time.Duration;
 
 /// A migration's replication slot on one side.
@@ -42,7 +43,7 @@ record Slots(Database database, String name) {
           "select pg_create_logical_replication_slot(%s, 'pgoutput', %b)"
               .formatted(nameExpression, temporary));
     } catch (MigrationException e) {
-      throw database.side() == Side.SOURCE && e.is("57014")
+      throw database.side() == Side.SOURCE && e.is(SqlState.QUERY_CANCELED)
           ? new MigrationException(
               "PostgreSQL cannot create a slot until the open write transactions of all its"
                   + " databases have ended; see pg_stat_activity, or raise --timeout",
@@ -77,7 +78,7 @@ record Slots(Database database, String name) {
         database.execute("select pg_drop_replication_slot(slot_name)" + own());
         return;
       } catch (MigrationException e) {
-        if (!e.is("55006", "42704") || deadline.hasPassed()) {
+        if (!e.is(SqlState.OBJECT_IN_USE, SqlState.UNDEFINED_OBJECT) || deadline.hasPassed()) {
           throw e;
         }
       }

@@ -6,6 +6,7 @@ import io.halcyon.cli.migrate.database.Fields;
 import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Sql;
+import io.halcyon.core.failure.SqlState;
 import java.util.List;
 
 /// A side's subscription to the other.
@@ -75,7 +76,8 @@ public record Subscription(Database database, String name) {
               "create_slot = false, enabled = false, slot_name = none, copy_data = false"));
     } catch (MigrationException e) {
       // The second is for a publisher that does not ask for the password.
-      if (database.side() == Side.SOURCE && e.is("42501", "2F003")) {
+      if (database.side() == Side.SOURCE
+          && e.is(SqlState.INSUFFICIENT_PRIVILEGE, SqlState.PROHIBITED_SQL_STATEMENT_ATTEMPTED)) {
         throw new MigrationException(
             ("PostgreSQL cannot follow Halcyon as the role %s: %s. A rollback needs a superuser, or"
                     + " pg_create_subscription and a cluster with TLS; to do without one, add"

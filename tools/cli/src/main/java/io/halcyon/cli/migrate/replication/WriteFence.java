@@ -6,6 +6,7 @@ import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import java.time.Duration;
 import java.util.List;
@@ -138,7 +139,10 @@ record WriteFence(Database database, long token) {
         }
         return;
       } catch (MigrationException e) {
-        if (!e.is("55P03", "40001", "40P01")) {
+        if (!e.is(
+            SqlState.LOCK_NOT_AVAILABLE,
+            SqlState.SERIALIZATION_FAILURE,
+            SqlState.DEADLOCK_DETECTED)) {
           throw e;
         }
         requireNonePrepared(tables);
@@ -223,7 +227,7 @@ record WriteFence(Database database, long token) {
         database.execute(
             "set local lock_timeout = '200ms'; drop trigger halcyon_migration_fence on " + table);
       } catch (MigrationException e) {
-        if (!e.is("55P03")) {
+        if (!e.is(SqlState.LOCK_NOT_AVAILABLE)) {
           throw e;
         }
         all = false;

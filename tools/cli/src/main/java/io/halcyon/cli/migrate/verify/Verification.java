@@ -9,6 +9,7 @@ import io.halcyon.cli.migrate.database.Table;
 import io.halcyon.cli.migrate.replication.ChangeStream;
 import io.halcyon.cli.migrate.replication.Migration;
 import io.halcyon.cli.migrate.replication.StepListener;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import java.nio.ByteBuffer;
@@ -156,7 +157,7 @@ public final class Verification {
                   .formatted(slot))
           .text(2);
     } catch (MigrationException e) {
-      throw publisher == Side.SOURCE && e.is("55P03")
+      throw publisher == Side.SOURCE && e.is(SqlState.LOCK_NOT_AVAILABLE)
           ? new MigrationException(
               "the rows cannot be compared until the open write transactions of all of PostgreSQL's"
                   + " databases have ended; see pg_stat_activity and pg_prepared_xacts, or raise --timeout",
