@@ -53,6 +53,7 @@ final class StatementBinding {
   /// meanwhile.
   PreparedStatement bindAndLockTables(
       CachedStatement cached, EngineTransaction transaction, SessionContext sessionContext) {
+    endPendingSnapshot(transaction);
     while (true) {
       PreparedStatement statement = bind(cached, transaction, sessionContext);
       transaction.actAs(sessionContext);
@@ -66,6 +67,14 @@ final class StatementBinding {
               .lockTables(statement.tables(), statement.written(), statement.nowait())) {
         return statement;
       }
+    }
+  }
+
+  /// Binding may read the catalog, which must not count as a read of the previous statement.
+  private void endPendingSnapshot(EngineTransaction transaction) {
+    if (transaction.hasPendingStatementSnapshot()) {
+      openStatements.materializeAll();
+      transaction.storage().newSnapshot();
     }
   }
 
@@ -113,6 +122,7 @@ final class StatementBinding {
       if (transaction.hasSnapshotPerStatement()) {
         openStatements.materializeAll();
       }
+      endPendingSnapshot(transaction);
       if (!transaction.catalog().refresh()) {
         throw e;
       }

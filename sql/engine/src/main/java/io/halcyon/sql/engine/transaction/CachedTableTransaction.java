@@ -141,6 +141,10 @@ final class CachedTableTransaction extends ForwardingTransaction {
         : Lists.map(Lists.filter(uses, use -> use.validated), use -> use.table.id());
   }
 
+  boolean hasPendingSnapshot() {
+    return pending;
+  }
+
   /// Checks the cached reads so far against the catalog at the timestamp of the last read.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001

@@ -353,6 +353,12 @@ public final class EngineTransaction implements DdlTransaction {
     endActions.add(action);
   }
 
+  /// Returns whether the last statement of a READ COMMITTED transaction has read only cached rows.
+  /// The next request would check those, although they concern no later statement.
+  public boolean hasPendingStatementSnapshot() {
+    return hasSnapshotPerStatement() && storage.cachedTables().hasPendingSnapshot();
+  }
+
   /// Returns whether each statement takes a new snapshot (READ COMMITTED).
   public boolean hasSnapshotPerStatement() {
     return options.hasSnapshotPerStatement();

@@ -271,6 +271,28 @@ class CachedTablesIT {
     isCached(PRICE, "11");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "insert into line (id, item) values (1, 1)",
+        "update item set price = 12 where id = 1"
+      })
+  void aWriteAtReadCommittedOutlivesTheCachedRowsOfEarlierStatements(String write)
+      throws Exception {
+    takes(
+        0,
+        () -> {
+          run(reader, "rollback; begin isolation level read committed");
+          assertThat(rows(reader, PRICE)).containsExactly("10");
+        });
+    run(writer, "update item set price = 11 where id = 2");
+
+    run(reader, write);
+
+    assertThat(rows(reader, "select price from item where id = 2")).containsExactly("11");
+    run(reader, "commit");
+  }
+
   @Test
   void aStatementThatReadsTheCacheFirstSeesOneSnapshot() throws Exception {
     String prices =
