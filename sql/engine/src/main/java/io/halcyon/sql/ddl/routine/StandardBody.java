@@ -91,8 +91,10 @@ record StandardBody(
   private boolean isPinned(FunctionDescriptor function) {
     CatalogSnapshot catalog = editor.snapshot();
     return Lists.any(
-        catalog.ofKind(TableDescriptor.class),
-        table -> new PinnedFunctions(catalog).of(table).contains(function));
+        catalog.all(),
+        each ->
+            each instanceof TableDescriptor table
+                && new PinnedFunctions(catalog).of(table).contains(function));
   }
 
   private Stored unbound(String text, String reason) {

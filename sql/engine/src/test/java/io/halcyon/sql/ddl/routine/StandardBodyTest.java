@@ -109,6 +109,16 @@ class StandardBodyTest {
   }
 
   @Test
+  void anUnchangedBodyOfAnEarlierVersionCanBeReplacedWhileAnIndexUsesIt() {
+    String create = "create or replace function f(n int) returns int immutable return n + 1";
+    sql.storage.level = FirstVersion.RECORDED_REFERENCES - 1;
+    sql.run(create + "; create table t (n int); create index on t (f(n))");
+    sql.storage.level = FirstVersion.RECORDED_REFERENCES;
+
+    assertThat(sql.sqlState(create)).isNull();
+  }
+
+  @Test
   void aBodyIsBoundOnceTheUpgradeIsFinalizedAndItIsReplaced() {
     String create = "create or replace function f() returns int return (select n from t)";
     sql.storage.level = FirstVersion.RECORDED_REFERENCES - 1;
