@@ -34,6 +34,32 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
         .toList();
   }
 
+  /// Returns whether a function that a table pins may see the labels of an enum.
+  public boolean maySeeLabels(TableDescriptor table, EnumDescriptor type) {
+    List<FunctionDescriptor> functions = of(table);
+    if (functions.isEmpty()) {
+      return false;
+    }
+    List<Descriptor> carriers = new ArrayList<>(List.of(type));
+    carriers.addAll(
+        Lists.filter(
+            new Dependents(catalog).transitive(List.of(type)), UserDefinedType.class::isInstance));
+    List<Reference> references = new ArrayList<>();
+    StoredResult.of(table, catalog).forEach(each -> references.addAll(each.references()));
+    functions.forEach(each -> references.addAll(catalog.references().of(each)));
+    return catalog.tablesUsing(type).contains(table)
+        || Lists.any(
+            carriers,
+            carrier ->
+                Lists.any(references, each -> each.id() == carrier.id())
+                    || Lists.any(functions, each -> mayUse(each, (UserDefinedType) carrier)));
+  }
+
+  private static boolean mayUse(FunctionDescriptor function, UserDefinedType type) {
+    return function.has(type)
+        || (!function.bound() && UnboundNames.of(function).hasType(type.name()));
+  }
+
   private List<FunctionDescriptor> pinnedBy(StoredResult result) {
     return withCallees(catalog.routines().calledThrough(result.references()));
   }
@@ -103,7 +129,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
   private List<Object> ofQuotedBody(FunctionDescriptor function) {
     UnboundNames names = UnboundNames.of(function);
     List<Descriptor> named = new ArrayList<>(calleesOf(function));
-    named.addAll(Lists.filter(composites(function), type -> names.hasType(type.name())));
+    named.addAll(Lists.filter(typesAndCollations(), type -> names.hasType(type.name())));
     // A body may qualify its parameters with the function's name.
     if (names.names().contains(function.name())) {
       named.add(function);
@@ -113,6 +139,18 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
         Set.copyOf(Lists.map(named, this::qualifiedName)),
         Lists.map(composites(function), this::fields),
         customMeanings(function));
+  }
+
+  private List<Descriptor> typesAndCollations() {
+    return Stream.of(
+            CompositeDescriptor.class,
+            EnumDescriptor.class,
+            DomainDescriptor.class,
+            RangeDescriptor.class,
+            MultirangeDescriptor.class,
+            CollationDescriptor.class)
+        .<Descriptor>flatMap(kind -> catalog.ofKind(kind).stream())
+        .toList();
   }
 
   private List<Object> qualifiedName(Descriptor object) {
@@ -191,11 +229,18 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
     }
     boolean anyMay =
         change.latest() instanceof CompositeDescriptor
+            || losesName(old, now)
             || old instanceof RoleDescriptor
             || (old instanceof SchemaDescriptor && now != null && !old.name().equals(now.name()));
     return anyMay
         ? catalog.routines().all().stream()
         : change.versions().filter(FunctionDescriptor.class::isInstance);
+  }
+
+  /// Returns whether a type or a collation is dropped, renamed or moved.
+  private static boolean losesName(@Nullable Descriptor old, @Nullable Descriptor now) {
+    return (old instanceof UserDefinedType || old instanceof CollationDescriptor)
+        && (now == null || !ObjectName.of(old).equals(ObjectName.of(now)));
   }
 
   /// Describes a stored result that exists in both catalogs but would be computed differently in

@@ -136,8 +136,9 @@ public final class EnumDdlExecutor {
     Label old = labels.get(at);
     labels.set(at, new Label(old.id(), rename.newValue(), old.place()));
     CatalogSnapshot before = editor.snapshot();
-    for (TableDescriptor table : before.tablesUsing(found)) {
-      if (!new PinnedFunctions(before).of(table).isEmpty()) {
+    for (Descriptor object : before.all()) {
+      if (object instanceof TableDescriptor table
+          && new PinnedFunctions(before).maySeeLabels(table, found)) {
         throw SqlError.unsupported(
                 "renaming a label that functions may see whose results \"%s\" has stored"
                     .formatted(table.name()))
