@@ -37,7 +37,7 @@ public final class ReferenceRecorder {
   }
 
   /// If an object is an overloaded function, binds the SQL that calls any function of its name.
-  public static void recordCallersOfOverloads(Descriptor object, CatalogSnapshot catalog) {
+  private static void recordCallersOfOverloads(Descriptor object, CatalogSnapshot catalog) {
     if (object instanceof FunctionDescriptor function
         && catalog.routines().named(function.schema(), function.name()).size() > 1) {
       new Dependents(catalog).ofNamesakes(function).forEach(each -> record(each, catalog));

@@ -6,11 +6,10 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.IdSet;
 import io.halcyon.sql.catalog.PinnedFunctions;
-import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.reference.ReferenceRecorder;
+import io.halcyon.sql.reference.Captures;
 import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.StorageWrites;
@@ -20,7 +19,6 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -236,13 +234,10 @@ public final class CatalogEdit {
       }
       CatalogSnapshot both = new CatalogChange(base, committed).appliedTo(own.catalog());
       List<Descriptor> theirs = DescriptorDiff.written(DescriptorDiff.between(base, committed));
-      // A call in one change may resolve to an overload that the other has created.
-      for (Descriptor object : theirs) {
-        ReferenceRecorder.recordCallersOfOverloads(object, both);
-        if (Lists.any(
-            both.references().of(object), each -> each.kind() == Reference.Kind.FUNCTION)) {
-          ReferenceRecorder.record(Objects.requireNonNull(both.whole().find(object.id())), both);
-        }
+      List<Descriptor> ours = DescriptorDiff.written(DescriptorDiff.between(base, own.catalog()));
+      if (Captures.any(ours, own.catalog(), theirs, both)
+          || Captures.any(theirs, committed, ours, both)) {
+        throw SchemaConflicts.changedMeanwhile();
       }
       // One change may have stored results of a function that the other has modified.
       if (new PinnedFunctions(own.catalog()).outdatedIn(both, false) != null
