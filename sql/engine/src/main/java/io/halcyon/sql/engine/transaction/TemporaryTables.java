@@ -16,6 +16,7 @@ import io.halcyon.sql.catalog.ViewDependencies;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.ddl.edit.DdlTransaction;
+import io.halcyon.sql.ddl.rename.TemporaryRewriter;
 import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.ProcessMemory;
@@ -38,6 +39,8 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
   private final TemporaryRows rows;
   private final Map<Integer, OnCommit> atCommit = new HashMap<>();
   private List<Descriptor> known = List.of();
+  // The catalog in which their SQL means what their authors meant; null if there are none.
+  private @Nullable CatalogSnapshot knownIn;
   private int nextNumber = -1;
   private boolean used;
   private final Map<Integer, ViewDependencies> views = new HashMap<>();
@@ -56,6 +59,7 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
     atCommit.clear();
     views.clear();
     known = List.of();
+    knownIn = null;
     overlayBase = null;
     overlay = null;
   }
@@ -75,7 +79,11 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
     if (made == null || committed != overlayBase) {
       CatalogSnapshot catalog = committed.snapshot();
       List<Descriptor> left = known.stream().filter(object -> typesExist(object, catalog)).toList();
-      made = committed.updatedTo(withoutBrokenUsers(catalog.with(left, List.of())));
+      CatalogSnapshot overlaid = withoutBrokenUsers(catalog.with(left, List.of()));
+      if (knownIn != null && knownIn.version() != catalog.version()) {
+        overlaid = withoutBrokenUsers(TemporaryRewriter.follow(knownIn, overlaid));
+      }
+      made = committed.updatedTo(overlaid);
       overlayBase = committed;
       overlay = made;
     }
@@ -236,6 +244,7 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
     CatalogSnapshot catalog = transaction.snapshot();
     List<Descriptor> current =
         Lists.map(catalog.temporary(), each -> withoutStaleGrants(each, catalog));
+    knownIn = current.isEmpty() ? null : catalog;
     if (!current.equals(known) || transaction.edit().hasChanges()) {
       views.clear();
       for (Descriptor object : current) {

@@ -1,10 +1,14 @@
 package io.halcyon.sql.ddl.rename;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.SessionRunner;
+import io.halcyon.sql.error.SqlError;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What one session's recorded answers cannot show: other sessions, privileges, the texts of dumps,
@@ -37,8 +41,114 @@ class DependentRewriterTest {
     sql.run("alter function f rename to g");
     sql.run("create function f() returns int language sql as 'select 2'");
 
-    assertThat(other.sqlState("table v")).isEqualTo("42P01");
+    assertThat(other.run("table v")).containsExactly("1");
     assertThat(sql.run("table own")).containsExactly("1");
+  }
+
+  @Test
+  void anotherSessionsTemporaryObjectsFollowLabelsAndKeepTheirOverload() {
+    sql.run("create function f(bigint) returns int return 1; create type e as enum ('a', 'b')");
+    SessionRunner other = new SessionRunner(sql.storage);
+    other.run(
+        """
+        create temp view v as select f(1), 'a'::e::text;
+        create temp table t (n int default f(1), label e default 'a' check (label = 'a'));
+        create function pg_temp.g() returns text return f(1) || 'a'::e::text;
+        insert into t default values;
+        alter table t add later e default 'b';
+        """);
+
+    sql.run("create function f(int) returns int return 2; alter type e rename value 'a' to 'z'");
+    assertThat(other.run("table v")).containsExactly("1,z");
+    sql.run("alter type e rename value 'b' to 'a'");
+    other.run("insert into t default values");
+
+    assertThat(other.run("table t")).containsExactly("1,z,a", "1,z,a");
+    assertThat(other.run("select *, pg_temp.g() from v")).containsExactly("1,z,1z");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "return 'a'::e::text = $1",
+        "return (row('a')::holder).label::text = $1",
+        "language sql as $$ select 'a'::e::text = $1 $$",
+        "language plpgsql as $$ declare h holder = row('a'); begin return h.label::text = $1; end $$"
+      })
+  void aLabelThatAnIndexedFunctionMaySeeIsNotRenamed(String body) {
+    sql.run("create type e as enum ('a'); create type holder as (label e)");
+    sql.run("create type unused as enum ('a')");
+    sql.run("create function f(text) returns boolean immutable " + body);
+    sql.run("create table t (s text); create index i on t (f(s)); insert into t values ('a')");
+
+    assertThat(sql.sqlState("alter type e rename value 'a' to 'z'")).isEqualTo("0A000");
+    assertThat(sql.sqlState("alter type unused rename value 'a' to 'z'")).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"alter table t alter w set default '(1,a,2)'", "create index on t (((w).k))"})
+  void aCascadeDropsAColumnAndAFieldOfTheSameTable(String dependent) {
+    sql.run("create type e as enum ('a'); create type c as (x int, k e, y int)");
+    sql.run("create table t (id int primary key, w c, v e); " + dependent);
+    sql.run("insert into t values (1, '(1,a,2)', 'a')");
+
+    sql.run("drop type e cascade");
+
+    assertThat(sql.run("table t")).containsExactly("1,(1,2)");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "alter type e rename to other",
+        "alter domain d rename to other",
+        "alter collation co rename to other",
+        "drop domain d",
+        "drop collation co"
+      })
+  void whatAnIndexedQuotedBodyNamesKeepsItsName(String change) {
+    sql.run(
+        """
+        create type e as enum ('a'); create domain d as text; create collation co from "C";
+        create function f(text) returns boolean immutable language sql
+          as $$ select $1::e = 'a' and $1::d collate co < 'B' $$;
+        create table t (s text); create index on t (f(s));
+        create type unrelated as enum ('a'); alter type unrelated rename to renamed;
+        """);
+
+    assertThat(sql.sqlState(change)).isEqualTo("2BP01");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "create function f(int) returns int return 2 | create view v as select f(1)",
+        "create view v as select f(1) | create function f(int) returns int return 2",
+        "alter function other rename to f | create policy p on t using (f(k) = 2)",
+        "create function f(int) returns int return 2 | create function g() returns int return f(1)"
+      })
+  void anOverloadConflictsWithTheConcurrentCallsThatItWouldTake(String open, String meanwhile) {
+    EngineRunner first = new EngineRunner(sql.storage);
+    sql.run("create function f(bigint) returns int return 1; create table t (k int)");
+    sql.run("create function other(int) returns int return 2");
+
+    assertThatThrownBy(() -> first.block(() -> sql.run(meanwhile), open, "meanwhile"))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("40001"));
+  }
+
+  @Test
+  void anOverloadThatTakesNoConcurrentCallCommits() {
+    sql.run("create function f(bigint) returns int return 1");
+
+    new EngineRunner(sql.storage)
+        .block(
+            () -> sql.run("create view v as select f(1)"),
+            "create function f(text) returns int return 2",
+            "meanwhile");
+
+    assertThat(sql.run("select *, f('') from v")).containsExactly("1,2");
   }
 
   @Test
