@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
@@ -199,6 +200,12 @@ public final class TableRestore {
           new RestoredDatabase(saved.snapshot(), scope, current).grantees(renumbering), List.of());
     } else if (!scope.isAll()) {
       new RestoredOwners(saved.snapshot(), current, selected.objects()).record(edit, renumbering);
+      var calls = new RestoredCalls(saved.snapshot(), edit.snapshot(), renumbering);
+      for (Descriptor object : selected.objects()) {
+        if (!StoredTexts.of(object).isEmpty()) {
+          calls.requireSame(object.id());
+        }
+      }
     }
     loaded.oidRows.forEach(rows -> rows.rewrite(transaction, edit.snapshot(), renumbering));
     edit.write(transaction, level, _ -> false);
