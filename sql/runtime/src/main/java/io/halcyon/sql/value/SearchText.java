@@ -69,19 +69,22 @@ public final class SearchText {
   private static void write(TsQuery query, boolean enclosed, StringBuilder out) {
     switch (query) {
       case TsQuery.Empty _ -> {}
-      case TsQuery.Term(String lexeme, boolean prefix, int weights) -> {
-        quote(lexeme, out);
-        out.append(prefix ? ":*" : weights == 0 ? "" : ":");
-        for (int weight = 3; weight >= 0; weight--) {
-          out.append((weights >> weight & 1) == 0 ? "" : TsVector.letter(weight));
-        }
-      }
+      case TsQuery.Term term -> write(term, out);
       case TsQuery.Not not -> write(not.operand(), true, out.append('!'));
       case Pair pair -> {
         out.append(enclosed ? "( " : "");
         write(pair.chain(), out);
         out.append(enclosed ? " )" : "");
       }
+    }
+  }
+
+  /// A method of its own keeps the stack frames of the recursion small.
+  private static void write(TsQuery.Term term, StringBuilder out) {
+    quote(term.lexeme(), out);
+    out.append(term.prefix() ? ":*" : term.weights() == 0 ? "" : ":");
+    for (int weight = 3; weight >= 0; weight--) {
+      out.append((term.weights() >> weight & 1) == 0 ? "" : TsVector.letter(weight));
     }
   }
 
