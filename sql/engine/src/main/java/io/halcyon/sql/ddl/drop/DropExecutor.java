@@ -276,10 +276,17 @@ public final class DropExecutor {
     }
     String what = relation.described();
     Set<Integer> together = includingView(droppedTogether, relation);
-    List<String> dependents =
+    List<String> dependents = new ArrayList<>();
+    for (TableDescriptor child : editor.snapshot().referring(relation.id())) {
+      if (child.id() != relation.id() && !droppedTogether.contains(child.id())) {
+        removeOrListForeignKeys(
+            child, key -> key.table() == relation.id(), what, cascade, dependents);
+      }
+    }
+    dependents.addAll(
         new DependentTexts(editor, cascade, droppedTogether)
             .including(relation.id())
-            .remove(relation.id(), what);
+            .remove(relation.id(), what));
     dependents.addAll(
         new FunctionRemover(editor)
             .removeWith(
@@ -288,12 +295,6 @@ public final class DropExecutor {
                 what,
                 cascade,
                 together));
-    for (TableDescriptor child : editor.snapshot().referring(relation.id())) {
-      if (child.id() != relation.id() && !droppedTogether.contains(child.id())) {
-        removeOrListForeignKeys(
-            child, key -> key.table() == relation.id(), what, cascade, dependents);
-      }
-    }
     dependents.addAll(
         new TypeRemover(editor).removeUsers((Descriptor) relation, cascade, together));
     requireNoDependents(dependents, what);

@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.MultirangeDescriptor;
+import io.halcyon.sql.catalog.PartitionKey;
 import io.halcyon.sql.catalog.RangeDescriptor;
 import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.Relation;
@@ -167,11 +168,11 @@ public record TypeRemover(CatalogEditor editor) {
         case TableDescriptor table -> {
           for (ColumnDescriptor column :
               Lists.filter(table.columns(), each -> oids.contains(each.declaredType()))) {
-            if (table.query() == null) {
+            if (table.query() == null && !isInPartitionKey(table, column)) {
               uses.put(
                   "column %s of table %s".formatted(column.name(), table.name()),
                   () -> new DropExecutor(editor).removeColumn(table, column));
-            } else if (type instanceof Relation) {
+            } else if (table.query() == null || type instanceof Relation) {
               uses.put(
                   table.described(),
                   () -> new DropExecutor(editor).remove(table, true, droppedTogether));
@@ -195,6 +196,16 @@ public record TypeRemover(CatalogEditor editor) {
       }
     }
     return dependents;
+  }
+
+  /// As in PostgreSQL, a table is dropped with a column of its partition key.
+  private boolean isInPartitionKey(TableDescriptor table, ColumnDescriptor column) {
+    PartitionKey key = table.partitionKey();
+    return key != null
+        && (Lists.any(key.parts(), part -> part.column() == column.id())
+            || Lists.any(
+                editor.snapshot().references().textsReading(table.id(), column.id()),
+                text -> text.kind() == StoredText.Kind.PARTITION_KEY));
   }
 
   void removeAttribute(int composite, String name) {

@@ -151,6 +151,20 @@ class DependentRewriterTest {
     assertThat(sql.run("select *, f('') from v")).containsExactly("1,2");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"k", "(k is null)"})
+  void aCascadeDropsATableWithTheColumnOfItsPartitionKey(String key) {
+    sql.run("create schema s; create type s.e as enum ('a')");
+    sql.run("create table t (n int, k s.e) partition by list (%s)".formatted(key));
+    sql.run("create table rest partition of t default");
+
+    assertThat(sql.sqlState("drop type s.e")).isEqualTo("2BP01");
+    sql.run("drop schema s cascade");
+
+    assertThat(sql.run("select to_regclass('t') is null and to_regclass('rest') is null"))
+        .containsExactly("t");
+  }
+
   @Test
   void anotherRolesViewBlocksNoRename() {
     sql.run("create role author; create role reader; grant create on schema public to public");
