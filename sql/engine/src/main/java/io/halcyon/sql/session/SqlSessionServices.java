@@ -292,7 +292,13 @@ final class SqlSessionServices
 
   @Override
   public @Nullable FunctionDescriptor runningFunction() {
-    return session.callStack().runningFunction();
+    Routine routine = runningRoutine();
+    return routine == null ? null : routine.descriptor();
+  }
+
+  @Override
+  public @Nullable Routine runningRoutine() {
+    return session.callStack().running();
   }
 
   @Override

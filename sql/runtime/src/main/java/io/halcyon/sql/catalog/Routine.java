@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param returnsRow whether `results` are the fields of a row, even if there is only one
 /// @param reach its table access, including that of its transitive callees
 /// @param definer the role whose privileges it runs with; null for the caller's
+/// @param catalog the version in which it was resolved
 public record Routine(
     FunctionDescriptor descriptor,
     Function signature,
@@ -26,7 +27,8 @@ public record Routine(
     List<OutputColumn> results,
     boolean returnsRow,
     Reach reach,
-    @Nullable String definer) {
+    @Nullable String definer,
+    CatalogSnapshot catalog) {
   /// Returns whether it is a trigger function.
   public boolean isForTriggers() {
     return descriptor.result() == Types.TRIGGER.oid();
@@ -61,7 +63,8 @@ public record Routine(
         row ? OutputColumn.fieldsOf(first) : columns,
         returnsRow || row,
         reach,
-        definer);
+        definer,
+        catalog);
   }
 
   private OutputColumn resolved(OutputColumn column, List<SqlType> given) {

@@ -263,7 +263,8 @@ public final class Routines {
         List.copyOf(results),
         results.size() > 1 || (result.isComposite() && !whole && !function.givesParameters()),
         reach(function),
-        function.definer() ? catalog.owner(function.id()).name() : null);
+        function.definer() ? catalog.owner(function.id()).name() : null,
+        catalog);
   }
 
   private Function.@Nullable Steps steps(@Nullable AggregateDefinition aggregate) {

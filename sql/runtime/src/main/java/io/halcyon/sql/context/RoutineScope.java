@@ -14,6 +14,9 @@ public interface RoutineScope {
   /// Returns the function or procedure whose body contains the statement; null if there is none.
   @Nullable FunctionDescriptor runningFunction();
 
+  /// Like {@link #runningFunction}, as it was resolved for its call.
+  @Nullable Routine runningRoutine();
+
   /// Returns the value of a variable of the enclosing PL/pgSQL block, or of one of its fields; null
   /// if there is none with this name.
   ///
@@ -33,6 +36,11 @@ public interface RoutineScope {
   /// Is in no routine, and refuses to run one.
   RoutineScope NONE =
       new RoutineScope() {
+        @Override
+        public @Nullable Routine runningRoutine() {
+          return null;
+        }
+
         @Override
         public @Nullable FunctionDescriptor runningFunction() {
           return null;

@@ -9,7 +9,7 @@ import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.reference.Captures;
+import io.halcyon.sql.reference.CapturedNames;
 import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.StorageWrites;
@@ -235,8 +235,8 @@ public final class CatalogEdit {
       CatalogSnapshot both = new CatalogChange(base, committed).appliedTo(own.catalog());
       List<Descriptor> theirs = DescriptorDiff.written(DescriptorDiff.between(base, committed));
       List<Descriptor> ours = DescriptorDiff.written(DescriptorDiff.between(base, own.catalog()));
-      if (Captures.any(ours, own.catalog(), theirs, both)
-          || Captures.any(theirs, committed, ours, both)) {
+      if (CapturedNames.any(ours, own.catalog(), theirs, both)
+          || CapturedNames.any(theirs, committed, ours, both)) {
         throw SchemaConflicts.changedMeanwhile();
       }
       // One change may have stored results of a function that the other has modified.

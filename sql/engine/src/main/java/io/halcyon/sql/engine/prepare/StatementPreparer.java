@@ -24,6 +24,8 @@ import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.relation.Materializer;
@@ -32,6 +34,7 @@ import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.reference.CapturedNames;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
@@ -67,6 +70,9 @@ public final class StatementPreparer {
   /// @throws SqlError if the statement cannot be bound, or the user may not run it
   public PreparedStatement prepare(Statement statement) {
     dmlChecker.begin(statement);
+    if (statement.at().stored()) {
+      requireBodyKeepsMeaning();
+    }
     return switch (statement) {
       case Query query when query.intoTable() != null ->
           prepare(Objects.requireNonNull(query.intoTable()));
@@ -107,6 +113,14 @@ public final class StatementPreparer {
                   .replaceAll("(?<!^)([A-Z])", " $1")
                   .toUpperCase(java.util.Locale.ROOT));
     };
+  }
+
+  /// A transaction may move to a newer catalog while a bound body runs, as after a wait for DDL.
+  private void requireBodyKeepsMeaning() {
+    Routine running = context.services().routineScope().runningRoutine();
+    if (running != null && CapturedNames.inRunningBody(running, transaction.snapshot())) {
+      throw SchemaConflicts.changedMeanwhile();
+    }
   }
 
   private PreparedStatement query(Query query) {

@@ -1,6 +1,6 @@
 package io.halcyon.sql.plpgsql.interpreter;
 
-import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.statement.StackDepth;
 import java.util.ArrayDeque;
@@ -15,7 +15,7 @@ public final class CallStack {
   private final Deque<Supplier<String>> frames = new ArrayDeque<>();
 
   private final StackDepth depth = new StackDepth();
-  private @Nullable FunctionDescriptor runningFunction;
+  private @Nullable Routine running;
 
   /// Returns the limit on nested calls.
   StackDepth depth() {
@@ -23,12 +23,12 @@ public final class CallStack {
   }
 
   /// Returns the innermost function or procedure whose body is being run.
-  public @Nullable FunctionDescriptor runningFunction() {
-    return runningFunction;
+  public @Nullable Routine running() {
+    return running;
   }
 
-  void setRunningFunction(@Nullable FunctionDescriptor function) {
-    runningFunction = function;
+  void setRunning(@Nullable Routine routine) {
+    running = routine;
   }
 
   /// Enters a routine.

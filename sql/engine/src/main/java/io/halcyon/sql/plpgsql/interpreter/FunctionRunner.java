@@ -123,8 +123,8 @@ public final class FunctionRunner {
       Routine routine,
       @Nullable Object[] arguments,
       @Nullable TriggerContext triggerContext) {
-    FunctionDescriptor caller = environment.session().callStack().runningFunction();
-    environment.session().callStack().setRunningFunction(routine.descriptor());
+    Routine caller = environment.session().callStack().running();
+    environment.session().callStack().setRunning(routine);
     try (MemoryBudget memory = environment.session().engine().memory()) {
       FunctionRunner runner = new FunctionRunner(environment, routine, memory);
       return runner.variables.<@Nullable Object>inNewScope(
@@ -134,7 +134,7 @@ public final class FunctionRunner {
       // The error's position would refer to a text that the client did not send.
       throw e.withoutPosition();
     } finally {
-      environment.session().callStack().setRunningFunction(caller);
+      environment.session().callStack().setRunning(caller);
     }
   }
 
