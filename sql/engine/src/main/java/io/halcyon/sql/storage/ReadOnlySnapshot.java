@@ -141,10 +141,9 @@ public interface ReadOnlySnapshot extends StorageTransaction {
     throw readOnly();
   }
 
+  /// It commits nothing, so no commit could precede the present.
   @Override
-  default void commitAfterPresent() {
-    throw readOnly();
-  }
+  default void commitAfterPresent() {}
 
   @Override
   default DiskMap diskMap() {

@@ -42,6 +42,14 @@ class TransactionIdsIT {
         .containsExactlyInAnyOrderElementsOf(seen);
   }
 
+  @Test
+  void anAutocommitQueryOfATableGetsALaterId() {
+    sql.update("CREATE TABLE earlier AS SELECT txid_current() AS tx");
+
+    assertThat(sql.query("SELECT txid_current() - tx FROM earlier").getFirst().getLong(0))
+        .isPositive();
+  }
+
   private long write() {
     return sql.transact(session -> {
       long id = session.query("SELECT txid_current()").getFirst().getLong(0);
