@@ -50,7 +50,7 @@ final class MigratedCatalog {
           Map.entry("(?<=[( ])'([12])'(?=[,)])", "$1"),
           Map.entry("(security_barrier=true),(check_option=cascaded)", "$2,$1"),
           Map.entry("TO 'objects'", "TO objects"),
-          Map.entry("RETURN \\(a \\+ b\\)", "AS \\$function\\$SELECT a + b\\$function\\$"));
+          Map.entry("RETURN \\(a \\+ b\\)", "RETURN \\$1 + \\$2"));
 
   private static final Pattern VIEW = Pattern.compile("[\\w.]+ \\|  SELECT ");
 
