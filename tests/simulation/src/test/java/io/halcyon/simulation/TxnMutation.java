@@ -8,9 +8,9 @@ public enum TxnMutation {
   /// C1: reads do not wait for a bound.
   READ_WITHOUT_BOUND(TxnScenario.BASIC, 363),
   /// C1: prepares and one-phase commits ignore the low-water mark.
-  PREPARE_BELOW_LOW_WATER(TxnScenario.BASIC, 2),
+  PREPARE_BELOW_LOW_WATER(TxnScenario.BASIC, 1),
   /// C1: decisions ignore the low-water mark.
-  DECIDE_BELOW_LOW_WATER(TxnScenario.BASIC, 3),
+  DECIDE_BELOW_LOW_WATER(TxnScenario.BASIC, 18),
   /// C1: a push succeeds without a bound.
   PUSH_WITHOUT_BOUND(TxnScenario.BASIC, 363),
   /// C1: a request is reported as undecided without a bound.
@@ -26,19 +26,19 @@ public enum TxnMutation {
   /// T1: a writer finds the read of a prefix only under its whole key.
   PREFIX_READ_AS_POINT(TxnScenario.BASIC, 171),
   /// T1: the timestamp cache evicts without raising its low-water mark.
-  CACHE_FORGETS(TxnScenario.BASIC, 1),
+  CACHE_FORGETS(TxnScenario.BASIC, 2),
   /// A refresh succeeds without any check.
   SKIP_REFRESH(TxnScenario.BASIC, 363),
   /// One-phase commits do not validate their reads.
   SKIP_ONE_PHASE_CHECKS(TxnScenario.BASIC, 8753),
   /// A decision may be at or below a push.
-  DECISION_IGNORES_PUSHES(TxnScenario.BASIC, 2),
+  DECISION_IGNORES_PUSHES(TxnScenario.BASIC, 1),
   /// The anchor may decide a commit timestamp above the one up to which the reads were validated.
   DECISION_PASSES_READS(TxnScenario.BASIC, 27),
   /// A read above a reserved timestamp neither waits for the commit nor pushes it.
   READ_PASSES_RESERVATION(TxnScenario.BASIC, 3),
   /// The commit timestamp ignores the participants' prepare timestamps.
-  IGNORE_PREPARED_TIMESTAMP(TxnScenario.BASIC, 1),
+  IGNORE_PREPARED_TIMESTAMP(TxnScenario.BASIC, 2),
   /// Intents are resolved as committed before the decision is made.
   RESOLVE_BEFORE_DECISION(TxnScenario.BASIC, 1),
   /// The commit is acknowledged to the client before the decision is made.
@@ -48,11 +48,11 @@ public enum TxnMutation {
   /// A silent coordinator's transaction is treated as aborted without recording the abort.
   RECOVER_WITHOUT_RECORD(TxnScenario.BASIC, 3),
   /// A late prepare writes resolved intents again.
-  PREPARE_OF_RESOLVED_LAYS_INTENT(TxnScenario.BASIC, 3),
+  PREPARE_OF_RESOLVED_LAYS_INTENT(TxnScenario.BASIC, 32),
   /// Reads ignore intents that may have committed below the read timestamp.
-  READ_PASSES_INTENT(TxnScenario.BASIC, 1),
+  READ_PASSES_INTENT(TxnScenario.BASIC, 4),
   /// An intent is ignored although its transaction was pushed only to a lower timestamp.
-  PUSH_COUNTS_FOR_LATER_READS(TxnScenario.BASIC, 1),
+  PUSH_COUNTS_FOR_LATER_READS(TxnScenario.BASIC, 12),
   /// T3: the outcome of a request is not stored.
   FORGET_REQUEST(TxnScenario.BASIC, 1),
   /// T3: the outcome of a request that wrote nothing is not stored.
@@ -78,7 +78,7 @@ public enum TxnMutation {
   /// A patch is written as the whole value, ignoring the existing one.
   PATCH_OVERWRITES(TxnScenario.BLIND_WRITES, 1),
   /// Locked rows that a refresh has skipped count as refreshed.
-  SKIPPED_ROWS_REFRESHED(TxnScenario.HELD_ROWS, 3),
+  SKIPPED_ROWS_REFRESHED(TxnScenario.HELD_ROWS, 32),
   /// A commit without writes does not validate the rows that a refresh has skipped.
   SKIPPED_ROWS_NOT_VALIDATED(TxnScenario.HELD_ROWS, 1),
   /// A session reports an error without validating the rows that a refresh has skipped.
@@ -106,7 +106,7 @@ public enum TxnMutation {
   /// A commit does not verify that the locks on its written keys are still held.
   WRITTEN_LOCKS_NOT_VERIFIED(TxnScenario.LOCK_MODES, 33),
   /// A commit does not verify its other locks, but only that their values are unchanged.
-  READ_LOCKS_NOT_VERIFIED(TxnScenario.LOCK_MODES, 1),
+  READ_LOCKS_NOT_VERIFIED(TxnScenario.LOCK_MODES, 3),
   /// `NO_KEY_EXCLUSIVE` locks admit `SHARED` ones, and each other.
   NO_KEY_LOCKS_SHARED(TxnScenario.LOCK_MODES, 59),
   /// Writes that change a key do not wait for `KEY_SHARED` locks.
@@ -132,15 +132,15 @@ public enum TxnMutation {
   /// R1: a shard follows index entries to rows that it does not own.
   JOIN_IGNORES_OWNERSHIP(TxnScenario.ONE_ROUND_READS, 1),
   /// An asynchronous read takes versions and intents from different states.
-  READ_WITHOUT_SNAPSHOT(TxnScenario.SLOW_DISKS, 18),
+  READ_WITHOUT_SNAPSHOT(TxnScenario.SLOW_DISKS, 5),
   /// Prefetched versions are used although a later change has been applied.
   STALE_PREFETCH(TxnScenario.SLOW_DISKS, 1),
   /// A page of intents is used although a later change has been applied.
   STALE_INTENT_PAGE(TxnScenario.SLOW_DISKS, 1),
   /// The validation of a range ends with its first page.
-  VALIDATION_OF_FIRST_PAGE(TxnScenario.SLOW_DISKS, 11),
+  VALIDATION_OF_FIRST_PAGE(TxnScenario.SLOW_DISKS, 22),
   /// A one-phase commit does not count as in flight while it is validated.
-  VALIDATION_WITHOUT_RESERVATION(TxnScenario.SLOW_DISKS, 51),
+  VALIDATION_WITHOUT_RESERVATION(TxnScenario.SLOW_DISKS, 116),
   /// A new leader does not index the intents of earlier terms.
   EARLIER_INTENTS_NOT_INDEXED(TxnScenario.SLOW_DISKS, 1),
   /// R1: the parent of a split keeps serving the child's keys.
@@ -156,13 +156,13 @@ public enum TxnMutation {
   /// R3: a replica of the child that has no data stands for election.
   EMPTY_CHILD_STANDS(TxnScenario.SPLITS, 1),
   /// R4: a shard purges all keys that it does not own.
-  PURGE_OF_UNOWNED(TxnScenario.SPLITS, 3),
+  PURGE_OF_UNOWNED(TxnScenario.SPLITS, 32),
   /// R4: keys that have moved back are still purged.
   PURGE_OF_RETURNED(TxnScenario.SPLITS, 1),
   /// R5: a replica goes on dropping the records of discarded keys that have moved back.
   PURGE_OF_READMITTED(TxnScenario.SPLITS, 1),
   /// R5: of discarded keys that move back, only the records that the leader still has are deleted.
-  CLEAR_WHAT_THE_LEADER_HAS(TxnScenario.SPLITS, 14),
+  CLEAR_WHAT_THE_LEADER_HAS(TxnScenario.SPLITS, 3),
   /// A commit whose keys were separated is prepared without checking whether it was decided.
   REGROUP_WITHOUT_STATUS(TxnScenario.SPLITS, 23),
 
@@ -185,21 +185,21 @@ public enum TxnMutation {
   /// A commit whose outcome is unknown is replayed.
   AMBIGUOUS_COMMIT_REPLAYED(TxnScenario.REPLAYS, 4),
   /// The write of a new key is not validated, although the commit does not verify its lock either.
-  INSERT_TRUSTS_ITS_LOCK(TxnScenario.KEY_LOCKS, 7),
+  INSERT_TRUSTS_ITS_LOCK(TxnScenario.KEY_LOCKS, 48),
   /// A commit ignores its minimum commit timestamp.
-  COMMIT_TOO_EARLY(TxnScenario.KEY_LOCKS, 1),
+  COMMIT_TOO_EARLY(TxnScenario.KEY_LOCKS, 3),
   /// A search reads a locked key instead of waiting, even if a commit has an intent on it.
   SEARCH_PASSES_INTENT(TxnScenario.KEY_LOCKS, 2),
   /// Writes from before the end of a snapshot are validated from the later snapshot.
-  WRITES_FOLLOW_THE_SNAPSHOT(TxnScenario.KEY_LOCKS, 7),
+  WRITES_FOLLOW_THE_SNAPSHOT(TxnScenario.KEY_LOCKS, 11),
   /// A lock that a statement takes before its read does not begin the statement's snapshot.
-  LOCK_FIRST_KEEPS_NO_SNAPSHOT(TxnScenario.LOCK_FIRST, 1),
+  LOCK_FIRST_KEEPS_NO_SNAPSHOT(TxnScenario.LOCK_FIRST, 12),
   /// Such a lock begins a snapshot above the timestamp at which the shard has read the row.
-  LOCK_FIRST_SNAPSHOT_ABOVE_READ(TxnScenario.LOCK_FIRST, 1),
+  LOCK_FIRST_SNAPSHOT_ABOVE_READ(TxnScenario.LOCK_FIRST, 19),
   /// T1: a batch's timestamp exceeds only the reads of its first key.
-  BATCH_BELOW_READ(TxnScenario.BATCHES, 33),
+  BATCH_BELOW_READ(TxnScenario.BATCHES, 46),
   /// A batch blocks the writers of all keys between its first and its last.
-  BATCH_LOCKS_ITS_SPAN(TxnScenario.BATCHES, 4),
+  BATCH_LOCKS_ITS_SPAN(TxnScenario.BATCHES, 16),
   /// A batch blocks only the writers of its first key.
   BATCH_LOCKS_ITS_FIRST_KEY(TxnScenario.BATCHES, 9),
   /// A late prepare writes a batch although its attempt is marked as ended.
@@ -260,7 +260,7 @@ public enum TxnMutation {
   /// The target accepts records from any move session, however stale.
   MOVE_WITHOUT_SESSIONS(TxnScenario.MOVES, 133),
   /// Ranges are read in parts although keys have moved between the parts.
-  READ_ACROSS_MOVES(TxnScenario.MOVES, 363),
+  READ_ACROSS_MOVES(TxnScenario.MOVES, 12),
   /// A move takes only some keys of a colocation group.
   MOVE_DIVIDES_COLOCATION_GROUP(TxnScenario.COLOCATION, 3),
   /// A range that begins in a colocation group goes only to its owner, wherever it ends.
