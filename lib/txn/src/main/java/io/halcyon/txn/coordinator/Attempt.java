@@ -36,6 +36,7 @@ final class Attempt {
   private @Nullable Key anchor;
   // Whether another attempt of the request has committed, so that this one only fetches its result.
   private boolean superseded;
+  private boolean tooOld;
   // The keys that failed attempts have written. A retry locks them when it reads them.
   private final Set<Key> contended = new LinkedHashSet<>();
   // The locks that the commit verifies. A replay keeps them.
@@ -326,6 +327,15 @@ final class Attempt {
 
   boolean superseded() {
     return superseded;
+  }
+
+  /// Records that the request has left the anchor's retry window, so that no attempt can commit.
+  void markTooOld() {
+    tooOld = true;
+  }
+
+  boolean isTooOld() {
+    return tooOld;
   }
 
   /// Begins a new attempt of the same request.

@@ -113,6 +113,7 @@ final class CommandExecutor {
       case TxnCommand.Rollback _ -> {
         context.rollBack(step, new TxnResult.RolledBack());
       }
+      case TxnCommand.Restart _ when attempt.isTooOld() -> context.rollBackTooOld(step);
       case TxnCommand.Restart restart -> {
         context.releaseSpeculative(step);
         if (attempt.superseded()) {

@@ -132,9 +132,7 @@ final class CommitFinalizer {
       context.finish(step, new TxnResult.Ambiguous(txn));
       return;
     }
-    String why = "the transaction is older than the retry window; it was not committed";
-    TxnResult failed = new TxnResult.Failed(TxnResult.Reason.TOO_OLD, why, null);
-    abort(step, PendingRequests.Scope.COMMAND, next -> context.rollBack(next, failed));
+    abort(step, PendingRequests.Scope.COMMAND, context::rollBackTooOld);
   }
 
   /// Fails the attempt with a conflict. The session may restart.

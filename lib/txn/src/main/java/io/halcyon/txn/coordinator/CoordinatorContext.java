@@ -153,19 +153,34 @@ final class CoordinatorContext {
     finish(step, result);
   }
 
+  /// Ends a transaction whose request has left the retry window.
+  void rollBackTooOld(CoordinatorStep step) {
+    String why = "the transaction is older than the retry window; it was not committed";
+    rollBack(step, new TxnResult.Failed(TxnResult.Reason.TOO_OLD, why, null));
+  }
+
   /// Fails the attempt with a conflict and discards its intents. The session may restart.
   void failAttempt(CoordinatorStep step, Conflict conflict) {
-    if (conflict.kind() == Conflict.Kind.DEADLOCK) {
-      abortDeadlockVictim(step, conflict);
+    if (conflict.kind() == Conflict.Kind.DEADLOCK || wouldKeepSomeLocks()) {
+      releaseBeforeRestart(step, conflict);
       return;
     }
     discardIntents(step, TxnOutcome.Cause.COORDINATOR, false);
     reportConflict(step, conflict);
   }
 
-  /// Releases all intents and locks of a deadlock victim before it may restart. Otherwise its next
-  /// attempt could take the locks again before the waiters have acquired them.
-  private void abortDeadlockVictim(CoordinatorStep step, Conflict conflict) {
+  /// Returns whether a `READ_COMMITTED` attempt has prepared. Removing its intents releases its
+  /// locks, except on shards that the next attempt's heartbeat reaches first. That attempt would
+  /// then hold locks out of the order in which it requests them, and could deadlock.
+  private boolean wouldKeepSomeLocks() {
+    return attempt.isolation() == Isolation.READ_COMMITTED
+        && attempt.intents().isPreparing()
+        && !attempt.writes().hasSpilled();
+  }
+
+  /// Releases all intents and locks before the attempt may restart. Otherwise a deadlock victim
+  /// could take the locks again before the waiters have acquired them.
+  private void releaseBeforeRestart(CoordinatorStep step, Conflict conflict) {
     requests.cancelCommand();
     TxnRef txn = attempt.ref();
     if (txn == null) {

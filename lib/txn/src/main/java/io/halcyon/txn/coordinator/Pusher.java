@@ -292,6 +292,8 @@ final class Pusher {
               && ended.outcome() instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)) {
             if (cause == TxnOutcome.Cause.SUPERSEDED) {
               context.attempt().supersede();
+            } else if (cause == TxnOutcome.Cause.FORGOTTEN) {
+              context.attempt().markTooOld();
             }
             context.markFailed(Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
           }
