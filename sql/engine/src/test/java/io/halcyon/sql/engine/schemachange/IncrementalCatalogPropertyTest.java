@@ -267,12 +267,35 @@ class IncrementalCatalogPropertyTest {
           .as(both)
           .isNotEqualTo(
               FullScans.outdatesStoredResults(first, merged)
-                  || FullScans.outdatesStoredResults(second, merged));
+                  || FullScans.outdatesStoredResults(second, merged)
+                  || takesCalls(base, firstSql, first, secondSql, second)
+                  || takesCalls(base, secondSql, second, firstSql, first));
       assertThat(FullScans.differences(rebased ? merged : second, edit.snapshot()))
           .as(both)
           .allMatch(each -> each.latest() instanceof RoleDescriptor);
     }
     return rebased;
+  }
+
+  /// Returns whether a change creates an overload that another would call if it ran afterwards.
+  private boolean takesCalls(
+      CatalogSnapshot base,
+      String creatorSql,
+      CatalogSnapshot creator,
+      String callerSql,
+      CatalogSnapshot caller) {
+    List<Integer> overloads =
+        creator.routines().all().stream()
+            .filter(each -> base.find(each.id()) == null)
+            .filter(each -> !caller.routines().named(each.name()).isEmpty())
+            .map(Descriptor::id)
+            .toList();
+    CatalogSnapshot serial = overloads.isEmpty() ? null : uncommitted(creatorSql, callerSql);
+    return serial != null
+        && DescriptorDiff.written(FullScans.differences(base, caller)).stream()
+            .flatMap(each -> Stream.ofNullable(serial.find(each.id())))
+            .flatMap(each -> serial.references().of(each).stream())
+            .anyMatch(each -> overloads.contains(each.id()));
   }
 
   /// The cluster version is finalized on the way, and routers learn of that at different times.
