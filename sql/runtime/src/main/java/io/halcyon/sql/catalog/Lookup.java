@@ -17,6 +17,9 @@ enum Lookup {
   UNQUALIFIED_NAME,
   /// Functions, by the hash of their database and each of their {@link FunctionDescriptor#calls}.
   CALLED_NAME,
+  /// Functions whose bodies are bound at each call, by the hash of their database and an empty
+  /// name.
+  UNBOUND_BODY,
   /// By the id or type OID of what the object is in or its descriptor has, except foreign keys.
   REFERENCE,
   /// Tables, by the tables that their foreign keys refer to.
@@ -45,6 +48,10 @@ enum Lookup {
       case CALLED_NAME ->
           object instanceof FunctionDescriptor function
               ? function.calls().stream().map(name -> hash(database, name)).toList()
+              : List.of();
+      case UNBOUND_BODY ->
+          object instanceof FunctionDescriptor function && !function.bound()
+              ? List.of(hash(database, ""))
               : List.of();
       case REFERENCE -> references(object);
       case FOREIGN_KEY ->

@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,7 +46,9 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
         Lists.filter(
             new Dependents(catalog).transitive(List.of(type)), UserDefinedType.class::isInstance));
     List<Reference> references = new ArrayList<>();
-    StoredResult.of(table, catalog).forEach(each -> references.addAll(each.references()));
+    if (Lists.any(functions, this::takesAnyType)) {
+      StoredResult.of(table, catalog).forEach(each -> references.addAll(each.references()));
+    }
     functions.forEach(each -> references.addAll(catalog.references().of(each)));
     return catalog.tablesUsing(type).contains(table)
         || Lists.any(
@@ -53,6 +56,13 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
             carrier ->
                 Lists.any(references, each -> each.id() == carrier.id())
                     || Lists.any(functions, each -> mayUse(each, (UserDefinedType) carrier)));
+  }
+
+  /// Returns whether a caller can pass a type that the function does not name.
+  private boolean takesAnyType(FunctionDescriptor function) {
+    return function.argumentTypes().stream()
+        .flatMap(oid -> catalog.type(oid).withMembers().stream())
+        .anyMatch(type -> type.kind() == SqlType.Kind.PSEUDO || type.isRow());
   }
 
   private static boolean mayUse(FunctionDescriptor function, UserDefinedType type) {
@@ -229,11 +239,13 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
     }
     boolean anyMay =
         change.latest() instanceof CompositeDescriptor
-            || losesName(old, now)
             || old instanceof RoleDescriptor
             || (old instanceof SchemaDescriptor && now != null && !old.name().equals(now.name()));
-    return anyMay
-        ? catalog.routines().all().stream()
+    if (anyMay) {
+      return catalog.routines().all().stream();
+    }
+    return losesName(old, now)
+        ? catalog.routines().unbound().stream()
         : change.versions().filter(FunctionDescriptor.class::isInstance);
   }
 

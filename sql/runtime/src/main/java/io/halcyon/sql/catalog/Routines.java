@@ -66,6 +66,11 @@ public final class Routines {
     return Lists.filter(under(Lookup.CALLED_NAME, name), each -> each.calls().contains(name));
   }
 
+  /// Returns the functions whose bodies are bound at each call.
+  List<FunctionDescriptor> unbound() {
+    return Lists.filter(under(Lookup.UNBOUND_BODY, ""), each -> !each.bound());
+  }
+
   private List<FunctionDescriptor> under(Lookup lookup, String name) {
     return CatalogSnapshot.only(FunctionDescriptor.class, catalog.lookUp(lookup, name));
   }

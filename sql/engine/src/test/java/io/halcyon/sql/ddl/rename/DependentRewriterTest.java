@@ -85,6 +85,15 @@ class DependentRewriterTest {
     assertThat(sql.sqlState("alter type unused rename value 'a' to 'z'")).isNull();
   }
 
+  @Test
+  void norIsALabelThatAnIndexPassesToAPolymorphicFunction() {
+    sql.run("create type e as enum ('a')");
+    sql.run("create function f(anyenum) returns text immutable language sql as 'select $1::text'");
+    sql.run("create table t (s text); create index on t ((s || f('a'::e)))");
+
+    assertThat(sql.sqlState("alter type e rename value 'a' to 'z'")).isEqualTo("0A000");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {"alter table t alter w set default '(1,a,2)'", "create index on t (((w).k))"})
