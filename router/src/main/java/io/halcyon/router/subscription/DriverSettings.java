@@ -126,9 +126,12 @@ public final class DriverSettings {
     properties.setProperty("user", user(connection));
     // Without a password, the driver would look into the router's ~/.pgpass.
     properties.setProperty("password", connection.get("password", ""));
-    properties.setProperty("connectTimeout", connection.get("connect_timeout", "10"));
+    // libpq applies the timeout to each host, and the driver to all of them together.
+    long seconds = connectTimeoutSeconds(connection);
+    long inAll = seconds * Math.max(1, connection.hosts().size());
+    properties.setProperty("connectTimeout", "" + Math.min(inAll, Integer.MAX_VALUE / 1000));
     // The kernel of a frozen server still accepts connections.
-    properties.setProperty("socketTimeout", connection.get("connect_timeout", "10"));
+    properties.setProperty("socketTimeout", "" + seconds);
     properties.setProperty("tcpKeepAlive", "" + connection.get("keepalives", "1").equals("1"));
     properties.setProperty("targetServerType", serverType(connection));
     properties.setProperty("hostRecheckSeconds", "0");
@@ -145,6 +148,11 @@ public final class DriverSettings {
       properties.setProperty(key, connection.get(key, ""));
     }
     return properties;
+  }
+
+  /// Returns the timeout for each host; 0 for none.
+  static int connectTimeoutSeconds(ConnectionString connection) {
+    return Integer.parseInt(connection.get("connect_timeout", "10"));
   }
 
   private static String serverType(ConnectionString connection) {

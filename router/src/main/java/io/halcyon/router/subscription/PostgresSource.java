@@ -71,7 +71,8 @@ public final class PostgresSource implements Source {
   }
 
   Socket newSocket() throws IOException {
-    SourceSocket socket = new SourceSocket(received);
+    SourceSocket socket =
+        new SourceSocket(received, DriverSettings.connectTimeoutSeconds(target) * 1000);
     sockets.add(socket);
     if (closed) {
       socket.close();

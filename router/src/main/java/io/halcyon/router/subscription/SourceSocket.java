@@ -5,6 +5,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.net.SocketOption;
 import java.util.concurrent.atomic.AtomicLong;
 import jdk.net.ExtendedSocketOptions;
@@ -13,9 +14,17 @@ import jdk.net.ExtendedSocketOptions;
 /// that show that a source is alive.
 final class SourceSocket extends Socket {
   private final AtomicLong received;
+  private final int connectMillisMax;
 
-  SourceSocket(AtomicLong received) {
+  SourceSocket(AtomicLong received, int connectMillisMax) {
     this.received = received;
+    this.connectMillisMax = connectMillisMax;
+  }
+
+  /// The driver passes the time that is left for all hosts.
+  @Override
+  public void connect(SocketAddress endpoint, int timeoutMillis) throws IOException {
+    super.connect(endpoint, Math.min(timeoutMillis, connectMillisMax));
   }
 
   /// Sets the times of TCP keepalive, which alone notices a lost source during a query or a copy.
