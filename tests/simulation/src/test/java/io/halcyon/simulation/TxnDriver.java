@@ -307,7 +307,8 @@ final class TxnDriver {
                   || (exists
                       && isolation() == Isolation.SERIALIZABLE
                       && !touched().contains(row.key()));
-          case INSERT_IF_ABSENT -> latest && !exists;
+          // A key that the attempt has deleted is answered from its writes, without a new lock.
+          case INSERT_IF_ABSENT -> latest && !exists && !touched().contains(row.key());
         };
   }
 
