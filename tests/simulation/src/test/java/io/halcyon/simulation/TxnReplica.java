@@ -329,10 +329,7 @@ final class TxnReplica implements RaftMember.Listener {
     }
     evaluating = request;
     long millis = node.machine().clock().monotonicNanos() / Scheduler.MILLI;
-    // A real node's reading is above all that it has merged. A commit without a snapshot relies on
-    // that for its lower bound.
-    boolean aboveMerged = request instanceof Request.CommitOnePhase commit && commit.atLeast() == 0;
-    long hlc = aboveMerged ? node.hlc().now() : node.hlc().tick();
+    long hlc = node.hlc().now();
     state.hideIntents(
         request instanceof Request.Lock lock
             && lock.readsIfLocked() == Request.Lock.ReadsIfLocked.ABSENT

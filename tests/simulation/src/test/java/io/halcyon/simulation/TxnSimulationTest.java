@@ -46,6 +46,9 @@ class TxnSimulationTest {
             116415,
             122350
           };
+      // - The harness took the attempt's own deletion for a locked row.
+      // - A lock request took a new timestamp after each renewal of the bound.
+      case KEY_LOCKS -> new long[] {1, 191, 21, 29};
       // Upgrades of key share locks starved an older transaction.
       case LOCK_MODES -> new long[] {2547};
       // A deposed leader served without the locks that its successor had taken.

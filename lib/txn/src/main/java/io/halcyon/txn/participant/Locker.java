@@ -109,8 +109,15 @@ final class Locker {
     if (!mayRead) {
       return false;
     }
-    long at = Math.max(call.readAt, lock.readAt() == 0 ? step.hlc() : lock.readAt());
-    return newest(key, at).exists() == (lock.readsIfLocked() == ReadsIfLocked.EXISTING);
+    boolean exists = newest(key, leastReadTimestamp(step, call, lock)).exists();
+    return exists == (lock.readsIfLocked() == ReadsIfLocked.EXISTING);
+  }
+
+  /// Returns the lowest timestamp at which a request may read its keys. One that has waited for the
+  /// bound keeps its timestamp: while the HLC leads the bound, no renewal covers a later reading.
+  static long leastReadTimestamp(ParticipantStep step, Call call, Request.Lock lock) {
+    long assigned = Math.max(call.readAt, lock.readAt());
+    return assigned == 0 ? step.hlc() : assigned;
   }
 
   /// Returns whether a transaction would have to wait for a key's lock, although it holds none on
@@ -153,8 +160,7 @@ final class Locker {
   /// Reads the newest versions of locked keys, which no other transaction can change meanwhile.
   private WaitReason readLocked(
       ParticipantStep step, Call call, Request.Lock lock, List<Key> locked, List<Key> skipped) {
-    long base = lock.readAt() == 0 ? step.hlc() : lock.readAt();
-    long at = Math.max(call.readAt, base);
+    long at = leastReadTimestamp(step, call, lock);
     for (Key key : locked) {
       Version resolving = context.inFlight().resolving(key);
       long last =

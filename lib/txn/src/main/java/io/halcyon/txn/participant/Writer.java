@@ -55,11 +55,10 @@ final class Writer {
   /// Returns the lowest timestamp above which a call may look for writes, apart from its writes'
   /// bases.
   long lookbackTimestamp(ParticipantStep step, Call call) {
-    long wanted = call.request.latest();
-    if (call.request instanceof Request.Lock) {
-      return wanted == 0 ? step.hlc() : wanted;
+    if (call.request instanceof Request.Lock lock) {
+      return Locker.leastReadTimestamp(step, call, lock);
     }
-    wanted = Math.max(wanted, call.readAt);
+    long wanted = Math.max(call.request.latest(), call.readAt);
     long writtenAbove = Math.max(context.bound().lowWater(), closed);
     return Math.min(
         step.hlc() - 1, wanted == 0 ? Long.MAX_VALUE : Math.max(wanted - 1, writtenAbove));

@@ -37,6 +37,7 @@ public final class FakeShard {
   private final LogBound bound = new LogBound(LEAD_MILLIS);
   private final List<Effect.Propose> held = new ArrayList<>();
   private int proposalCount;
+  private int renewalCount;
   private final Map<Long, Response> answers = new HashMap<>();
   private final Map<Long, Long> shown = new HashMap<>();
   private final Map<Long, Long> lockWaits = new HashMap<>();
@@ -139,6 +140,11 @@ public final class FakeShard {
     return proposalCount;
   }
 
+  /// Returns how many entries were replicated only to advance the bound.
+  public int renewalCount() {
+    return renewalCount;
+  }
+
   public int inFlight() {
     return held.size();
   }
@@ -224,6 +230,7 @@ public final class FakeShard {
         case Effect.Refuse refuse -> refusals.put(refuse.call(), refuse.failure());
         case Effect.RenewBound renew -> {
           if (renews) {
+            renewalCount++;
             bound.applied(term, bound.next(renew.readAt(), millis));
             step(new Input.BoundMoved());
           }
