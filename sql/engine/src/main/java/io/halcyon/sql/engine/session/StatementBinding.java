@@ -5,6 +5,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.prepare.StatementPreparer;
 import io.halcyon.sql.engine.transaction.CachedTableWrites;
+import io.halcyon.sql.engine.transaction.DmlLocks;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.TransactionOptions;
@@ -57,17 +58,28 @@ final class StatementBinding {
     while (true) {
       PreparedStatement statement = bind(cached, transaction, sessionContext);
       transaction.actAs(sessionContext);
-      // A read-only statement in an implicit transaction needs no protection from DDL. If more
-      // statements may follow, the transaction still needs its database's lock.
-      TransactionOptions options = current.options();
-      if ((options.isImplicit() && statement.onlyReads())
-          ? options.isAutocommit() || transaction.dmlLocks().lockTables(List.of(), List.of(), false)
-          : transaction
-              .dmlLocks()
-              .lockTables(statement.tables(), statement.written(), statement.nowait())) {
+      if (lockShared(statement, transaction)) {
         return statement;
       }
     }
+  }
+
+  /// Returns false if the transaction has switched to a newer catalog.
+  private boolean lockShared(PreparedStatement statement, EngineTransaction transaction) {
+    TransactionOptions options = current.options();
+    DmlLocks locks = transaction.dmlLocks();
+    if (options.isImplicit() && statement.onlyReads()) {
+      // Such a statement needs no protection from DDL. If more statements may follow, the
+      // transaction still needs its database's lock.
+      return options.isAutocommit() || locks.lockTables(List.of(), List.of(), false);
+    }
+    if (options.isAutocommit()
+        && statement.bound() instanceof PreparedStatement.OfDdl
+        && !transaction.ddlLocks().mayHoldTables()) {
+      // It needs no table's rows, or becomes a job. If a table's move conflicts, it is retried.
+      return true;
+    }
+    return locks.lockTables(statement.tables(), statement.written(), statement.nowait());
   }
 
   /// Binding may read the catalog, which must not count as a read of the previous statement.

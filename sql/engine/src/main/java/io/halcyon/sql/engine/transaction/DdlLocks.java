@@ -45,6 +45,11 @@ public final class DdlLocks {
     return serializer;
   }
 
+  /// Returns whether the transaction may hold an exclusive lock on a table.
+  public boolean mayHoldTables() {
+    return locks.mayBeHeld();
+  }
+
   /// Locks tables, waiting until no other transaction uses them, and then advances the snapshot.
   ///
   /// @param onlyWriters whether readers may continue
