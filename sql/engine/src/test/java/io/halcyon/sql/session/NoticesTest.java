@@ -87,9 +87,9 @@ class NoticesTest {
     assertThat(noticesOf("drop schema s cascade").getFirst().lines())
         .containsExactlyInAnyOrder(
             "drop cascades to 4 other objects",
-            "drop cascades to table a",
-            "drop cascades to table b",
-            "drop cascades to view w",
+            "drop cascades to table s.a",
+            "drop cascades to table s.b",
+            "drop cascades to view s.w",
             "drop cascades to view outside");
   }
 

@@ -292,7 +292,7 @@ public final class AlterTableExecutor {
       if (index.columns().contains(column.id())
           || index.include().contains(column.id())
           || uses(table, index, column)) {
-        String part = "column %s of table %s".formatted(column.name(), table.name());
+        String part = editor.names().column(table, column.name());
         new DropExecutor(editor).removeForeignKeysTo(changed, index, part, drop.cascade());
         new DropExecutor(editor).remove(editor.snapshot().table(table.id()), index);
         changed = ObjectLookup.table(editor.view(), nameOf(table));
@@ -426,10 +426,7 @@ public final class AlterTableExecutor {
       TableDescriptor table, IndexDescriptor index, AlterAction.DropConstraint drop) {
     new DropExecutor(editor)
         .removeForeignKeysTo(
-            table,
-            index,
-            "constraint %s on table %s".formatted(index.name(), table.name()),
-            drop.cascade());
+            table, index, editor.names().part("constraint", index.name(), table), drop.cascade());
     // Without CASCADE they are checked last, because the statement may add another key.
     if (index.primary() && drop.cascade()) {
       new DropExecutor(editor).removeGroupingsBy(table);

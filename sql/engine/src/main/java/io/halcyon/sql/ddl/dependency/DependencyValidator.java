@@ -93,13 +93,13 @@ public record DependencyValidator(CatalogEditor editor) {
   }
 
   /// Requires that the SQL which grouped a table by its former primary key binds without it.
-  private static void requireNoGroupingBy(TableDescriptor old, CatalogSnapshot after) {
-    String key = "constraint %s on table %s".formatted(old.primary().name(), old.name());
+  private void requireNoGroupingBy(TableDescriptor old, CatalogSnapshot after) {
+    String key = editor.names().part("constraint", old.primary().name(), old);
     List<String> lines = new ArrayList<>();
     for (StoredText text : after.references().textsUsing(old.id())) {
       if (Lists.any(after.references().of(text), each -> each.kind() == Reference.Kind.PRIMARY_KEY)
           && TextBinder.bind(text, after).error() != null) {
-        lines.add(DdlErrors.described(text.owner(), after) + " depends on " + key);
+        lines.add(editor.names().of(text.owner()) + " depends on " + key);
       }
     }
     if (!lines.isEmpty()) {

@@ -39,7 +39,7 @@ public record CollationRemover(CatalogEditor editor) {
   }
 
   void remove(CollationDescriptor collation, boolean cascade, Set<Integer> droppedTogether) {
-    String described = "collation " + collation.name();
+    String described = editor.names().of(collation);
     List<String> left = new ArrayList<>();
     for (Descriptor user : editor.snapshot().dependents(collation.id())) {
       List<Dependent> uses = dependents(user.id(), collation);
@@ -77,20 +77,21 @@ public record CollationRemover(CatalogEditor editor) {
       case Relation view ->
           List.of(
               new Dependent(
-                  view.described(), () -> new DropExecutor(editor).remove(view, true, Set.of())));
+                  editor.names().relation(view),
+                  () -> new DropExecutor(editor).remove(view, true, Set.of())));
       case CompositeDescriptor type ->
           Lists.map(
               Lists.filter(type.attributes(), each -> collation.matches(each.collation())),
               each ->
                   new Dependent(
-                      "column %s of composite type %s".formatted(each.name(), type.name()),
+                      editor.names().attribute(type, each.name()),
                       () ->
                           editor.put(
                               new CompositeTypeDdlExecutor(editor).without(type, each.name()))));
       case UserDefinedType type when Lists.any(CollationDescriptor.in(type), collation::matches) ->
           List.of(
               new Dependent(
-                  "type " + type.name(),
+                  editor.names().of(type),
                   () -> new TypeRemover(editor).remove(type, true, Set.of())));
       default -> List.of();
     };
@@ -102,7 +103,7 @@ public record CollationRemover(CatalogEditor editor) {
       if (collation.matches(column.collation())) {
         uses.add(
             new Dependent(
-                "column %s of table %s".formatted(column.name(), table.name()),
+                editor.names().column(table, column.name()),
                 () -> new DropExecutor(editor).removeColumn(table, column)));
       }
     }
@@ -110,10 +111,10 @@ public record CollationRemover(CatalogEditor editor) {
       if (Lists.any(index.parts(), part -> collation.matches(part.collation()))) {
         uses.add(
             new Dependent(
-                "index " + index.name(),
+                editor.names().index(table, index),
                 () -> {
                   new DropExecutor(editor)
-                      .removeForeignKeysTo(table, index, "index " + index.name(), true);
+                      .removeForeignKeysTo(table, index, editor.names().index(table, index), true);
                   new DropExecutor(editor).remove(editor.snapshot().table(table.id()), index);
                 }));
       }

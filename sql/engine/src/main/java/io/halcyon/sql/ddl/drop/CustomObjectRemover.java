@@ -61,10 +61,10 @@ public record CustomObjectRemover(CatalogEditor editor) {
       if (droppedTogether.contains(each.id())) {
         remove(each, cascade, droppedTogether);
       } else if (cascade) {
-        editor.cascadeEffects().recordDrop(each.described(catalog));
+        editor.cascadeEffects().recordDrop(editor.names().of(each));
         remove(each, true, droppedTogether);
       } else {
-        dependents.add(each.described(catalog) + " depends on " + what);
+        dependents.add(editor.names().of(each) + " depends on " + what);
       }
     }
     return dependents;
@@ -75,7 +75,7 @@ public record CustomObjectRemover(CatalogEditor editor) {
     if (editor.snapshot().find(object.id()) == null) {
       return;
     }
-    String what = object.described(editor.snapshot());
+    String what = editor.names().of(object);
     List<String> dependents = removeWith(object.id(), what, cascade, droppedTogether);
     dependents.addAll(
         new DependentTexts(editor, cascade, droppedTogether).remove(object.id(), what));

@@ -18,7 +18,6 @@ import io.halcyon.sql.catalog.TableReplication;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
-import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.publication.PublishedColumns;
 import io.halcyon.sql.ddl.type.EnumDdlExecutor;
 import java.util.ArrayList;
@@ -101,7 +100,7 @@ public record DependentTexts(CatalogEditor editor, boolean cascade, Set<Integer>
             .remove(
                 table.id(),
                 each -> each.isColumn(table.id(), column.id()),
-                "column %s of table %s".formatted(column.name(), table.name()));
+                editor.names().column(table, column.name()));
   }
 
   /// As in PostgreSQL, a domain is dropped with its default and a table with its partition key.
@@ -114,7 +113,7 @@ public record DependentTexts(CatalogEditor editor, boolean cascade, Set<Integer>
 
   /// Processes a relation, function or domain that cannot exist without what is being dropped.
   List<String> removeWhole(Descriptor user, String what) {
-    String described = DdlErrors.described(user, editor.snapshot());
+    String described = editor.names().of(user);
     if (!cascade) {
       List<String> lines = new ArrayList<>(List.of(described + " depends on " + what));
       lines.addAll(including(user.id()).remove(user.id(), described));
@@ -159,7 +158,7 @@ public record DependentTexts(CatalogEditor editor, boolean cascade, Set<Integer>
         Lists.filter(table.columns(), each -> has(texts, Kind.COLUMN_DEFAULT::equals, each.id()));
     List<ColumnDescriptor> generated = new ArrayList<>();
     for (ColumnDescriptor column : columns) {
-      String described = "column %s of table %s".formatted(column.name(), table.name());
+      String described = editor.names().column(table, column.name());
       if (column.generated() == ColumnDescriptor.Generated.STORED) {
         parts.add(described);
         generated.add(column);
@@ -170,13 +169,13 @@ public record DependentTexts(CatalogEditor editor, boolean cascade, Set<Integer>
     }
     for (CheckDescriptor check : table.checks()) {
       if (has(texts, Kind.CHECK::equals, check.id())) {
-        parts.add("constraint %s on table %s".formatted(check.name(), table.name()));
+        parts.add(editor.names().part("constraint", check.name(), table));
         left = left.withChecks(Lists.filter(left.checks(), each -> each.id() != check.id()));
       }
     }
     List<IndexDescriptor> indexes =
         Lists.filter(table.indexes(), each -> has(texts, Kind::isIndex, each.id()));
-    indexes.forEach(index -> parts.add("index " + index.name()));
+    indexes.forEach(index -> parts.add(editor.names().index(table, index)));
     if (!cascade || Lists.any(columns, ColumnDescriptor::identity)) {
       return parts;
     }
@@ -195,13 +194,13 @@ public record DependentTexts(CatalogEditor editor, boolean cascade, Set<Integer>
     TableDescriptor left = table;
     for (TriggerDescriptor trigger : table.triggers()) {
       if (has(texts, Kind.TRIGGER_CONDITION::equals, trigger.id())) {
-        parts.add("trigger %s on table %s".formatted(trigger.name(), table.name()));
+        parts.add(editor.names().part("trigger", trigger.name(), table));
         left = left.replacing(trigger, null);
       }
     }
     for (Policy policy : table.security().policies()) {
       if (has(texts, Kind::isPolicy, policy.id())) {
-        parts.add(policy.described(table));
+        parts.add(editor.names().part("policy", policy.name(), table));
         left = left.secured(left.security().replacing(policy, null));
       }
     }

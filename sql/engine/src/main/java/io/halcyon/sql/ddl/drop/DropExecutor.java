@@ -258,10 +258,14 @@ public final class DropExecutor {
           Lists.filter(
               editor.snapshot().referring(ancestor.id()), each -> !all.contains(each.id()))) {
         removeOrListForeignKeys(
-            child, key -> key.table() == ancestor.id(), table.described(), cascade, dependents);
+            child,
+            key -> key.table() == ancestor.id(),
+            editor.names().relation(table),
+            cascade,
+            dependents);
       }
     }
-    requireNoDependents(dependents, table.described());
+    requireNoDependents(dependents, editor.names().relation(table));
     subtree.reversed().forEach(each -> removeOne(each, cascade, all));
   }
 
@@ -274,7 +278,7 @@ public final class DropExecutor {
         remove(view, cascade, droppedTogether);
       }
     }
-    String what = relation.described();
+    String what = editor.names().relation(relation);
     Set<Integer> together = includingView(droppedTogether, relation);
     List<String> dependents = new ArrayList<>();
     for (TableDescriptor child : editor.snapshot().referring(relation.id())) {
@@ -323,7 +327,7 @@ public final class DropExecutor {
 
   /// Removes a relation because a relation that it reads is being dropped.
   void cascadeTo(Relation dependent, Set<Integer> droppedTogether) {
-    editor.cascadeEffects().recordDrop(dependent.described());
+    editor.cascadeEffects().recordDrop(editor.names().relation(dependent));
     remove(dependent, true, droppedTogether);
   }
 
@@ -348,7 +352,7 @@ public final class DropExecutor {
   /// @throws SqlError 2BP01 if there are any and `cascade` is false
   public void removeForeignKeysTo(
       TableDescriptor table, IndexDescriptor index, String part, boolean cascade) {
-    String needed = "index " + index.name();
+    String needed = editor.names().index(table, index);
     List<String> dependents =
         removeOrListForeignKeysTo(table, key -> key.index() == index.number(), needed, cascade);
     // A view has an index by name, and takes any later index of that name.
@@ -369,7 +373,9 @@ public final class DropExecutor {
     var _ =
         new DependentTexts(editor, true, Set.of())
             .remove(
-                table.id(), each -> each.kind() == Reference.Kind.PRIMARY_KEY, table.described());
+                table.id(),
+                each -> each.kind() == Reference.Kind.PRIMARY_KEY,
+                editor.names().relation(table));
   }
 
   /// Removes the dependents of a column that is being dropped: referencing foreign keys, triggers,
@@ -378,7 +384,7 @@ public final class DropExecutor {
   ///
   /// @throws SqlError 2BP01 if there are any and `cascade` is false
   public void removeDependentsOf(TableDescriptor table, ColumnDescriptor column, boolean cascade) {
-    String part = "column %s of table %s".formatted(column.name(), table.name());
+    String part = editor.names().column(table, column.name());
     List<String> dependents =
         removeOrListForeignKeysTo(
             table, key -> key.referenced().contains(column.id()), part, cascade);
@@ -426,7 +432,7 @@ public final class DropExecutor {
       List<String> dependents) {
     List<ForeignKeyDescriptor> kept = new ArrayList<>();
     for (ForeignKeyDescriptor key : table.foreignKeys()) {
-      String what = "constraint %s on table %s".formatted(key.name(), table.name());
+      String what = editor.names().part("constraint", key.name(), table);
       if (!needing.test(key)) {
         kept.add(key);
       } else if (cascade) {
@@ -462,17 +468,7 @@ public final class DropExecutor {
     }
     for (Descriptor object : inside) {
       if (!(object instanceof SequenceDescriptor sequence && sequence.ownerTable() != 0)) {
-        editor
-            .cascadeEffects()
-            .recordDrop(
-                switch (object) {
-                  case Relation relation -> relation.described();
-                  case FunctionDescriptor function ->
-                      "function " + editor.snapshot().routines().described(function);
-                  case CollationDescriptor _ -> "collation " + object.name();
-                  case CustomObject custom -> custom.described(editor.snapshot());
-                  default -> "type " + object.name();
-                });
+        editor.cascadeEffects().recordDrop(editor.names().of(object));
       }
     }
     removeAll(inside, true);
@@ -504,7 +500,7 @@ public final class DropExecutor {
     }
     Runnable removal =
         () -> {
-          removeForeignKeysTo(table, index, "index " + index.name(), drop.cascade());
+          removeForeignKeysTo(table, index, editor.names().index(table, index), drop.cascade());
           remove(editor.snapshot().table(table.id()), index);
         };
     editor.cascadeEffects().runDrop(table.id(), table.schema(), removal);

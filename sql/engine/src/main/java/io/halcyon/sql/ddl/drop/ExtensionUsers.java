@@ -87,7 +87,10 @@ public final class ExtensionUsers {
     switch (catalog.find(id)) {
       case Relation view when view.query() != null -> {
         if (hasTypes((Descriptor) view)) {
-          use(id, view.described(), () -> new DropExecutor(editor).remove(view, true, Set.of()));
+          use(
+              id,
+              editor.names().relation(view),
+              () -> new DropExecutor(editor).remove(view, true, Set.of()));
         } else if (view instanceof TableDescriptor table) {
           ofTable(table);
         }
@@ -97,24 +100,24 @@ public final class ExtensionUsers {
         for (var field : Lists.filter(type.attributes(), each -> has(each.type()))) {
           use(
               id,
-              "column %s of composite type %s".formatted(field.name(), type.name()),
+              editor.names().attribute(type, field.name()),
               () -> new TypeRemover(editor).removeAttribute(id, field.name()));
         }
       }
       case UserDefinedType type when hasTypes(type) ->
           use(
               id,
-              "type " + type.name(),
+              editor.names().of(type),
               () -> new TypeRemover(editor).remove(type, true, Set.of()));
       case FunctionDescriptor function when isUser(function) ->
           use(
               id,
-              "function " + catalog.routines().described(function),
+              editor.names().of(function),
               () -> new FunctionRemover(editor).remove(function, true, Set.of()));
       case CustomObject custom when isUser(custom) ->
           use(
               id,
-              custom.described(catalog),
+              editor.names().of(custom),
               () -> new CustomObjectRemover(editor).remove(custom, true, Set.of()));
       case null, default -> {}
     }
@@ -126,7 +129,7 @@ public final class ExtensionUsers {
       if (table.partition() == null && has(column.declaredType())) {
         use(
             table.id(),
-            "column %s of table %s".formatted(column.name(), table.name()),
+            editor.names().column(table, column.name()),
             () -> new DropExecutor(editor).removeColumn(table, column));
       }
     }
@@ -135,7 +138,10 @@ public final class ExtensionUsers {
           && now.indexNumbered(index.number()) != null
           && table.inheritedFrom(index.id()) == 0
           && InstalledExtensions.ofIndex(table, index).contains(extension)) {
-        use(table.id(), "index " + index.name(), () -> new DropExecutor(editor).remove(now, index));
+        use(
+            table.id(),
+            editor.names().index(table, index),
+            () -> new DropExecutor(editor).remove(now, index));
       }
     }
   }

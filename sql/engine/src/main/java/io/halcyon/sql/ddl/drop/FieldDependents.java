@@ -36,9 +36,7 @@ public record FieldDependents(CatalogEditor editor) {
   /// @param place the index of the attribute
   private void remove(CompositeDescriptor type, int place, boolean cascade) {
     int number = type.numbers().get(place);
-    String what =
-        "column %s of composite type %s"
-            .formatted(type.attributes().get(place).name(), type.name());
+    String what = editor.names().attribute(type, type.attributes().get(place).name());
     DependentTexts texts = new DependentTexts(editor, cascade, Set.of());
     editor
         .cascadeEffects()

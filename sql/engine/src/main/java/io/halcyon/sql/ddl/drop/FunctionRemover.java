@@ -66,7 +66,7 @@ public record FunctionRemover(CatalogEditor editor) {
           && needing.test(function))) {
         continue;
       }
-      String described = "function " + editor.snapshot().routines().described(function);
+      String described = editor.names().of(function);
       if (droppedTogether.contains(function.id())) {
         remove(function, cascade, droppedTogether);
       } else if (cascade) {
@@ -87,7 +87,7 @@ public record FunctionRemover(CatalogEditor editor) {
     if (editor.snapshot().find(function.id()) == null) {
       return;
     }
-    String what = "function " + editor.snapshot().routines().described(function);
+    String what = editor.names().of(function);
     List<String> lines =
         new CustomObjectRemover(editor).removeWith(function.id(), what, cascade, droppedTogether);
     DependentTexts texts =
@@ -101,7 +101,7 @@ public record FunctionRemover(CatalogEditor editor) {
         case Relation relation -> dependents.addAll(removeTriggers(relation, function, cascade));
         case FunctionDescriptor aggregate
             when aggregate.supportFunctions().contains(function.id()) -> {
-          String described = "function " + editor.snapshot().routines().described(aggregate);
+          String described = editor.names().of(aggregate);
           if (alsoDropped) {
             remove(aggregate, cascade, droppedTogether);
           } else if (cascade) {
@@ -113,10 +113,10 @@ public record FunctionRemover(CatalogEditor editor) {
         }
         case RangeDescriptor range when range.difference() == function.id() -> {
           if (!alsoDropped && !cascade) {
-            dependents.add("type " + range.name());
+            dependents.add(editor.names().of(range));
           } else {
             if (!alsoDropped) {
-              editor.cascadeEffects().recordDrop("type " + range.name());
+              editor.cascadeEffects().recordDrop(editor.names().of(range));
             }
             new TypeRemover(editor).remove(range, cascade, droppedTogether);
           }
@@ -142,7 +142,7 @@ public record FunctionRemover(CatalogEditor editor) {
     Relation left = relation;
     for (TriggerDescriptor trigger :
         Lists.filter(relation.triggers(), each -> each.function() == function.id())) {
-      parts.add("trigger %s on %s".formatted(trigger.name(), relation.described()));
+      parts.add(editor.names().part("trigger", trigger.name(), relation));
       left =
           left instanceof ViewDescriptor view
               ? view.replacing(trigger, null)

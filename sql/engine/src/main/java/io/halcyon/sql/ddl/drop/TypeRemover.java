@@ -98,7 +98,7 @@ public record TypeRemover(CatalogEditor editor) {
 
   /// Removes the dependents of a type with `cascade`, and otherwise requires that there are none.
   private void release(UserDefinedType type, boolean cascade, Set<Integer> droppedTogether) {
-    String what = "type " + type.name();
+    String what = editor.names().of(type);
     List<String> dependents =
         new FunctionRemover(editor)
             .removeWith(type.id(), each -> each.has(type), what, cascade, droppedTogether);
@@ -159,22 +159,22 @@ public record TypeRemover(CatalogEditor editor) {
           for (var each :
               Lists.filter(composite.attributes(), field -> oids.contains(field.type()))) {
             uses.put(
-                "column %s of composite type %s".formatted(each.name(), composite.name()),
+                editor.names().attribute(composite, each.name()),
                 () -> attributeDrops.execute(() -> removeAttribute(composite.id(), each.name())));
           }
         }
         case UserDefinedType built ->
-            uses.put("type " + built.name(), () -> remove(built, true, droppedTogether));
+            uses.put(editor.names().of(built), () -> remove(built, true, droppedTogether));
         case TableDescriptor table -> {
           for (ColumnDescriptor column :
               Lists.filter(table.columns(), each -> oids.contains(each.declaredType()))) {
             if (table.query() == null && !isInPartitionKey(table, column)) {
               uses.put(
-                  "column %s of table %s".formatted(column.name(), table.name()),
+                  editor.names().column(table, column.name()),
                   () -> new DropExecutor(editor).removeColumn(table, column));
             } else if (table.query() == null || type instanceof Relation) {
               uses.put(
-                  table.described(),
+                  editor.names().relation(table),
                   () -> new DropExecutor(editor).remove(table, true, droppedTogether));
             }
           }
@@ -186,7 +186,7 @@ public record TypeRemover(CatalogEditor editor) {
           editor.cascadeEffects().recordDrop(described);
           removal.run();
         } else {
-          dependents.add(described + " depends on type " + type.name());
+          dependents.add(described + " depends on " + editor.names().type(type));
         }
       });
       if (!cascade

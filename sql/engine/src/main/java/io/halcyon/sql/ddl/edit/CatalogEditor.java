@@ -91,6 +91,10 @@ public final class CatalogEditor {
     return transaction.view(session).trusting(operator -> privilegeChecker().trusts(operator));
   }
 
+  public MessageNames names() {
+    return new MessageNames(view());
+  }
+
   public PrivilegeChecker privilegeChecker() {
     return PrivilegeChecker.of(snapshot(), session);
   }

@@ -3,10 +3,6 @@ package io.halcyon.sql.ddl.edit;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.QualifiedName;
-import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.FunctionDescriptor;
-import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import java.util.HashSet;
@@ -44,15 +40,6 @@ public final class DdlErrors {
       throw new SqlError(
           SqlState.ACTIVE_SQL_TRANSACTION, statement + " cannot run inside a transaction block");
     }
-  }
-
-  /// Describes a relation, function or type for messages.
-  public static String described(Descriptor object, CatalogSnapshot catalog) {
-    return switch (object) {
-      case Relation relation -> relation.described();
-      case FunctionDescriptor function -> "function " + catalog.routines().described(function);
-      default -> "type " + object.name();
-    };
   }
 
   /// Returns the error for a drop without `CASCADE`.

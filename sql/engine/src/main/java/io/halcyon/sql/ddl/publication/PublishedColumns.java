@@ -47,6 +47,8 @@ public record PublishedColumns(CatalogEditor editor, TableDescriptor table) {
   /// Returns a description of an entry for messages.
   public String described(Membership entry) {
     return "publication of %s in %s"
-        .formatted(table.described(), editor.privilegeChecker().describe(entry.publication()));
+        .formatted(
+            editor.names().relation(table),
+            editor.privilegeChecker().describe(entry.publication()));
   }
 }

@@ -117,7 +117,8 @@ public record PartitionIndexes(CatalogEditor editor) {
   void drop(int table, int number) {
     TableDescriptor child = editor.snapshot().table(table);
     IndexDescriptor index = Objects.requireNonNull(child.indexNumbered(number));
-    new DropExecutor(editor).removeForeignKeysTo(child, index, "index " + index.name(), false);
+    new DropExecutor(editor)
+        .removeForeignKeysTo(child, index, editor.names().index(child, index), false);
     if (index.primary()) {
       new KeyChanger(editor).drop(child);
     } else {

@@ -318,7 +318,7 @@ public record TriggerDdlExecutor(CatalogEditor editor) {
           Lists.any(
               editor.snapshot().references().of(table.id(), slot),
               each -> each.isColumn(table.id(), column.id()));
-      String what = "trigger %s on table %s".formatted(trigger.name(), table.name());
+      String what = editor.names().part("trigger", trigger.name(), table);
       if ((names || trigger.columns().contains(column.id())) && cascade) {
         editor.cascadeEffects().recordDrop(what);
         editor.put(editor.snapshot().table(table.id()).replacing(trigger, null));
