@@ -82,8 +82,17 @@ public record StoredCollations(CatalogView view, ClusterVersionSource cluster) {
     boolean inherited =
         part.column() == 0
             ? !wanted.hasLinguisticOrder() && cluster.clusterVersion() < FirstVersion.COLLATIONS
-            : table.columnById(part.column()).sqlType().collatesLike(wanted);
+            : isInherited(wanted, table.columnById(part.column()).sqlType());
     return part.collated(collation == null || inherited ? null : collation.refreshed());
+  }
+
+  /// A user's collation is recorded even if it sorts like the column's, because it can be dropped.
+  private boolean isInherited(SqlType wanted, SqlType column) {
+    Collation named = wanted.collation();
+    return column.collatesLike(wanted)
+        && (named == null
+            || !(view.snapshot().find(named.oid()) instanceof CollationDescriptor own)
+            || own.matches(column.collation()));
   }
 
   /// Returns the table with the current versions of its collations. Its keys must be about to be
