@@ -6,7 +6,6 @@ import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.catalog.ReplicaIdentity;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.drop.DropExecutor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
@@ -113,12 +112,15 @@ public final class KeyChanger {
         editor.snapshot().table(table.id()),
         new Constraint(constraint.at(), name, spelled, constraint.attributes()),
         List.of());
-    if (table.replication().index() == index.id()) {
-      TableDescriptor keyed = editor.snapshot().table(table.id());
-      editor.put(
-          keyed.withReplication(
-              keyed.replication().identifiedBy(ReplicaIdentity.INDEX, keyed.primary().id())));
-    }
+    // Stored SQL and the replica identity refer to the index by its id.
+    TableDescriptor keyed =
+        editor
+            .snapshot()
+            .table(table.id())
+            .changingIndex(
+                IndexDescriptor.PRIMARY,
+                made -> made.copy(index.id(), made.number(), id -> id).commented(index.comment()));
+    editor.put(keyed.withReplication(table.replication()));
   }
 
   private boolean isReferredTo(TableDescriptor table, IndexDescriptor index) {
@@ -145,7 +147,7 @@ public final class KeyChanger {
           "index \"%s\" is already associated with a constraint".formatted(name),
           at);
     }
-    String flaw = flaw(index);
+    String flaw = flaw(table, index);
     if (flaw != null) {
       throw new SqlError(SqlState.WRONG_OBJECT_TYPE, flaw, at)
           .withDetail("Cannot create a primary key or unique constraint using such an index.");
@@ -154,7 +156,7 @@ public final class KeyChanger {
   }
 
   /// Returns the reason why an index cannot back a constraint, or null if it can.
-  private static @Nullable String flaw(IndexDescriptor index) {
+  private static @Nullable String flaw(TableDescriptor table, IndexDescriptor index) {
     String name = "\"" + index.name() + "\"";
     if (!index.unique()) {
       return name + " is not a unique index";
@@ -166,8 +168,9 @@ public final class KeyChanger {
       return name + " is a partial index";
     }
     for (int i = 0; i < index.parts().size(); i++) {
-      if (index.parts().get(i).order() != KeyOrder.ASC_NULLS_LAST
-          || index.parts().get(i).collation() != null) {
+      IndexDescriptor.Part part = index.parts().get(i);
+      if (part.order() != KeyOrder.ASC_NULLS_LAST
+          || !part.typeIn(table).collatesLike(table.columnById(part.column()).sqlType())) {
         return "index %s column number %d does not have default sorting behavior"
             .formatted(name, i + 1);
       }
