@@ -251,6 +251,7 @@ public final class DropExecutor {
     List<TableDescriptor> subtree = trees.subtree(table);
     Set<Integer> all = new HashSet<>(droppedTogether);
     subtree.forEach(each -> all.add(each.id()));
+    String what = editor.names().relation(table);
     List<String> dependents = new ArrayList<>();
     for (TableDescriptor ancestor :
         Lists.filter(trees.ancestors(table), each -> !all.contains(each.id()))) {
@@ -258,14 +259,10 @@ public final class DropExecutor {
           Lists.filter(
               editor.snapshot().referring(ancestor.id()), each -> !all.contains(each.id()))) {
         removeOrListForeignKeys(
-            child,
-            key -> key.table() == ancestor.id(),
-            editor.names().relation(table),
-            cascade,
-            dependents);
+            child, key -> key.table() == ancestor.id(), what, cascade, dependents);
       }
     }
-    requireNoDependents(dependents, editor.names().relation(table));
+    requireNoDependents(dependents, what);
     subtree.reversed().forEach(each -> removeOne(each, cascade, all));
   }
 
@@ -323,12 +320,6 @@ public final class DropExecutor {
     Set<Integer> all = new HashSet<>(droppedTogether);
     all.add(relation.id());
     return all;
-  }
-
-  /// Removes a relation because a relation that it reads is being dropped.
-  void cascadeTo(Relation dependent, Set<Integer> droppedTogether) {
-    editor.cascadeEffects().recordDrop(editor.names().relation(dependent));
-    remove(dependent, true, droppedTogether);
   }
 
   static void requireNoDependents(List<String> dependents, String of) {

@@ -3,7 +3,6 @@ package io.halcyon.sql.ddl.drop;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
-import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.CustomObject;
@@ -83,8 +82,7 @@ public final class ExtensionUsers {
   }
 
   private void ofDeclaration(int id) {
-    CatalogSnapshot catalog = editor.snapshot();
-    switch (catalog.find(id)) {
+    switch (editor.snapshot().find(id)) {
       case Relation view when view.query() != null -> {
         if (hasTypes((Descriptor) view)) {
           use(

@@ -113,14 +113,13 @@ public final class KeyChanger {
         new Constraint(constraint.at(), name, spelled, constraint.attributes()),
         List.of());
     // Stored SQL and the replica identity refer to the index by its id.
-    TableDescriptor keyed =
+    editor.put(
         editor
             .snapshot()
             .table(table.id())
             .changingIndex(
                 IndexDescriptor.PRIMARY,
-                made -> made.copy(index.id(), made.number(), id -> id).commented(index.comment()));
-    editor.put(keyed.withReplication(table.replication()));
+                made -> made.copy(index.id(), made.number(), id -> id).commented(index.comment())));
   }
 
   private boolean isReferredTo(TableDescriptor table, IndexDescriptor index) {
