@@ -17,9 +17,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Executes one non-locking read command.
@@ -299,64 +297,42 @@ final class ReadTask {
     reset(next -> ranges(next, ranges));
     unreadSpans.clear();
     WriteBuffer writes = context.attempt().writes();
-    Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
     int deleted = 0;
-    for (Span span : ranges.spans()) {
-      if (ranges.limitEach() < Integer.MAX_VALUE) {
+    if (ranges.limitEach() < Integer.MAX_VALUE) {
+      for (Span span : ranges.spans()) {
         deleted =
             writes.hasMoreThan(WRITES_COUNTED_MAX, span)
                 ? Integer.MAX_VALUE
                 : Math.max(deleted, writes.deletedIn(span, false, WRITES_COUNTED_MAX));
       }
-      for (ShardId shard : context.routing().shardsOf(span)) {
-        byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(span);
-      }
     }
-    int asked = byShard.values().stream().mapToInt(List::size).sum();
-    join =
-        ShardScans.join(ranges.join(), ranges.limit(), asked / Math.max(1, ranges.spans().size()));
     int each = (int) Math.min(Integer.MAX_VALUE, (long) ranges.limitEach() + deleted);
     long pieceBytesMax = context.routing().boundsRanges() ? context.config().pieceBytesMax() : 0;
-    // Any shard may have all the leading rows of a range that spans several.
-    boolean spread = asked > ranges.spans().size();
-    byShard.forEach((shard, spans) -> {
-      int sharing = spread ? spans.size() : ranges.spans().size();
-      for (List<Span> piece : RequestChunker.split(spans, RequestChunker::size, pieceBytesMax)) {
-        long limit = Math.ceilDiv((long) ranges.limit() * piece.size(), sharing);
-        unsent.add(new ShardRead(shard, piece, (int) limit, each, ranges.reverse()));
-      }
-    });
+    ShardRanges.Division division = ShardRanges.divide(ranges, context.routing(), pieceBytesMax);
+    join = division.join();
+    for (ShardRanges.Piece piece : division.pieces()) {
+      unsent.add(
+          new ShardRead(piece.shard(), piece.spans(), piece.limit(), each, ranges.reverse()));
+    }
     sendNext(step, next -> completeRanges(next, ranges));
   }
 
   private void completeRanges(CoordinatorStep step, TxnCommand.Ranges ranges) {
     long at = context.attempt().readAt();
     WriteBuffer writes = context.attempt().writes();
-    NavigableMap<Key, Row> received = new TreeMap<>();
-    found.forEach((key, row) -> {
-      if (row.version().exists()) {
-        received.put(key, row);
-      }
-    });
-    // For each range, by start key: the part that at least one shard has not returned.
-    NavigableMap<Key, @Nullable Span> left = new TreeMap<>();
-    ranges.spans().forEach(span -> left.put(span.start(), null));
-    for (Span rest : unreadSpans) {
-      left.merge(left.floorKey(rest.start()), rest, Span::hull);
-    }
     List<Row> rows = new ArrayList<>();
     List<Span> rest = new ArrayList<>();
     // Spilled writes may exceed the size of one result.
     long ownBytesLeft = writes.hasSpilled() ? context.config().pieceBytesMax() : Long.MAX_VALUE;
-    for (Span span : ranges.spans()) {
-      Span unread = left.get(span.start());
+    for (ShardRanges.Received received : ShardRanges.byRange(ranges, found.values(), unreadSpans)) {
+      Span span = received.span();
+      Span unread = received.unread();
       if (span.equals(unread) || ownBytesLeft < 0) {
         rest.add(span);
         continue;
       }
       Span read = unread == null ? span : span.without(unread);
-      List<Row> of = within(received, read);
-      of = ranges.reverse() ? of.reversed() : of;
+      List<Row> of = received.rows();
       WriteBuffer.Overlaid overlaid =
           writes.overlay(of, read, at, ranges.reverse(), ranges.limitEach(), ownBytesLeft);
       ownBytesLeft -= writes.hasSpilled() ? Math.max(0, size(overlaid.rows()) - size(of)) : 0;
@@ -374,12 +350,6 @@ final class ReadTask {
       read(read, ranges.validated());
     }
     context.returnResult(step, new TxnResult.Rows(at, rows, false, rest));
-  }
-
-  private static List<Row> within(NavigableMap<Key, Row> rows, Span span) {
-    Key end = span.end();
-    return List.copyOf(
-        (end == null ? rows.tailMap(span.start(), true) : rows.subMap(span.start(), end)).values());
   }
 
   /// Returns the part of a span that was read up to a key.
