@@ -51,8 +51,21 @@ final class TxnIndexReads {
           case 1 ->
               new TxnCommand.Scan(
                   span, limit, random.nextBoolean(), Long.MAX_VALUE, false, false, join);
-          default ->
-              new TxnCommand.Ranges(List.of(span), 10, limit, random.nextBoolean(), false, join);
+          default -> {
+            Key middle = key(first + random.nextInt(3));
+            List<Span> spans =
+                middle.equals(span.start())
+                    ? List.of(span)
+                    : List.of(new Span(span.start(), middle), new Span(middle, span.end()));
+            boolean reverse = random.nextBoolean();
+            yield new TxnCommand.Ranges(
+                reverse ? spans.reversed() : spans,
+                random.nextBoolean() ? 1 : 10,
+                limit,
+                reverse,
+                false,
+                join);
+          }
         };
     return List.of(entries, new TxnCommand.Get(three(first + distance)));
   }

@@ -8,9 +8,9 @@ public enum TxnMutation {
   /// C1: reads do not wait for a bound.
   READ_WITHOUT_BOUND(TxnScenario.BASIC, 363),
   /// C1: prepares and one-phase commits ignore the low-water mark.
-  PREPARE_BELOW_LOW_WATER(TxnScenario.BASIC, 1),
+  PREPARE_BELOW_LOW_WATER(TxnScenario.BASIC, 2),
   /// C1: decisions ignore the low-water mark.
-  DECIDE_BELOW_LOW_WATER(TxnScenario.BASIC, 18),
+  DECIDE_BELOW_LOW_WATER(TxnScenario.BASIC, 3),
   /// C1: a push succeeds without a bound.
   PUSH_WITHOUT_BOUND(TxnScenario.BASIC, 363),
   /// C1: a request is reported as undecided without a bound.
@@ -22,37 +22,37 @@ public enum TxnMutation {
   /// T1: reads are not recorded in the timestamp cache.
   READS_NOT_NOTED(TxnScenario.BASIC, 1),
   /// T1: range reads are not recorded in the timestamp cache.
-  RANGES_NOT_NOTED(TxnScenario.BASIC, 171),
+  RANGES_NOT_NOTED(TxnScenario.BASIC, 1),
   /// T1: a writer finds the read of a prefix only under its whole key.
-  PREFIX_READ_AS_POINT(TxnScenario.BASIC, 171),
+  PREFIX_READ_AS_POINT(TxnScenario.BASIC, 1),
   /// T1: the timestamp cache evicts without raising its low-water mark.
   CACHE_FORGETS(TxnScenario.BASIC, 2),
   /// A refresh succeeds without any check.
   SKIP_REFRESH(TxnScenario.BASIC, 363),
   /// One-phase commits do not validate their reads.
-  SKIP_ONE_PHASE_CHECKS(TxnScenario.BASIC, 8753),
+  SKIP_ONE_PHASE_CHECKS(TxnScenario.BASIC, 215),
   /// A decision may be at or below a push.
   DECISION_IGNORES_PUSHES(TxnScenario.BASIC, 1),
   /// The anchor may decide a commit timestamp above the one up to which the reads were validated.
-  DECISION_PASSES_READS(TxnScenario.BASIC, 27),
+  DECISION_PASSES_READS(TxnScenario.BASIC, 1),
   /// A read above a reserved timestamp neither waits for the commit nor pushes it.
-  READ_PASSES_RESERVATION(TxnScenario.BASIC, 3),
+  READ_PASSES_RESERVATION(TxnScenario.BASIC, 1),
   /// The commit timestamp ignores the participants' prepare timestamps.
-  IGNORE_PREPARED_TIMESTAMP(TxnScenario.BASIC, 2),
+  IGNORE_PREPARED_TIMESTAMP(TxnScenario.BASIC, 1),
   /// Intents are resolved as committed before the decision is made.
   RESOLVE_BEFORE_DECISION(TxnScenario.BASIC, 1),
   /// The commit is acknowledged to the client before the decision is made.
   ANSWER_BEFORE_DECISION(TxnScenario.BASIC, 1),
   /// An attempt that may still commit is abandoned without recording an abort.
-  ABANDON_WITHOUT_RECORD(TxnScenario.CANCELLATIONS, 5),
+  ABANDON_WITHOUT_RECORD(TxnScenario.CANCELLATIONS, 7),
   /// A silent coordinator's transaction is treated as aborted without recording the abort.
-  RECOVER_WITHOUT_RECORD(TxnScenario.BASIC, 3),
+  RECOVER_WITHOUT_RECORD(TxnScenario.BASIC, 168),
   /// A late prepare writes resolved intents again.
-  PREPARE_OF_RESOLVED_LAYS_INTENT(TxnScenario.BASIC, 32),
+  PREPARE_OF_RESOLVED_LAYS_INTENT(TxnScenario.BASIC, 56),
   /// Reads ignore intents that may have committed below the read timestamp.
   READ_PASSES_INTENT(TxnScenario.BASIC, 4),
   /// An intent is ignored although its transaction was pushed only to a lower timestamp.
-  PUSH_COUNTS_FOR_LATER_READS(TxnScenario.BASIC, 12),
+  PUSH_COUNTS_FOR_LATER_READS(TxnScenario.BASIC, 19),
   /// T3: the outcome of a request is not stored.
   FORGET_REQUEST(TxnScenario.BASIC, 1),
   /// T3: the outcome of a request that wrote nothing is not stored.
@@ -70,7 +70,7 @@ public enum TxnMutation {
   /// Coordinators do not report which transactions they wait for.
   DEADLOCKS_UNSEEN(TxnScenario.BASIC, 171),
   /// A commit of spilled writes is decided when its first batch is prepared.
-  DECIDE_AFTER_FIRST_BATCH(TxnScenario.SPILLS, 1),
+  DECIDE_AFTER_FIRST_BATCH(TxnScenario.SPILLS, 2),
   /// The record of a commit of spilled writes is removed when its first batch is resolved.
   FORGET_AFTER_FIRST_BATCH(TxnScenario.SPILLS, 1),
   /// A key that was presumed absent is written although it exists.
@@ -78,7 +78,7 @@ public enum TxnMutation {
   /// A patch is written as the whole value, ignoring the existing one.
   PATCH_OVERWRITES(TxnScenario.BLIND_WRITES, 1),
   /// Locked rows that a refresh has skipped count as refreshed.
-  SKIPPED_ROWS_REFRESHED(TxnScenario.HELD_ROWS, 32),
+  SKIPPED_ROWS_REFRESHED(TxnScenario.HELD_ROWS, 10),
   /// A commit without writes does not validate the rows that a refresh has skipped.
   SKIPPED_ROWS_NOT_VALIDATED(TxnScenario.HELD_ROWS, 1),
   /// A session reports an error without validating the rows that a refresh has skipped.
@@ -92,21 +92,21 @@ public enum TxnMutation {
   /// Only the requested values are logged, not those served from memory afterwards.
   SEQUENCE_NOT_LOGGED_AHEAD(TxnScenario.SEQUENCES, 1),
   /// The position that is written back omits the last value.
-  SEQUENCE_WRITTEN_BACK_SHORT(TxnScenario.SEQUENCES, 1),
+  SEQUENCE_WRITTEN_BACK_SHORT(TxnScenario.SEQUENCES, 2),
   /// H1: a leader keeps granting and releasing locks while it saves them.
   HANDOVER_WHILE_SERVING(TxnScenario.HANDOVERS, 1),
   /// H2: a leader serves without having removed the saved locks.
   HANDOVER_LEAVES_PAGES(TxnScenario.HANDOVERS, 1),
   /// H3: a shard keeps the locks of keys that it has given up.
-  HANDOVER_OF_KEYS_GIVEN_UP(TxnScenario.HANDOVERS, 2),
+  HANDOVER_OF_KEYS_GIVEN_UP(TxnScenario.HANDOVERS, 8),
   /// H4: a deposed leader serves again after its successor has taken the saved locks.
-  HANDOVER_RESUMED_WHEN_DEPOSED(TxnScenario.HANDOVERS, 955),
+  HANDOVER_RESUMED_WHEN_DEPOSED(TxnScenario.HANDOVERS, 162),
   /// Leadership is transferred before all locks are saved.
   HANDOVER_AFTER_TRANSFER(TxnScenario.HANDOVERS, 171),
   /// A commit does not verify that the locks on its written keys are still held.
-  WRITTEN_LOCKS_NOT_VERIFIED(TxnScenario.LOCK_MODES, 33),
+  WRITTEN_LOCKS_NOT_VERIFIED(TxnScenario.LOCK_MODES, 43),
   /// A commit does not verify its other locks, but only that their values are unchanged.
-  READ_LOCKS_NOT_VERIFIED(TxnScenario.LOCK_MODES, 3),
+  READ_LOCKS_NOT_VERIFIED(TxnScenario.LOCK_MODES, 2),
   /// `NO_KEY_EXCLUSIVE` locks admit `SHARED` ones, and each other.
   NO_KEY_LOCKS_SHARED(TxnScenario.LOCK_MODES, 59),
   /// Writes that change a key do not wait for `KEY_SHARED` locks.
@@ -120,27 +120,29 @@ public enum TxnMutation {
   /// A leader keeps writing below its closed timestamp.
   CLOSED_WITHOUT_PROMISE(TxnScenario.FOLLOWER_READS, 1),
   /// T2: a coordinator keeps a provisional read result that is newer than the snapshot.
-  NEWER_ANSWER_KEPT(TxnScenario.ONE_ROUND_READS, 27),
+  NEWER_ANSWER_KEPT(TxnScenario.ONE_ROUND_READS, 3),
   /// T2: a query without a coordinator keeps such a result.
-  QUERY_KEEPS_NEWER_ANSWER(TxnScenario.ONE_ROUND_READS, 97),
+  QUERY_KEEPS_NEWER_ANSWER(TxnScenario.ONE_ROUND_READS, 65),
+  /// T2: a query without a coordinator takes a shard's page for the whole of its ranges.
+  QUERY_IGNORES_UNREAD_RANGES(TxnScenario.ONE_ROUND_READS, 2),
   /// T1: the snapshot is above the timestamp at which a shard recorded its provisional read.
   SNAPSHOT_ABOVE_LEAST_CLOCK(TxnScenario.ONE_ROUND_READS, 1),
   /// T5: the snapshot is taken from the versions that were read, not from the leaders' clocks.
   SNAPSHOT_AT_NEWEST_VERSION(TxnScenario.ONE_ROUND_READS, 1),
   /// T1: the rows of an index join are not recorded in the timestamp cache.
-  JOINED_ROWS_NOT_NOTED(TxnScenario.ONE_ROUND_READS, 2),
+  JOINED_ROWS_NOT_NOTED(TxnScenario.ONE_ROUND_READS, 7),
   /// R1: a shard follows index entries to rows that it does not own.
   JOIN_IGNORES_OWNERSHIP(TxnScenario.ONE_ROUND_READS, 1),
   /// An asynchronous read takes versions and intents from different states.
-  READ_WITHOUT_SNAPSHOT(TxnScenario.SLOW_DISKS, 5),
+  READ_WITHOUT_SNAPSHOT(TxnScenario.SLOW_DISKS, 1),
   /// Prefetched versions are used although a later change has been applied.
   STALE_PREFETCH(TxnScenario.SLOW_DISKS, 1),
   /// A page of intents is used although a later change has been applied.
   STALE_INTENT_PAGE(TxnScenario.SLOW_DISKS, 1),
   /// The validation of a range ends with its first page.
-  VALIDATION_OF_FIRST_PAGE(TxnScenario.SLOW_DISKS, 22),
+  VALIDATION_OF_FIRST_PAGE(TxnScenario.SLOW_DISKS, 3),
   /// A one-phase commit does not count as in flight while it is validated.
-  VALIDATION_WITHOUT_RESERVATION(TxnScenario.SLOW_DISKS, 116),
+  VALIDATION_WITHOUT_RESERVATION(TxnScenario.SLOW_DISKS, 51),
   /// A new leader does not index the intents of earlier terms.
   EARLIER_INTENTS_NOT_INDEXED(TxnScenario.SLOW_DISKS, 1),
   /// R1: the parent of a split keeps serving the child's keys.
@@ -152,22 +154,22 @@ public enum TxnMutation {
   /// C1: the child does not inherit the parent's bound.
   SPLIT_WITHOUT_BOUND(TxnScenario.SPLITS, 1),
   /// The split entry does not wait until all locks are saved.
-  SPLIT_BEFORE_LOCKS_SAVED(TxnScenario.SPLITS, 4),
+  SPLIT_BEFORE_LOCKS_SAVED(TxnScenario.SPLITS, 2),
   /// R3: a replica of the child that has no data stands for election.
   EMPTY_CHILD_STANDS(TxnScenario.SPLITS, 1),
   /// R4: a shard purges all keys that it does not own.
   PURGE_OF_UNOWNED(TxnScenario.SPLITS, 32),
   /// R4: keys that have moved back are still purged.
-  PURGE_OF_RETURNED(TxnScenario.SPLITS, 1),
+  PURGE_OF_RETURNED(TxnScenario.SPLITS, 4),
   /// R5: a replica goes on dropping the records of discarded keys that have moved back.
   PURGE_OF_READMITTED(TxnScenario.SPLITS, 1),
   /// R5: of discarded keys that move back, only the records that the leader still has are deleted.
-  CLEAR_WHAT_THE_LEADER_HAS(TxnScenario.SPLITS, 3),
+  CLEAR_WHAT_THE_LEADER_HAS(TxnScenario.SPLITS, 57),
   /// A commit whose keys were separated is prepared without checking whether it was decided.
   REGROUP_WITHOUT_STATUS(TxnScenario.SPLITS, 23),
 
   /// An erasure removes commit records while older transactions can still prepare.
-  ERASE_WITHOUT_FENCE(TxnScenario.ERASURES, 2),
+  ERASE_WITHOUT_FENCE(TxnScenario.ERASURES, 35),
 
   /// An erasure removes commit records without waiting for older intents.
   ERASE_DESPITE_INTENTS(TxnScenario.ERASURES, 20),
@@ -175,27 +177,27 @@ public enum TxnMutation {
   /// A replay's results are not compared with those that the client has seen.
   REPLAY_NOT_COMPARED(TxnScenario.REPLAYS, 1),
   /// A read that found nothing is not replayed.
-  EMPTY_RESULT_NOT_RECORDED(TxnScenario.REPLAYS, 3),
+  EMPTY_RESULT_NOT_RECORDED(TxnScenario.REPLAYS, 1),
   /// A scan is replayed only up to its last row.
-  END_OF_SCAN_NOT_RECORDED(TxnScenario.REPLAYS, 31),
+  END_OF_SCAN_NOT_RECORDED(TxnScenario.REPLAYS, 111),
   /// The reads of a statement that failed and was rolled back are not replayed.
-  FAILED_STATEMENT_NOT_REPLAYED(TxnScenario.REPLAYS, 12),
+  FAILED_STATEMENT_NOT_REPLAYED(TxnScenario.REPLAYS, 25),
   /// A later attempt keeps its sequence value although it has read a row with a greater one.
   RETRY_KEEPS_SEQUENCE_VALUE(TxnScenario.LEDGER, 1),
   /// A commit whose outcome is unknown is replayed.
-  AMBIGUOUS_COMMIT_REPLAYED(TxnScenario.REPLAYS, 4),
+  AMBIGUOUS_COMMIT_REPLAYED(TxnScenario.REPLAYS, 25),
   /// The write of a new key is not validated, although the commit does not verify its lock either.
-  INSERT_TRUSTS_ITS_LOCK(TxnScenario.KEY_LOCKS, 48),
+  INSERT_TRUSTS_ITS_LOCK(TxnScenario.KEY_LOCKS, 226),
   /// A commit ignores its minimum commit timestamp.
   COMMIT_TOO_EARLY(TxnScenario.KEY_LOCKS, 3),
   /// A search reads a locked key instead of waiting, even if a commit has an intent on it.
-  SEARCH_PASSES_INTENT(TxnScenario.KEY_LOCKS, 2),
+  SEARCH_PASSES_INTENT(TxnScenario.KEY_LOCKS, 3),
   /// Writes from before the end of a snapshot are validated from the later snapshot.
-  WRITES_FOLLOW_THE_SNAPSHOT(TxnScenario.KEY_LOCKS, 11),
+  WRITES_FOLLOW_THE_SNAPSHOT(TxnScenario.KEY_LOCKS, 12),
   /// A lock that a statement takes before its read does not begin the statement's snapshot.
-  LOCK_FIRST_KEEPS_NO_SNAPSHOT(TxnScenario.LOCK_FIRST, 12),
+  LOCK_FIRST_KEEPS_NO_SNAPSHOT(TxnScenario.LOCK_FIRST, 17),
   /// Such a lock begins a snapshot above the timestamp at which the shard has read the row.
-  LOCK_FIRST_SNAPSHOT_ABOVE_READ(TxnScenario.LOCK_FIRST, 19),
+  LOCK_FIRST_SNAPSHOT_ABOVE_READ(TxnScenario.LOCK_FIRST, 159),
   /// T1: a batch's timestamp exceeds only the reads of its first key.
   BATCH_BELOW_READ(TxnScenario.BATCHES, 46),
   /// A batch blocks the writers of all keys between its first and its last.
@@ -203,19 +205,19 @@ public enum TxnMutation {
   /// A batch blocks only the writers of its first key.
   BATCH_LOCKS_ITS_FIRST_KEY(TxnScenario.BATCHES, 9),
   /// A late prepare writes a batch although its attempt is marked as ended.
-  BATCH_AFTER_MARKER(TxnScenario.BATCHES, 21),
+  BATCH_AFTER_MARKER(TxnScenario.BATCHES, 1),
   /// All writes on a shard form one batch, and so one log entry.
   BATCH_UNBOUNDED(TxnScenario.BATCHES, 6),
   /// A new leader does not index the batches of earlier terms.
   NEW_LEADER_MISSES_BATCHES(TxnScenario.BATCHES, 1),
   /// A commit record is removed when one shard has resolved its batches.
-  FORGET_AFTER_ONE_SHARD(TxnScenario.BATCHES, 4),
+  FORGET_AFTER_ONE_SHARD(TxnScenario.BATCHES, 1),
   /// A follower read ignores batches.
-  FOLLOWER_IGNORES_BATCHES(TxnScenario.BATCHES, 4),
+  FOLLOWER_IGNORES_BATCHES(TxnScenario.BATCHES, 1),
   /// An export does not wait for batches.
-  EXPORT_IGNORES_BATCHES(TxnScenario.BATCHES, 4),
+  EXPORT_IGNORES_BATCHES(TxnScenario.BATCHES, 1),
   /// The resolved timestamp passes batches, so a feed misses their writes.
-  RESOLVED_TIMESTAMP_IGNORES_BATCHES(TxnScenario.BATCHES, 4),
+  RESOLVED_TIMESTAMP_IGNORES_BATCHES(TxnScenario.BATCHES, 1),
   /// An erasure removes commit records without waiting for older batches.
   ERASE_DESPITE_BATCHES(TxnScenario.BATCHES, 20),
   /// R2: the child of a split does not inherit batches.
@@ -225,7 +227,7 @@ public enum TxnMutation {
   /// R4: a purge removes a batch that has a key of the other half.
   PURGE_OF_BATCHES(TxnScenario.BATCHES, 27),
   /// A coordinator resolves only on the shards that it prepared on, although the ring has changed.
-  RESOLVE_ALL_IGNORES_RING(TxnScenario.BATCHES, 21),
+  RESOLVE_ALL_IGNORES_RING(TxnScenario.BATCHES, 1),
   /// A shard reports a resolution as complete to a coordinator with a stale ring.
   RESOLVE_ALL_NOT_FENCED(TxnScenario.BATCHES, 9),
   /// The source of a move releases its keys while it has batches, which stay behind.
@@ -233,40 +235,40 @@ public enum TxnMutation {
   /// The markers of ended attempts are not moved.
   MOVE_WITHOUT_MARKERS(TxnScenario.BATCHES, 7),
   /// Liveness: a call that has waited for a lock gets it, but is not answered until it is resent.
-  LOCK_WAITER_NOT_WOKEN(TxnScenario.BASIC, 1),
+  LOCK_WAITER_NOT_WOKEN(TxnScenario.BASIC, 3),
 
   /// Liveness: a router does not resend a read that a former leader has refused.
   REFUSED_READ_NOT_RESENT(TxnScenario.BASIC, 1),
   /// Liveness: a lock keeps the id of the attempt that took it, although a later one holds it.
-  INHERITED_LOCK_NAMES_EARLIER_ATTEMPT(TxnScenario.STALLS, 39),
+  INHERITED_LOCK_NAMES_EARLIER_ATTEMPT(TxnScenario.STALLS, 1),
   /// Liveness: replays and retries do not report which transactions they wait for.
-  WAITS_OF_LATER_ATTEMPTS_UNSEEN(TxnScenario.STALLS, 3),
+  WAITS_OF_LATER_ATTEMPTS_UNSEEN(TxnScenario.STALLS, 6),
   /// Liveness: an upsert locks the index entry before the row.
   UPSERT_LOCKS_ENTRY_FIRST(TxnScenario.UPSERTS, 1),
   /// Liveness: a leader closes the timestamp that a distant commit has reserved.
   CLOSING_IGNORES_RESERVATIONS(TxnScenario.SLOW_LINKS, 1),
   /// R1: the source serves moving keys until the ring assigns them to the target.
-  MOVE_WITHOUT_FREEZE(TxnScenario.MOVES, 12),
+  MOVE_WITHOUT_FREEZE(TxnScenario.MOVES, 3),
   /// C1: the target may write below reads that the source has served.
-  MOVE_WITHOUT_LOW_WATER(TxnScenario.MOVES, 1688),
+  MOVE_WITHOUT_LOW_WATER(TxnScenario.MOVES, 1269),
   /// T3: the source's request outcomes are not moved.
   MOVE_WITHOUT_REQUESTS(TxnScenario.MOVES, 1),
   /// The source's intents are not moved.
-  MOVE_WITHOUT_INTENTS(TxnScenario.MOVES, 13),
+  MOVE_WITHOUT_INTENTS(TxnScenario.MOVES, 3),
   /// The source's transaction records are not moved.
-  MOVE_WITHOUT_RECORDS(TxnScenario.MOVES, 626),
+  MOVE_WITHOUT_RECORDS(TxnScenario.MOVES, 451),
   /// T3: the target does not adopt the source's deduplication horizon.
   MOVE_WITHOUT_MARK(TxnScenario.MOVES, 1),
   /// The target accepts records from any move session, however stale.
-  MOVE_WITHOUT_SESSIONS(TxnScenario.MOVES, 133),
+  MOVE_WITHOUT_SESSIONS(TxnScenario.MOVES, 45),
   /// Ranges are read in parts although keys have moved between the parts.
-  READ_ACROSS_MOVES(TxnScenario.MOVES, 12),
+  READ_ACROSS_MOVES(TxnScenario.MOVES, 23),
   /// A move takes only some keys of a colocation group.
   MOVE_DIVIDES_COLOCATION_GROUP(TxnScenario.COLOCATION, 3),
   /// A range that begins in a colocation group goes only to its owner, wherever it ends.
-  RANGE_ROUTED_BY_ITS_START(TxnScenario.COLOCATION, 4),
+  RANGE_ROUTED_BY_ITS_START(TxnScenario.COLOCATION, 6),
   /// The former owner of a colocation group answers a router with a stale ring.
-  COLOCATED_RANGE_NOT_FENCED(TxnScenario.COLOCATION, 11);
+  COLOCATED_RANGE_NOT_FENCED(TxnScenario.COLOCATION, 6);
 
   private final TxnScenario scenario;
   private final long detectingSeed;

@@ -8,6 +8,8 @@ import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,14 +59,14 @@ final class ShardRanges {
 
   /// Returns an entry for each range, in their order.
   ///
+  /// @param found rows with distinct keys
   /// @param rests the spans that any shard has left unread
   static List<Received> byRange(TxnCommand.Ranges ranges, Collection<Row> found, List<Span> rests) {
-    NavigableMap<Key, Row> existing = new TreeMap<>();
-    for (Row row : found) {
-      if (row.version().exists()) {
-        existing.put(row.key(), row);
-      }
-    }
+    List<Row> existing = new ArrayList<>(found);
+    existing.removeIf(row -> !row.version().exists());
+    // Each shard's rows are in order already, so this sort only merges them.
+    existing.sort(Comparator.comparing(Row::key));
+    List<Key> keys = Lists.map(existing, Row::key);
     // The unread part of each range, by the range's start key.
     NavigableMap<Key, @Nullable Span> left = new TreeMap<>();
     ranges.spans().forEach(span -> left.put(span.start(), null));
@@ -78,14 +80,19 @@ final class ShardRanges {
           List<Row> rows =
               span.equals(unread)
                   ? List.of()
-                  : within(existing, unread == null ? span : span.without(unread));
+                  : within(existing, keys, unread == null ? span : span.without(unread));
           return new Received(span, unread, ranges.reverse() ? rows.reversed() : rows);
         });
   }
 
-  private static List<Row> within(NavigableMap<Key, Row> rows, Span span) {
+  private static List<Row> within(List<Row> rows, List<Key> keys, Span span) {
     Key end = span.end();
-    return List.copyOf(
-        (end == null ? rows.tailMap(span.start(), true) : rows.subMap(span.start(), end)).values());
+    return rows.subList(
+        countBefore(keys, span.start()), end == null ? keys.size() : countBefore(keys, end));
+  }
+
+  private static int countBefore(List<Key> sorted, Key key) {
+    int at = Collections.binarySearch(sorted, key);
+    return at < 0 ? -at - 1 : at;
   }
 }

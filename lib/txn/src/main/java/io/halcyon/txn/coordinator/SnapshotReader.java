@@ -2,6 +2,7 @@ package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.txn.coordinator.ShardRanges.Piece;
 import io.halcyon.txn.participant.IndexJoin;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
@@ -9,6 +10,7 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,12 +45,12 @@ public final class SnapshotReader {
   /// One read, which consists of zero or more requests that are sent in parallel.
   public final class Round {
     private final List<Effect.Send> sends;
-    private final Function<List<Response.Rows>, @Nullable List<Row>> merge;
+    private final Function<List<Response.Rows>, TxnResult.@Nullable Rows> merge;
     private final long bytesMax;
 
     private Round(
         List<Effect.Send> sends,
-        Function<List<Response.Rows>, @Nullable List<Row>> merge,
+        Function<List<Response.Rows>, TxnResult.@Nullable Rows> merge,
         long bytesMax) {
       this.sends = sends;
       this.merge = merge;
@@ -73,12 +75,13 @@ public final class SnapshotReader {
         least = least == 0 ? page.readAt() : Math.min(least, page.readAt());
       }
       readAt = least;
-      List<Row> rows = Lists.any(pages, page -> !page.holdsAt(readAt)) ? null : merge.apply(pages);
-      if (rows == null || ReadTask.size(rows) > bytesMax) {
+      TxnResult.Rows result =
+          Lists.any(pages, page -> !page.holdsAt(readAt)) ? null : merge.apply(pages);
+      if (result == null || ReadTask.size(result.rows()) > bytesMax) {
         return null;
       }
       pages.forEach(page -> joined.add(page.joined(), readAt));
-      return new TxnResult.Rows(readAt, rows);
+      return result;
     }
   }
 
@@ -93,6 +96,7 @@ public final class SnapshotReader {
     return switch (command) {
       case TxnCommand.Get get -> get(get, known);
       case TxnCommand.Scan scan -> scan(scan);
+      case TxnCommand.Ranges ranges -> ranges(ranges);
       default -> null;
     };
   }
@@ -106,10 +110,16 @@ public final class SnapshotReader {
         byShard.computeIfAbsent(routing.shardOf(key), _ -> new ArrayList<>()).add(Span.point(key));
       }
     }
-    List<Effect.Send> sends = sends(byShard, 0, false, get.join());
+    List<Piece> pieces = new ArrayList<>(byShard.size());
+    byShard.forEach((shard, spans) -> pieces.add(new Piece(shard, spans, 0)));
+    List<Effect.Send> sends = sends(pieces, 0, false, get.join());
     return sends == null || bytes > KEY_BYTES_MAX
         ? null
-        : new Round(sends, pages -> points(get.keys(), known, pages), get.bytesMax());
+        : new Round(sends, pages -> result(points(get.keys(), known, pages)), get.bytesMax());
+  }
+
+  private TxnResult.@Nullable Rows result(@Nullable List<Row> rows) {
+    return rows == null ? null : new TxnResult.Rows(readAt, rows);
   }
 
   private static @Nullable List<Row> points(
@@ -126,15 +136,15 @@ public final class SnapshotReader {
   }
 
   private @Nullable Round scan(TxnCommand.Scan scan) {
-    Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
-    routing.shardsOf(scan.span()).forEach(shard -> byShard.put(shard, List.of(scan.span())));
+    Collection<ShardId> shards = routing.shardsOf(scan.span());
+    int limit = ShardScans.firstLimit(scan, shards.size());
+    List<Piece> pieces = new ArrayList<>(shards.size());
+    shards.forEach(shard -> pieces.add(new Piece(shard, List.of(scan.span()), limit)));
     List<Effect.Send> sends =
-        sends(
-            byShard,
-            ShardScans.firstLimit(scan, byShard.size()),
-            scan.reverse(),
-            ShardScans.join(scan.join(), scan.limit(), byShard.size()));
-    return sends == null ? null : new Round(sends, pages -> range(scan, pages), scan.bytesMax());
+        sends(pieces, 0, scan.reverse(), ShardScans.join(scan.join(), scan.limit(), shards.size()));
+    return sends == null
+        ? null
+        : new Round(sends, pages -> result(range(scan, pages)), scan.bytesMax());
   }
 
   private static @Nullable List<Row> range(TxnCommand.Scan scan, List<Response.Rows> pages) {
@@ -151,20 +161,62 @@ public final class SnapshotReader {
     return rests.isEmpty() ? rows : null;
   }
 
+  private @Nullable Round ranges(TxnCommand.Ranges ranges) {
+    long bytes = 0;
+    for (Span span : ranges.spans()) {
+      bytes += RequestChunker.size(span);
+    }
+    if (bytes > KEY_BYTES_MAX || !routing.boundsRanges()) {
+      return null;
+    }
+    ShardRanges.Division division = ShardRanges.divide(ranges, routing, KEY_BYTES_MAX);
+    List<Effect.Send> sends =
+        sends(division.pieces(), ranges.limitEach(), ranges.reverse(), division.join());
+    return sends == null ? null : new Round(sends, pages -> parts(ranges, pages), Long.MAX_VALUE);
+  }
+
+  private TxnResult.Rows parts(TxnCommand.Ranges ranges, List<Response.Rows> pages) {
+    List<Row> found = new ArrayList<>();
+    List<Span> unread = new ArrayList<>();
+    for (Response.Rows page : pages) {
+      found.addAll(page.rows());
+      unread.addAll(page.rest());
+    }
+    List<Row> rows = new ArrayList<>();
+    List<Span> rests = new ArrayList<>();
+    for (ShardRanges.Received range : ShardRanges.byRange(ranges, found, unread)) {
+      int count = Math.min(range.rows().size(), ranges.limitEach());
+      rows.addAll(range.rows().subList(0, count));
+      if (range.unread() != null && count < ranges.limitEach()) {
+        rests.add(range.unread());
+      }
+    }
+    return new TxnResult.Rows(readAt, rows, false, rests);
+  }
+
   /// Returns null if one shard must assign the snapshot before the others are queried.
   private @Nullable List<Effect.Send> sends(
-      Map<ShardId, List<Span>> byShard, int limit, boolean reverse, @Nullable IndexJoin wanted) {
-    boolean provisional = readAt == 0 && byShard.size() > 1;
+      List<Piece> pieces, int limitEach, boolean reverse, @Nullable IndexJoin wanted) {
+    boolean provisional = readAt == 0 && pieces.size() > 1;
     if (provisional && !routing.readsInOneRound()) {
       return null;
     }
     IndexJoin join = routing.readsInOneRound() ? wanted : null;
-    List<Effect.Send> sends = new ArrayList<>(byShard.size());
-    byShard.forEach((shard, spans) -> {
+    List<Effect.Send> sends = new ArrayList<>(pieces.size());
+    for (Piece piece : pieces) {
       var read =
-          new Request.Read(null, readAt, spans, limit, reverse, List.of(), 0, provisional, join);
-      sends.add(new Effect.Send(sends.size(), shard, read));
-    });
+          new Request.Read(
+              null,
+              readAt,
+              piece.spans(),
+              piece.limit(),
+              reverse,
+              List.of(),
+              limitEach,
+              provisional,
+              join);
+      sends.add(new Effect.Send(sends.size(), piece.shard(), read));
+    }
     return sends;
   }
 }

@@ -10,10 +10,12 @@ import io.halcyon.core.testing.SeededTest;
 import io.halcyon.txn.fake.FakeCluster;
 import io.halcyon.txn.fake.FakeCluster.Session;
 import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -65,9 +67,10 @@ class RangesTest {
     cluster.ofFirstLevel();
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
 
-    assertThat(rows(txn.say(ranges(100, ALL, false, span("a1", "a3"), span("a5", "a7")))))
-        .containsExactly("a1=x", "a2=x", "a5=x", "a6=x");
+    TxnCommand command = ranges(100, ALL, false, span("a1", "a3"), span("a5", "a7"));
+    assertThat(rows(txn.say(command))).containsExactly("a1=x", "a2=x", "a5=x", "a6=x");
     assertThat(txn.sent(Request.Read.class)).isEqualTo(2);
+    assertThat(new SnapshotReader(cluster).start(command)).isNull();
   }
 
   @Test
@@ -140,6 +143,28 @@ class RangesTest {
     if (each != ALL) {
       assertThat(found).isEqualTo(expected);
     }
+  }
+
+  @SeededTest(runs = 300)
+  void aQueryWithoutACoordinatorGetsTheSameResult(RandomGenerator random) {
+    cluster.readInOneRound();
+    for (int i = random.nextInt(40); i > 0; i--) {
+      cluster.put(key(random), "x" + i);
+    }
+    boolean reverse = random.nextBoolean();
+    List<Span> spans = reverse ? spans(random).reversed() : spans(random);
+    int each = random.nextBoolean() ? ALL : random.nextInt(1, 4);
+    var command = new TxnCommand.Ranges(spans, random.nextInt(1, 30), each, reverse, false);
+    TxnResult.Rows expected = cluster.begin(Isolation.SNAPSHOT).say(command, TxnResult.Rows.class);
+
+    SnapshotReader.Round round =
+        Objects.requireNonNull(new SnapshotReader(cluster, expected.readAt()).start(command));
+
+    List<@Nullable Response> responses = new ArrayList<>();
+    round
+        .sends()
+        .forEach(send -> responses.add(cluster.shard(send.shard()).answer(send.request())));
+    assertThat(round.finish(responses)).isEqualTo(expected);
   }
 
   private static String key(RandomGenerator random) {

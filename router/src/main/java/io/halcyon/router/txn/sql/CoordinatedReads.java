@@ -16,7 +16,6 @@ import io.halcyon.txn.coordinator.TxnResult;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -86,24 +85,14 @@ final class CoordinatedReads {
   }
 
   List<RangePart> scanAll(RangesRequest request) {
-    List<Span> spans = new ArrayList<>(request.ranges().size());
-    for (KeyRange range : request.ranges()) {
-      Span span = new Span(new Key(range.start()), new Key(range.toBefore()));
-      colocated(span, range);
-      spans.add(span);
+    TxnCommand.Ranges ranges = SqlReads.ranges(request, validating);
+    for (int i = 0; i < ranges.spans().size(); i++) {
+      colocated(ranges.spans().get(i), request.ranges().get(i));
     }
-    TxnResult.Rows answer =
-        txnClient.read(
-            new TxnCommand.Ranges(
-                spans,
-                request.limit(),
-                request.limitEach(),
-                request.reverse(),
-                validating,
-                SqlReads.join(request.rows())));
+    TxnResult.Rows answer = txnClient.read(ranges);
     readTimestamp = answer.readAt();
     report(answer.rows());
-    return SqlReads.parts(request.ranges(), spans, answer);
+    return SqlReads.parts(request.ranges(), ranges.spans(), answer);
   }
 
   /// Makes a range count as read, without returning its rows.

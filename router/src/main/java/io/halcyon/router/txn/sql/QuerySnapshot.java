@@ -35,6 +35,7 @@ import io.halcyon.txn.coordinator.SnapshotReader;
 import io.halcyon.txn.coordinator.TxnCommand;
 import io.halcyon.txn.coordinator.TxnResult;
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Span;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -123,17 +124,29 @@ final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
   public ScanPage scan(ScanRequest request) {
     pinned = true;
     TxnCommand.Scan scan = SqlReads.scan(request, false);
-    long[] tokens = request.range().tokens();
-    if (tokens != null) {
-      routing.colocated(scan.span(), tokens);
-    }
+    colocated(scan.span(), request.range());
     TxnResult.Rows rows = read(scan);
     return rows == null ? coordinated().scan(request) : SqlReads.page(request, rows);
   }
 
   @Override
   public List<RangePart> scanAll(RangesRequest request) {
-    return coordinated().scanAll(request);
+    pinned = true;
+    TxnCommand.Ranges ranges = SqlReads.ranges(request, false);
+    for (int i = 0; i < ranges.spans().size(); i++) {
+      colocated(ranges.spans().get(i), request.ranges().get(i));
+    }
+    TxnResult.Rows rows = read(ranges);
+    return rows == null
+        ? coordinated().scanAll(request)
+        : SqlReads.parts(request.ranges(), ranges.spans(), rows);
+  }
+
+  private void colocated(Span span, KeyRange range) {
+    long[] tokens = range.tokens();
+    if (tokens != null) {
+      routing.colocated(span, tokens);
+    }
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.halcyon.router.txn.TransactionDriver;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.ReadObserver;
 import io.halcyon.sql.storage.StorageReads.RangePart;
+import io.halcyon.sql.storage.StorageReads.RangesRequest;
 import io.halcyon.sql.storage.StorageReads.RowHint;
 import io.halcyon.sql.storage.StorageReads.ScanPage;
 import io.halcyon.sql.storage.StorageReads.ScanRequest;
@@ -72,6 +73,17 @@ final class SqlReads {
       }
     }
     return new ScanPage(keys, values, more || rows.truncated());
+  }
+
+  static TxnCommand.Ranges ranges(RangesRequest request, boolean validated) {
+    return new TxnCommand.Ranges(
+        Lists.map(
+            request.ranges(), range -> new Span(new Key(range.start()), new Key(range.toBefore()))),
+        request.limit(),
+        request.limitEach(),
+        request.reverse(),
+        validated,
+        join(request.rows()));
   }
 
   static WritePage writes(Iterator<BufferedWrite> buffered, int countMax, long bytesMax) {

@@ -126,6 +126,31 @@ class AutocommitQueriesIT {
   }
 
   @Test
+  void severalRangesNeedNoCoordinator() throws Exception {
+    run(
+        owner,
+        """
+        create table codes (code char(10) primary key);
+        insert into codes select generate_series(1000, 1300);
+        insert into codes values (E'12\\u2003'), (E'129\\t')
+        """);
+    try (Connection session = Jdbc.connect(cluster);
+        Costs costs = Costs.of(cluster);
+        PreparedStatement page =
+            session.prepareStatement(
+                "select code::text from codes where code >= '1298' and code < '13' order by codes.code limit 5");
+        PreparedStatement listed =
+            session.prepareStatement("select author from notes where topic in (7, 8)")) {
+      Costs.Cost cost =
+          costs.least(() -> {
+            assertThat(values(page)).containsExactly("1298", "1299", "12\u2003");
+            assertThat(values(listed)).containsExactlyInAnyOrder("alice", "bob");
+          });
+      assertThat(cost.calls()).isNotEmpty().allMatch(AutocommitQueriesIT::isUncoordinated);
+    }
+  }
+
+  @Test
   void aCancelEndsAQueryThatWaitsForAShard() throws Exception {
     try (Connection session = Jdbc.connect(cluster);
         ExecutorService thread = Executors.newSingleThreadExecutor()) {
@@ -148,8 +173,11 @@ class AutocommitQueriesIT {
 
   @Test
   void aCoordinatorContinuesAtTheSameSnapshot() throws Exception {
+    run(owner, "create table many as select generate_series(1, 5000) as n");
     try (Connection session = Jdbc.connect(cluster)) {
       AtomicBoolean first = new AtomicBoolean(true);
+      AtomicBoolean updated = new AtomicBoolean();
+      AtomicBoolean coordinated = new AtomicBoolean();
       cluster
           .router()
           .observe(request ->
@@ -158,20 +186,25 @@ class AutocommitQueriesIT {
                   assertThatCode(
                           () -> run(owner, "update counters set n = n + 1 where id in (2, 3)"))
                       .doesNotThrowAnyException();
+                  updated.set(true);
+                } else if (updated.get()
+                    && request instanceof Request.Read
+                    && !isUncoordinated(request)) {
+                  coordinated.set(true);
                 }
               });
-      // Several ranges at once need a coordinator. The update comes before the snapshot only if the
-      // first read is that of the catalog.
+      // Pushdown needs a coordinator. The update comes before the snapshot only if the first read
+      // is that of the catalog.
       assertThat(
               rows(
                   session,
                   """
-                  select (select n from counters where id = 2), (select count(*) from notes where topic in (7, 8)),
+                  select (select n from counters where id = 2), (select count(*) from many),
                     (select n from counters where id = 3)
                   """))
           .singleElement()
-          .isIn("0|2|0", "1|2|1");
-      assertThat(first).isFalse();
+          .isIn("0|5000|0", "1|5000|1");
+      assertThat(coordinated).isTrue();
     } finally {
       cluster.router().observe(RequestObserver.NONE);
     }
