@@ -61,6 +61,7 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
     boolean bounded =
         used == match.equal().size() && (match.lower() != null || match.upper() != null);
     Comparison lower = match.lower();
+    PaddedRange padded = bounded && !prefixes.isEmpty() ? padded(match, context) : null;
     for (Prefix prefix : prefixes) {
       byte[] part = part(prefix, layout, used);
       if (point) {
@@ -70,17 +71,16 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
         ranges.addAll(subtrees(prefix.bytes(), layout.parts().get(used), roots, part));
       } else if (bounded) {
         int first = ranges.size();
-        KeyRange range = bounded(prefix.bytes(), layout.parts().get(used), match, part, context);
+        KeyRange range =
+            bounded(prefix.bytes(), layout.parts().get(used), match, padded, part, context);
         if (range != null && keyset != null) {
           range = keyset.narrow(range, prefix.bytes(), context);
         }
         if (range != null) {
           ranges.add(range);
         }
-        if (lower != null
-            && lower.kind().fromBelow()
-            && LossyKeys.isPadded(layout.parts().get(used).type())) {
-          List<@Nullable Object> below = new ArrayList<>(padded(match, context).keysBelow());
+        if (padded != null && lower != null && lower.kind().fromBelow()) {
+          List<@Nullable Object> below = new ArrayList<>(padded.keysBelow());
           for (Prefix each : extended(List.of(prefix), layout, used, below)) {
             ranges.add(new KeyRange(each.bytes(), end(each.bytes()), part(each, layout, used + 1)));
           }
@@ -259,6 +259,7 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
       byte[] prefix,
       KeyPart part,
       IndexMatch match,
+      @Nullable PaddedRange padded,
       byte @Nullable [] shard,
       EvaluationContext context) {
     // Start with all non-NULL values, whether NULLs sort first or last.
@@ -285,10 +286,9 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
       byte[] encoded;
       if (!LossyKeys.isLossy(part.type())) {
         encoded = encode(part, converted(value, part.type()));
-      } else if (LossyKeys.isPadded(part.type())) {
-        PaddedRange range = padded(match, context);
-        encoded = encode(asText(part), fromBelow ? range.firstKey() : range.upper());
-        inclusive |= fromBelow && range.includesFirstKey();
+      } else if (padded != null) {
+        encoded = encode(asText(part), fromBelow ? padded.firstKey() : padded.upper());
+        inclusive |= fromBelow && padded.includesFirstKey();
       } else {
         // Only a lower bound breaks ties. Keys with lossy members are in no useful order.
         boolean ordered = part.type().isArray() && !LossyKeys.isLossy(Types.elementOf(part.type()));
@@ -311,9 +311,13 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
     return Arrays.compareUnsigned(start, end) < 0 ? new KeyRange(start, end, shard) : null;
   }
 
-  private static PaddedRange padded(IndexMatch match, EvaluationContext context) {
+  /// Returns null unless the bounded part is a `char(n)`.
+  private static @Nullable PaddedRange padded(IndexMatch match, EvaluationContext context) {
     KeyPart part = match.layout().parts().get(match.equal().size());
-    return new PaddedRange(
+    if (!LossyKeys.isPadded(part.type())) {
+      return null;
+    }
+    return PaddedRange.of(
         unpadded(match.lower(), context),
         unpadded(match.upper(), context),
         part.ordinal() < 0 ? -1 : match.layout().table().columns().get(part.ordinal()).modifier());
