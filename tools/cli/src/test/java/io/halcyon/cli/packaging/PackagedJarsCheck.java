@@ -66,7 +66,8 @@ class PackagedJarsCheck {
         .contains(
             PROGRAMS.resolve("0.1.0.jar"),
             PROGRAMS.resolve("0.2.0.jar"),
-            PROGRAMS.resolve("0.3.0.jar"));
+            PROGRAMS.resolve("0.3.0.jar"),
+            PROGRAMS.resolve("0.4.0.jar"));
     List<Path> clientFirst = classPath();
     try (EmbeddedCluster cluster =
         Halcyon.cluster(1).shards(1).tls().readyWithin(Duration.ofMinutes(2)).start()) {
