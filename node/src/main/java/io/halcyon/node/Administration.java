@@ -77,6 +77,8 @@ final class Administration implements AdminService.Host {
     Optional<Ring> ring =
         state.hasRing() ? Optional.of(RingCodec.parse(state.getRing())) : Optional.empty();
     node.current().ifPresent(active -> response.addAllReplicas(statuses(active, ring)));
+    node.id()
+        .ifPresent(id -> response.addCapacities(node.capacity().toBuilder().setNode(id.value())));
     identityResolver.clockStatus().ifPresent(response::addClocks);
     if (ClusterVersions.of(state) >= FirstVersion.SPLITS) {
       node.current().ifPresent(active -> addSharding(active, response));

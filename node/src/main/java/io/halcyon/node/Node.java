@@ -11,8 +11,10 @@ import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.membership.Bootstrap;
+import io.halcyon.node.placement.CapacityMetrics;
 import io.halcyon.node.placement.CheckpointThrottle;
 import io.halcyon.node.placement.LabelChanges;
+import io.halcyon.node.placement.NodeCapacities;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.rpc.GrpcCheckpoints;
 import io.halcyon.node.rpc.GrpcPeers;
@@ -21,6 +23,7 @@ import io.halcyon.node.stop.ShardQuorum;
 import io.halcyon.node.stop.StopGuard;
 import io.halcyon.node.watch.Watches;
 import io.halcyon.proto.internal.v1.HelloResponse;
+import io.halcyon.proto.v1.NodeCapacity;
 import io.halcyon.proto.v1.RouterList;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.ratis.RatisHost;
@@ -51,6 +54,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +72,7 @@ public final class Node implements AutoCloseable {
   private static final Duration FAILED_CLOSE_MAX = Duration.ofSeconds(10);
 
   private final NodeConfig config;
+  private final Supplier<NodeCapacity> capacity;
   private final NodeDirectory directory;
   private final NodeClock clocks;
   private final HlcClock clock;
@@ -98,9 +103,14 @@ public final class Node implements AutoCloseable {
   private volatile @Nullable ActiveNode current;
   private volatile boolean closed;
 
-  private Node(NodeConfig config, PhysicalClock machine, ChannelFactory<NioSocketChannel> sockets)
+  private Node(
+      NodeConfig config,
+      PhysicalClock machine,
+      ChannelFactory<NioSocketChannel> sockets,
+      Supplier<NodeCapacity> capacity)
       throws IOException {
     this.config = config;
+    this.capacity = capacity;
     // Ratis needs the MBean server while it starts its first replica, and rejects appends until the
     // server exists.
     pools.background().execute(ManagementFactory::getPlatformMBeanServer);
@@ -182,6 +192,7 @@ public final class Node implements AutoCloseable {
     metrics.watch(clocks.time());
     metrics.watch(storage);
     metrics.watch(() -> current);
+    CapacityMetrics.register(metrics::gauge, view, this::id);
     metrics.watchPeers(() -> {
       ActiveNode node = current;
       return node == null ? null : node.transport();
@@ -197,17 +208,21 @@ public final class Node implements AutoCloseable {
 
   /// Starts a node on a given physical clock, for tests.
   public static Node start(NodeConfig config, PhysicalClock physical) throws IOException {
-    return start(config, physical, NioSocketChannel::new);
+    return start(
+        config, physical, NioSocketChannel::new, () -> NodeCapacities.ofProcess(config.data()));
   }
 
-  /// Starts a node on a given clock and network, for tests.
+  /// Starts a node on a given clock, network and capacity, for tests.
   ///
   /// @param sockets creates the sockets of all outgoing connections
   public static Node start(
-      NodeConfig config, PhysicalClock physical, ChannelFactory<NioSocketChannel> sockets)
+      NodeConfig config,
+      PhysicalClock physical,
+      ChannelFactory<NioSocketChannel> sockets,
+      Supplier<NodeCapacity> capacity)
       throws IOException {
     RatisHost.verifyRatis();
-    Node node = new Node(config, physical, sockets);
+    Node node = new Node(config, physical, sockets, capacity);
     var _ =
         node.pools
             .timer()
@@ -313,7 +328,7 @@ public final class Node implements AutoCloseable {
     HelloResponse.Builder hello =
         HelloResponse.newBuilder().setRpcAddress(addresses.rpc()).setRaftAddress(addresses.peer());
     hello.setClock(ClockWatch.record(clocks.time().reading()));
-    hello.setStopPhase(stopGuard.phase());
+    hello.setStopPhase(stopGuard.phase()).setReplicasMax(capacity().getReplicasMax());
     identity.ifPresent(who -> hello.setClusterId(who.clusterId()).setNodeId(who.node().value()));
     return hello.build();
   }
@@ -368,6 +383,10 @@ public final class Node implements AutoCloseable {
 
   public ClusterView view() {
     return view;
+  }
+
+  NodeCapacity capacity() {
+    return capacity.get();
   }
 
   long nowMillis() {

@@ -88,9 +88,17 @@ final class PeriodicTasks implements AutoCloseable {
     this.resources = resources;
     this.leadership = new Leadership(node, resources);
     this.balancing = nonOverlapping(() -> true, leadership::balance);
+    this.autoSharder =
+        new AutoSharder(
+            new SystemRecords(),
+            resources.config().sharding(),
+            resources.config().placement().balance(),
+            resources.clock().physical(),
+            resources.metrics().sharding());
     Placer placer =
         new Placer(
             new SystemRecords(),
+            autoSharder::disks,
             new ReplicaSteps(resources.view(), resources.peers()),
             resources.config().placement(),
             resources.clock().physical(),
@@ -117,13 +125,6 @@ final class PeriodicTasks implements AutoCloseable {
             new SystemRecords(),
             resources.config().sharding(),
             resources.config().placement().loadAfter(),
-            resources.clock().physical(),
-            resources.metrics().sharding());
-    this.autoSharder =
-        new AutoSharder(
-            new SystemRecords(),
-            resources.config().sharding(),
-            resources.config().placement().balance(),
             resources.clock().physical(),
             resources.metrics().sharding());
   }

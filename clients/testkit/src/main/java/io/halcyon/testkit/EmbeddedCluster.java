@@ -2,11 +2,14 @@ package io.halcyon.testkit;
 
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.runtime.Machine;
 import io.halcyon.node.NodeConfig;
 import io.halcyon.node.membership.MembershipConfig;
+import io.halcyon.node.placement.NodeCapacities;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.NodeCapacity;
 import io.halcyon.proto.v1.SplitShard;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
@@ -58,8 +61,14 @@ public final class EmbeddedCluster implements AutoCloseable {
     this.tls = spec.tls() ? ClusterTls.in(directory) : null;
     this.ports = ClusterPorts.of(directory, spec.nodes(), spec.ports());
     for (int i = 0; i < spec.nodes(); i++) {
-      nodes.add(new EmbeddedNode(i + 1, config(i, spec.nodes()), network));
+      nodes.add(new EmbeddedNode(i + 1, config(i, spec.nodes()), network, capacity()));
     }
+  }
+
+  /// The nodes share one heap. They also share a disk, so no move could relieve it, and a test must
+  /// not depend on how full it is.
+  private NodeCapacity capacity() {
+    return NodeCapacities.ofHeap(Machine.current().heapBytes() / spec.nodes());
   }
 
   private NodeConfig config(int index, int founders) {
@@ -83,7 +92,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     synchronized (this) {
       requireOpen();
       ports = ports.withNode(directory);
-      added = new EmbeddedNode(nodes.size() + 1, config(nodes.size(), 0), network);
+      added = new EmbeddedNode(nodes.size() + 1, config(nodes.size(), 0), network, capacity());
       nodes.add(added);
     }
     return added.start();

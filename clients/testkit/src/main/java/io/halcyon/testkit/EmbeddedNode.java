@@ -2,6 +2,7 @@ package io.halcyon.testkit;
 
 import io.halcyon.node.Node;
 import io.halcyon.node.NodeConfig;
+import io.halcyon.proto.v1.NodeCapacity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 public final class EmbeddedNode implements AutoCloseable {
   private final int number;
   private final NodeConfig config;
+  private final NodeCapacity capacity;
   private final ClusterNetwork network;
   private final TestClock clock = new TestClock();
   private @Nullable Node running; // guarded by this
   private boolean paused; // guarded by this
 
-  EmbeddedNode(int number, NodeConfig config, ClusterNetwork network) {
+  EmbeddedNode(int number, NodeConfig config, ClusterNetwork network, NodeCapacity capacity) {
+    this.capacity = capacity;
     this.number = number;
     this.config = config;
     this.network = network;
@@ -56,7 +59,8 @@ public final class EmbeddedNode implements AutoCloseable {
     if (running == null || running.whenClosed().isDone()) {
       resume();
       network.register(this, settings.rpcListen(), settings.peerListen());
-      Node started = Node.start(settings, clock.physical(), network.sockets(number));
+      Node started =
+          Node.start(settings, clock.physical(), network.sockets(number), () -> capacity);
       // Settings may leave the choice of a port to the node.
       network.register(this, started.addresses().rpc());
       running = started;

@@ -159,6 +159,10 @@ public final class Bootstrap {
   }
 
   private Discovery create(List<HelloResponse> members) throws IOException {
+    Optional<String> refusal = InitialState.refusal(members, config.shards(), config.replication());
+    if (refusal.isPresent()) {
+      throw new IOException("node.membership.shards: " + refusal.get());
+    }
     String clusterId = "%016x".formatted(Randomness.identity());
     ClusterState state = InitialState.of(clusterId, members, config.shards(), config.replication());
     long own =

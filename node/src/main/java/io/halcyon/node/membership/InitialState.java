@@ -12,14 +12,18 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.ShardingState;
+import io.halcyon.rpc.state.Placements;
+import io.halcyon.rpc.state.ShardCapacity;
 import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// Builds the initial cluster state: the first nodes, the system shard and the data shards on them,
 /// and the first ring.
-final class InitialState {
+public final class InitialState {
   private InitialState() {}
 
   /// @param members the first nodes' addresses, at least one
@@ -28,39 +32,68 @@ final class InitialState {
   static ClusterState of(
       String clusterId, List<HelloResponse> members, int chosenShards, int replication) {
     int shards = Math.max(1, chosenShards);
-    // A single shard avoids the system shard's nodes if it can, or balancing would move it at once.
-    int stride = chosenShards > 0 ? 1 : Math.clamp(members.size() - replication, 1, replication);
-    List<HelloResponse> ordered =
-        members.stream().sorted(Comparator.comparing(HelloResponse::getRpcAddress)).toList();
     ClusterState.Builder state =
-        ClusterState.newBuilder()
+        placed(members, chosenShards, replication).toBuilder()
             .setClusterId(clusterId)
             .setVersion(1)
             .setLevel(ClusterVersions.BUILD.newest());
+    TreeMap<ShardId, Integer> vnodes = new TreeMap<>();
+    for (int shard = 1; shard <= shards; shard++) {
+      vnodes.put(new ShardId(shard), Ring.vnodesFor(1));
+    }
+    state.setSharding(ShardingState.newBuilder().setShardsMin(1));
+    ClusterState first =
+        GrantorRecords.reset(state.setRing(RingCodec.toRecord(Ring.initial(vnodes))).build());
+    return chosenShards > 0 ? ShardingRecords.chosen(first) : first;
+  }
+
+  /// Returns why the first nodes cannot hold the chosen shards; empty if they can.
+  public static Optional<String> refusal(
+      List<HelloResponse> members, int chosenShards, int replication) {
+    int fitting = chosenShards;
+    while (fitting > 1 && !fits(placed(members, fitting, replication))) {
+      fitting--;
+    }
+    return fitting == chosenShards
+        ? Optional.empty()
+        : Optional.of(
+            "%d shards do not fit: the memory of these nodes holds %d; ask for fewer, add nodes, or give them more memory"
+                .formatted(chosenShards, fitting));
+  }
+
+  private static boolean fits(ClusterState state) {
+    Map<Long, Integer> held = ShardCapacity.replicasByNode(state);
+    return state.getNodesList().stream()
+            .allMatch(node -> held.getOrDefault(node.getId(), 0) <= ShardCapacity.replicasMax(node))
+        && ShardCapacity.of(state).stream().allMatch(all -> all.shards() <= all.shardsMax());
+  }
+
+  /// Returns the nodes, and the shards with their replicas.
+  private static ClusterState placed(
+      List<HelloResponse> members, int chosenShards, int replication) {
+    int system = Placements.systemReplicas(replication, members.size());
+    // A single shard avoids the system shard's nodes if it can, or balancing would move it at once.
+    int stride = chosenShards > 0 ? 1 : Math.clamp(members.size() - replication, 1, system);
+    List<HelloResponse> ordered =
+        members.stream().sorted(Comparator.comparing(HelloResponse::getRpcAddress)).toList();
+    ClusterState.Builder state = ClusterState.newBuilder();
     for (int i = 0; i < ordered.size(); i++) {
       state.addNodes(
           NodeRecord.newBuilder()
               .setId(i + 1)
               .setRpcAddress(ordered.get(i).getRpcAddress())
-              .setRaftAddress(ordered.get(i).getRaftAddress()));
+              .setRaftAddress(ordered.get(i).getRaftAddress())
+              .setReplicasMax(ordered.get(i).getReplicasMax()));
     }
-    TreeMap<ShardId, Integer> vnodes = new TreeMap<>();
-    for (int shard = 0; shard <= shards; shard++) {
+    for (int shard = 0; shard <= Math.max(1, chosenShards); shard++) {
       ShardRecord.Builder record = ShardRecord.newBuilder().setId(shard);
-      for (int r = 0; r < Math.min(replication, ordered.size()); r++) {
+      for (int r = 0; r < Math.min(shard == 0 ? system : replication, ordered.size()); r++) {
         // The first replica is the preferred leader, so the leaders spread over the nodes.
         int node = (shard * stride + r) % ordered.size() + 1;
         record.addReplicas(ReplicaRecord.newBuilder().setNode(node).setGeneration(1));
       }
       state.addShards(record);
-      if (shard > 0) {
-        vnodes.put(new ShardId(shard), Ring.vnodesFor(1));
-      }
     }
-    state.putSettings(ClusterSettings.REPLICATION, Integer.toString(replication));
-    state.setSharding(ShardingState.newBuilder().setShardsMin(1));
-    ClusterState first =
-        GrantorRecords.reset(state.setRing(RingCodec.toRecord(Ring.initial(vnodes))).build());
-    return chosenShards > 0 ? ShardingRecords.chosen(first) : first;
+    return state.putSettings(ClusterSettings.REPLICATION, Integer.toString(replication)).build();
   }
 }

@@ -10,8 +10,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /// Throttles the checkpoints that a node fetches from other nodes. A fetch is either a *move*,
-/// which is not urgent, or a *repair* of a shard that lacks a replica. Fetches of one kind share a
-/// rate limit, and idle time earns no burst.
+/// which is not urgent, or a *repair* of a shard that lacks a replica or a zone. Fetches of one
+/// kind share a rate limit, and idle time earns no burst.
 ///
 /// Moves run one at a time: in parallel they would finish no sooner, and all their stores would be
 /// flushed at once and later opened at once. Up to four repairs run at a time.
@@ -54,9 +54,7 @@ public final class CheckpointThrottle {
     Layout layout = Layout.ofNodes(state);
     return state.getShardsList().stream()
         .filter(shard -> shard.getId() == id.value())
-        .anyMatch(shard ->
-            shard.getMove().getFrom() != 0
-                && Layout.replicas(shard).stream().allMatch(layout::isUp));
+        .anyMatch(shard -> !layout.isRepair(shard));
   }
 
   private static final class Limit {

@@ -5,11 +5,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /// Scores how well replicas are spread over regions, zones, racks and hosts. A wider locality
 /// weighs more, and nodes that lack a label count as sharing it.
@@ -21,6 +19,9 @@ final class FailureDomains {
   private static final List<String> LOCALITIES = List.of("region", "zone", "rack", "host");
 
   private static final int UNLABELLED = 0;
+
+  /// More than the pairs among the replicas of any shard.
+  private static final int PAIRS_MAX = 64;
 
   /// The labels of each domain. A label that only one node has is empty.
   private final List<List<Optional<String>>> labels = new ArrayList<>();
@@ -66,17 +67,21 @@ final class FailureDomains {
     return known;
   }
 
-  /// Returns an upper bound of the spread of any `replicas` of the given domains.
+  /// Returns an upper bound of the spread of any `replicas` of the given domains. At each level it
+  /// counts the pairs of replicas that differ, so five replicas in three zones score best as 2-2-1.
   long spreadBound(List<Integer> among, int replicas) {
     long sum = 0;
     for (int level = 0; level < LOCALITIES.size(); level++) {
-      Set<String> seen = new HashSet<>();
-      int distinct = 0;
+      // The n-th replica with a label shares it with n - 1 earlier ones.
+      Map<String, Integer> seen = new HashMap<>();
+      List<Integer> sharing = new ArrayList<>();
       for (int domain : among) {
         Optional<String> label = labels.get(domain).get(level);
-        distinct += label.isEmpty() || seen.add(label.get()) ? 1 : 0;
+        sharing.add(label.isEmpty() ? 0 : seen.merge(label.get(), 1, Integer::sum) - 1);
       }
-      sum = sum * 16 + Math.min(distinct, Math.min(replicas, 15));
+      int count = Math.min(replicas, among.size());
+      int alike = sharing.stream().sorted().limit(count).mapToInt(Integer::intValue).sum();
+      sum = sum * PAIRS_MAX + (long) count * (count - 1) / 2 - alike;
     }
     return sum;
   }

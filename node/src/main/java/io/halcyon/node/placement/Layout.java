@@ -4,18 +4,17 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.rpc.state.Placements;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -164,6 +163,12 @@ public final class Layout {
     return assigned(node).fullyAvailable;
   }
 
+  boolean isFullyAvailable(ShardRecord shard) {
+    return !shard.hasMove()
+        && !SplitPlacement.isSplitting(state, shard.getId())
+        && replicasUp(shard) == shard.getReplicasCount();
+  }
+
   /// Returns whether a quorum of the shard's replicas is up, so that its membership can change.
   boolean hasMajority(ShardRecord shard) {
     return 2 * replicasUp(shard) > shard.getReplicasCount();
@@ -189,6 +194,14 @@ public final class Layout {
 
   boolean leaving(long node) {
     return leaving.contains(node);
+  }
+
+  /// Returns the nodes that a placement group allows and that are not decommissioned, up or not.
+  List<Long> members(int group) {
+    return Placements.members(state, Placements.rule(state, group)).stream()
+        .filter(node -> !node.getNeverActive())
+        .map(NodeRecord::getId)
+        .toList();
   }
 
   /// Returns the nodes that may be given replicas.
@@ -228,17 +241,6 @@ public final class Layout {
     return assigned(node).load;
   }
 
-  /// Returns the best node for another replica of a shard that has replicas on `others`: first by
-  /// spread, then by fewest replicas.
-  Optional<Long> place(int group, Collection<Long> others) {
-    return targets(group).stream()
-        .filter(Predicate.not(others::contains))
-        .max(
-            Comparator.<Long>comparingLong(target -> score(group, with(others, target)))
-                .thenComparing(Comparator.comparingInt(this::load).reversed())
-                .thenComparing(Comparator.reverseOrder()));
-  }
-
   static List<Long> with(Collection<Long> nodes, long added) {
     List<Long> all = new ArrayList<>(nodes);
     all.add(added);
@@ -256,6 +258,36 @@ public final class Layout {
   long score(int group, Collection<Long> among) {
     return (hasLeaderZone(group, among) ? LEADER_ZONE_SCORE : 0)
         + domains.spread(domains.of(among));
+  }
+
+  /// Returns an upper bound of the {@link #score} of so many replicas among some nodes.
+  long scoreBound(Collection<Long> among, int replicas) {
+    return LEADER_ZONE_SCORE + domains.spreadBound(domains.of(among), replicas);
+  }
+
+  long scoreAfter(Move move) {
+    return score(
+        move.shard().getGroup(), with(without(hosts(move.shard()), move.from()), move.to()));
+  }
+
+  boolean keepsSpread(Move move) {
+    return scoreAfter(move) >= score(move.shard().getGroup(), hosts(move.shard()));
+  }
+
+  /// Returns whether a shard's move restores its fault tolerance: it changes the number of
+  /// replicas, a replica is down, or it improves the spread.
+  boolean isRepair(ShardRecord moving) {
+    ReplicaMove move = moving.getMove();
+    List<Long> before = without(replicas(moving), move.getTo());
+    return move.getFrom() == 0
+        || move.getTo() == 0
+        || !replicas(moving).stream().allMatch(this::isUp)
+        || score(moving.getGroup(), hosts(moving)) > score(moving.getGroup(), before);
+  }
+
+  /// Returns a number that nodes share if they are alike for the spread.
+  int domain(long node) {
+    return domains.of(List.of(node)).getFirst();
   }
 
   /// Returns the {@link #fullyAvailable} shards whose spread may not be optimal.

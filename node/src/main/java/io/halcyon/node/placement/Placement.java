@@ -1,15 +1,15 @@
 package io.halcyon.node.placement;
 
 import io.halcyon.core.config.ClusterSettings;
-import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.PlacementRule;
-import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.rpc.state.Placements;
+import io.halcyon.rpc.state.ShardCapacity;
 import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -17,47 +17,71 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Decides which replica moves next. In order of priority, it removes surplus replicas, empties
 /// nodes that are dead, decommissioning or lack a rule's labels, adds missing replicas, fills
-/// leader zones, improves the spread over zones, and balances replica counts. A replica only ever
-/// moves to a node that its rule allows.
+/// leader zones, relieves nodes that are nearly full, improves the spread over zones, and balances.
+/// A replica only ever moves to a node that its rule allows and that has room for it.
 ///
-/// Pure: every system leader makes the same decision for the same state.
+/// Pure: every system leader makes the same decision for the same state and conditions.
 public final class Placement {
-  /// Nodes whose loads differ by less count as balanced; a move would only reverse the imbalance.
-  private static final int UNEVEN = Layout.DATA_LOAD + 1;
+  /// With this many live nodes, three replicas of the system shard tolerate more than five.
+  private static final int FEW_NODES = 3;
+
+  /// What placement depends on beside the cluster state.
+  ///
+  /// @param lost the nodes that are considered dead
+  /// @param movesMax the concurrent moves of each node
+  /// @param balance whether replicas also move for balance
+  public record Conditions(Set<Long> lost, Disks disks, int movesMax, boolean balance) {}
 
   private final ClusterState state;
   private final Layout layout;
+  private final Headroom headroom;
+  private final Destinations destinations;
 
-  private Placement(ClusterState state, Set<Long> lost) {
+  private Placement(ClusterState state, Set<Long> lost, Disks disks) {
     this.state = state;
     this.layout = new Layout(state, lost);
+    this.headroom = new Headroom(state, disks);
+    this.destinations = new Destinations(layout, headroom);
   }
 
-  /// Returns the state with one more move, or the same state if none is needed.
-  ///
-  /// @param lost the nodes that are considered dead
-  /// @param balance whether replicas also move for balance
-  public static ClusterState next(ClusterState state, Set<Long> lost, boolean balance) {
-    Placement placement = new Placement(state, lost);
+  /// Returns the state with one more move, copyset or preferred leader changed; the same state if
+  /// nothing is needed or can begin.
+  public static ClusterState next(ClusterState state, Conditions conditions) {
+    return new Placement(state, conditions.lost(), conditions.disks()).next(conditions);
+  }
+
+  private ClusterState next(Conditions conditions) {
+    MoveSlots slots = new MoveSlots(state, layout, conditions.movesMax());
+    Balancing balancing = new Balancing(state, layout, headroom, slots);
+    boolean balances =
+        conditions.balance()
+            && !state
+                .getSettingsOrDefault(ClusterSettings.REBALANCE, "")
+                .equals(ClusterSettings.PAUSED);
     Optional<Move> move =
-        placement
-            .surplus()
-            .or(placement::repair)
-            .or(placement::missing)
-            .or(placement::intoLeaderZone);
-    boolean paused =
-        state.getSettingsOrDefault(ClusterSettings.REBALANCE, "").equals(ClusterSettings.PAUSED);
-    if (move.isEmpty() && balance && !paused) {
-      move = placement.spread().or(placement::even);
-      if (move.isEmpty()) {
-        return LeaderPreference.evened(state, placement.layout);
-      }
+        Stream.<Supplier<Stream<Move>>>of(
+                this::surplus,
+                this::repairs,
+                this::missing,
+                this::intoLeaderZone,
+                balancing::relief,
+                balances ? this::spread : Stream::empty)
+            .flatMap(Supplier::get)
+            .filter(slots::admits)
+            .findFirst();
+    // Each stage waits for the one before, whose moves change what it should do.
+    if (move.isEmpty() && balances && !slots.hasRefused()) {
+      return balancing
+          .next()
+          .map(this::with)
+          .orElseGet(() -> slots.hasRefused() ? state : LeaderPreference.evened(state, layout));
     }
-    return move.map(placement::begun).orElse(state);
+    return move.map(Move::begun).map(this::with).orElse(state);
   }
 
   /// Returns how long the target node of a move may be down before the move is abandoned with
@@ -70,23 +94,31 @@ public final class Placement {
     return whole ? Duration.ofMinutes(3) : Duration.ofSeconds(20);
   }
 
-  /// Returns why a node cannot be decommissioned: too few other nodes can take its replicas. Empty
-  /// if it can.
+  /// Returns why a node cannot be decommissioned: the other nodes are too few or too small for its
+  /// replicas. Empty if it can.
   public static Optional<String> refusal(ClusterState state, long node) {
     return refusal(state, Set.of(node));
   }
 
   /// Returns why several nodes cannot be decommissioned together; empty if they can.
   public static Optional<String> refusal(ClusterState state, Set<Long> nodes) {
-    Layout without = new Layout(state, nodes);
+    ClusterState.Builder after = state.toBuilder();
+    after.getNodesBuilderList().stream()
+        .filter(node -> nodes.contains(node.getId()))
+        .forEach(node -> node.setDecommissioning(true));
+    Placement without = new Placement(after.build(), Set.of(), Disks.UNLIMITED);
     Map<Integer, Integer> replicasByGroup = new TreeMap<>();
-    state.getShardsList().stream()
-        .filter(shard -> !Collections.disjoint(Layout.hosts(shard), nodes))
-        .forEach(shard ->
-            replicasByGroup.merge(shard.getGroup(), Layout.hosts(shard).size(), Math::max));
+    for (ShardRecord shard : state.getShardsList()) {
+      List<Long> hosts = Layout.hosts(shard);
+      if (!Collections.disjoint(hosts, nodes)) {
+        // The system shard can shrink to the replication factor.
+        int needed = Layout.hasData(shard) ? hosts.size() : replication(state, hosts.size());
+        replicasByGroup.merge(shard.getGroup(), Math.min(hosts.size(), needed), Math::max);
+      }
+    }
     for (Map.Entry<Integer, Integer> most : replicasByGroup.entrySet()) {
       PlacementRule rule = Placements.rule(state, most.getKey());
-      int left = without.targets(most.getKey()).size();
+      int left = without.layout.targets(most.getKey()).size();
       if (left < most.getValue() && !Placements.isDropped(rule)) {
         String labels =
             rule.getLabelsCount() == 0 ? "" : " with " + Placements.text(rule.getLabelsMap());
@@ -95,30 +127,25 @@ public final class Placement {
                 .formatted(most.getValue(), left, labels));
       }
     }
-    return Optional.empty();
+    return ShardCapacity.refusal(state, without.state).map(why -> "afterwards " + why);
   }
 
-  /// Returns the nodes for the replicas of a new unpinned shard, the preferred leader first; empty
-  /// if no node is available.
-  public static List<Long> ofNewShard(ClusterState state) {
-    return ofNewShard(state, PlacementGroups.UNPINNED);
+  /// Returns how many replicas a new shard of a placement group gets on the available nodes.
+  public static int replicasOfNewShard(ClusterState state, int group) {
+    int most =
+        state.getShardsList().stream().mapToInt(ShardRecord::getReplicasCount).max().orElse(1);
+    return Math.min(
+        replication(state, most), Placements.oddFloor(Layout.ofNodes(state).targets(group).size()));
   }
 
-  /// Returns the nodes for the replicas of a new shard of a placement group.
-  public static List<Long> ofNewShard(ClusterState state, int group) {
-    Placement placement = new Placement(state, Set.of());
-    int targets = placement.layout.targets(group).size();
-    int wanted =
-        placement.replication(
-            state.getShardsList().stream().mapToInt(ShardRecord::getReplicasCount).max().orElse(1));
-    int count = Math.min(wanted, Placements.oddFloor(targets));
-    List<Long> hosts = List.of();
-    while (hosts.size() < count) {
-      Optional<Long> next = placement.layout.place(group, hosts);
-      if (next.isEmpty()) {
-        break;
-      }
-      hosts = Layout.with(hosts, next.get());
+  /// Returns the nodes for the replicas of a new shard, the preferred leader first. They are fewer
+  /// than {@link #replicasOfNewShard} if the others have no room.
+  public static List<Long> ofNewShard(ClusterState state, ShardRecord shard) {
+    Placement placement = new Placement(state, Set.of(), Disks.UNLIMITED);
+    int group = shard.getGroup();
+    List<Long> hosts = new ArrayList<>();
+    for (int left = replicasOfNewShard(state, group); left > 0; left--) {
+      placement.destinations.best(shard, hosts).ifPresent(hosts::add);
     }
     return hosts.stream()
         .sorted(
@@ -127,165 +154,109 @@ public final class Placement {
         .toList();
   }
 
-  private record Move(int shard, long to, long from) {}
-
-  private ClusterState begun(Move move) {
-    ClusterState.Builder after = state.toBuilder();
-    for (int i = 0; i < state.getShardsCount(); i++) {
-      ShardRecord shard = state.getShards(i);
-      if (shard.getId() == move.shard()) {
-        after.setShards(
-            i,
-            shard.toBuilder()
-                .setMove(ReplicaMove.newBuilder().setTo(move.to()).setFrom(move.from())));
-      }
+  private ClusterState with(ShardRecord changed) {
+    int index = 0;
+    while (state.getShards(index).getId() != changed.getId()) {
+      index++;
     }
-    return after.build();
+    return state.toBuilder().setShards(index, changed).build();
   }
 
-  /// Picks a surplus replica to remove. Replicas that are down go first, so a removal never costs a
-  /// shard its quorum.
-  private Optional<Move> surplus() {
+  /// Returns the removals of surplus replicas. Replicas that are down go first, so a removal never
+  /// costs a shard its quorum.
+  private Stream<Move> surplus() {
     if (ClusterVersions.of(state) < FirstVersion.PLACEMENT) {
-      return Optional.empty();
+      return Stream.empty();
     }
-    for (ShardRecord shard : layout.changeable()) {
-      if (shard.getReplicasCount() > replication(shard.getReplicasCount())) {
-        List<Long> hosts = Layout.hosts(shard);
-        long from =
-            Collections.max(
-                hosts,
-                Comparator.comparing((Long host) -> !layout.isUp(host))
-                    .thenComparing(host -> mustLeave(shard, host))
-                    .thenComparingLong(
-                        host -> layout.score(shard.getGroup(), Layout.without(hosts, host)))
-                    .thenComparing(host -> !layout.targets().contains(host))
-                    .thenComparing(host -> host != Layout.leader(shard))
-                    .thenComparingInt(layout::load));
-        return Optional.of(new Move(shard.getId(), 0, from));
-      }
-    }
-    return Optional.empty();
+    return layout.changeable().stream()
+        .filter(shard -> shard.getReplicasCount() > replicasWanted(shard))
+        .map(shard -> new Move(shard, 0, leastUseful(shard)));
+  }
+
+  private long leastUseful(ShardRecord shard) {
+    List<Long> hosts = Layout.hosts(shard);
+    return Collections.max(
+        hosts,
+        Comparator.comparing((Long host) -> !layout.isUp(host))
+            .thenComparing(host -> mustLeave(shard, host))
+            .thenComparingLong(host -> layout.score(shard.getGroup(), Layout.without(hosts, host)))
+            .thenComparing(host -> !layout.targets().contains(host))
+            .thenComparing(host -> host != Layout.leader(shard))
+            .thenComparingInt(layout::load));
   }
 
   private boolean mustLeave(ShardRecord shard, long host) {
     return layout.leaving(host) || !layout.allows(shard.getGroup(), host);
   }
 
-  private Optional<Move> repair() {
-    for (ShardRecord shard : layout.changeable()) {
-      List<Long> hosts = Layout.hosts(shard);
-      for (long host : hosts) {
-        if (mustLeave(shard, host)) {
-          Optional<Move> away =
-              layout
-                  .place(shard.getGroup(), Layout.without(hosts, host))
-                  .filter(Predicate.not(hosts::contains))
-                  .map(to -> new Move(shard.getId(), to, host));
-          if (away.isPresent()) {
-            return away;
-          }
-        }
-      }
+  private Stream<Move> repairs() {
+    return layout.changeable().stream()
+        .flatMap(shard ->
+            Layout.hosts(shard).stream()
+                .filter(host -> mustLeave(shard, host))
+                .flatMap(host -> replacement(shard, host).stream()));
+  }
+
+  private Optional<Move> replacement(ShardRecord shard, long host) {
+    return destinations
+        .best(shard, Layout.without(Layout.hosts(shard), host))
+        .map(to -> new Move(shard, to, host));
+  }
+
+  private Stream<Move> missing() {
+    return layout.changeable().stream()
+        .filter(shard ->
+            shard.getReplicasCount()
+                < Math.min(
+                    replicasWanted(shard),
+                    Placements.oddFloor(layout.targets(shard.getGroup()).size())))
+        .flatMap(shard ->
+            destinations
+                .best(shard, Layout.hosts(shard))
+                .map(to -> new Move(shard, to, 0))
+                .stream());
+  }
+
+  private int replicasWanted(ShardRecord shard) {
+    int replication = replication(state, shard.getReplicasCount());
+    if (Layout.hasData(shard) || ClusterVersions.of(state) < FirstVersion.PLACEMENT) {
+      return replication;
     }
-    return Optional.empty();
+    List<Long> members = layout.members(shard.getGroup());
+    return members.stream().filter(node -> !layout.leaving(node)).count() <= FEW_NODES
+        ? replication
+        : Placements.systemReplicas(replication, members.size());
   }
 
-  private Optional<Move> missing() {
-    for (ShardRecord shard : layout.changeable()) {
-      List<Long> hosts = Layout.hosts(shard);
-      int wanted = replication(hosts.size());
-      int possible = Math.min(wanted, Placements.oddFloor(layout.targets(shard.getGroup()).size()));
-      if (hosts.size() < possible) {
-        Optional<Long> to = layout.place(shard.getGroup(), hosts);
-        if (to.isPresent()) {
-          return Optional.of(new Move(shard.getId(), to.get(), 0));
-        }
-      }
-    }
-    return Optional.empty();
+  private static int replication(ClusterState state, int present) {
+    return state.containsSettings(ClusterSettings.REPLICATION)
+        ? Placements.replication(state)
+        : present;
   }
 
-  private int replication(int present) {
-    String set = state.getSettingsOrDefault(ClusterSettings.REPLICATION, "");
-    return set.isEmpty() ? present : Integer.parseInt(set);
-  }
-
-  private Optional<Move> intoLeaderZone() {
+  private Stream<Move> intoLeaderZone() {
     return layout.fullyAvailable().stream()
-        .filter(shard -> shard.getGroup() != PlacementGroups.UNPINNED)
         .filter(shard -> !layout.hasLeaderZone(shard.getGroup(), Layout.hosts(shard)))
         .flatMap(shard ->
             improvement(shard)
                 .filter(move -> layout.prefersLeader(shard.getGroup(), move.to()))
-                .stream())
-        .findFirst();
+                .stream());
   }
 
-  /// Picks a move that improves the spread, such as from a shared zone to an unused one.
-  private Optional<Move> spread() {
-    return layout.poorlySpread().stream().flatMap(shard -> improvement(shard).stream()).findFirst();
+  /// Returns the moves that improve the spread, such as from a shared zone to an unused one.
+  private Stream<Move> spread() {
+    return layout.poorlySpread().stream().flatMap(shard -> improvement(shard).stream());
   }
 
   /// Returns the move that raises a shard's score most.
   private Optional<Move> improvement(ShardRecord shard) {
-    int group = shard.getGroup();
     List<Long> hosts = Layout.hosts(shard);
-    long best = layout.score(group, hosts);
-    Optional<Move> move = Optional.empty();
-    for (long host : hosts) {
-      List<Long> others = Layout.without(hosts, host);
-      long to = layout.place(group, others).orElse(host);
-      long score = layout.score(group, Layout.with(others, to));
-      if (score > best) {
-        best = score;
-        move = Optional.of(new Move(shard.getId(), to, host));
-      }
-    }
-    return move;
-  }
-
-  /// Picks a move from the node with the most replicas to the node with the fewest.
-  private Optional<Move> even() {
-    List<Long> byLoad =
-        layout.targets().stream()
-            .sorted(Comparator.<Long>comparingInt(layout::load).thenComparing(node -> node))
-            .toList();
-    for (long from : byLoad.reversed()) {
-      for (long to : byLoad) {
-        if (layout.load(from) - layout.load(to) < UNEVEN) {
-          break;
-        }
-        Optional<Move> move = layout.mayMove(from, to) ? movable(from, to) : Optional.empty();
-        if (move.isPresent()) {
-          return move;
-        }
-      }
-    }
-    return Optional.empty();
-  }
-
-  private Optional<Move> movable(long from, long to) {
-    return layout.fullyAvailableOn(from).stream()
-        .filter(shard -> {
-          List<Long> hosts = Layout.hosts(shard);
-          List<Long> after = Layout.with(Layout.without(hosts, from), to);
-          return !hosts.contains(to)
-              && layout.allows(shard.getGroup(), to)
-              && layout.score(shard.getGroup(), after) >= layout.score(shard.getGroup(), hosts);
-        })
-        .min(
-            Comparator.<ShardRecord>comparingInt(shard -> disturbance(shard, from, to))
-                .thenComparingInt(ShardRecord::getId))
-        .map(shard -> new Move(shard.getId(), to, from));
-  }
-
-  /// Ranks a move by its disruption. A shard pauses while its leader changes, so a leader moves
-  /// only if that balances leaders, or if there is no follower to move.
-  private int disturbance(ShardRecord shard, long from, long to) {
-    if (Layout.leader(shard) != from) {
-      return 0;
-    }
-    return LeaderPreference.betterLedBy(to, shard, layout) ? -1 : 1;
+    return hosts.stream()
+        .flatMap(host -> replacement(shard, host).stream())
+        .filter(move -> layout.scoreAfter(move) > layout.score(shard.getGroup(), hosts))
+        .max(
+            Comparator.comparingLong(layout::scoreAfter)
+                .thenComparing(move -> !shard.getCopysetList().contains(move.from()))
+                .thenComparingInt(move -> layout.load(move.from())));
   }
 }

@@ -10,7 +10,9 @@ public record PlacementConfig(
             "How long a node may be down before it is declared dead and its replicas are "
                 + "rebuilt on other nodes; 0 disables this.")
         Duration lostAfter,
-    @Describe("Maximum concurrent replica moves in the cluster.") int movesMax,
+    @Describe(
+            "Maximum replicas that each node sends or receives at a time; as many again for repairs.")
+        int movesMax,
     @Describe(
             "Whether replicas are rebalanced across nodes and zones; if false, they are only "
                 + "repaired.")

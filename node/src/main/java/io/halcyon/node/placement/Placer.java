@@ -17,10 +17,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,9 +54,10 @@ public final class Placer {
     ClusterState change(UnaryOperator<ClusterState> change);
   }
 
-  private record Plan(ClusterState state, Set<Long> lost, ClusterState next) {}
+  private record Plan(ClusterState state, Placement.Conditions conditions, ClusterState next) {}
 
   private final Records records;
+  private final Supplier<Optional<Disks>> disks;
   private final ReplicaSteps steps;
   private final PlacementConfig config;
   private final PhysicalClock clock;
@@ -63,34 +66,31 @@ public final class Placer {
   private final Set<Integer> inProgress = ConcurrentHashMap.newKeySet();
   private @Nullable Plan lastPlan;
 
+  /// @param disks the last poll of this system leader; no move begins before the first
   public Placer(
       Records records,
+      Supplier<Optional<Disks>> disks,
       ReplicaSteps steps,
       PlacementConfig config,
       PhysicalClock clock,
       Executor background) {
     this.records = records;
+    this.disks = disks;
     this.steps = steps;
     this.config = config;
     this.clock = clock;
     this.background = background;
   }
 
-  /// Starts the necessary moves, up to the limit on concurrent moves, and advances all moves in
-  /// progress.
+  /// Starts necessary moves, and advances all moves in progress.
   public void round() {
-    ClusterState state = records.current();
-    noteDown(state);
+    noteDown(records.current());
     Set<Long> lost = downFor(config.lostAfter().toNanos());
-    UnaryOperator<ClusterState> next = before -> plan(before, lost);
-    // A move that is stuck without a quorum does not count against the limit.
-    long active = moving(state).stream().filter(Layout.ofNodes(state)::hasMajority).count();
-    // A no-op update would still cost a log entry.
-    for (long slots = config.movesMax() - active;
-        slots > 0 && !next.apply(state).equals(state);
-        slots--) {
-      state = records.change(next);
-    }
+    disks
+        .get()
+        .ifPresent(polled ->
+            begin(new Placement.Conditions(lost, polled, config.movesMax(), config.balance())));
+    ClusterState state = records.current();
     for (ShardRecord shard : moving(state)) {
       boolean abandon = shouldAbandon(state, shard, lost);
       if (inProgress.add(shard.getId())) {
@@ -99,11 +99,22 @@ public final class Placer {
     }
   }
 
+  private void begin(Placement.Conditions conditions) {
+    UnaryOperator<ClusterState> next = before -> plan(before, conditions);
+    ClusterState state = records.current();
+    // A no-op update would still cost a log entry.
+    for (int left = config.movesMax(); left > 0 && !next.apply(state).equals(state); left--) {
+      state = records.change(next);
+    }
+  }
+
   /// Returns the next state, from a cache if possible. Planning visits every shard, and most rounds
   /// see the same state as the previous one.
-  private ClusterState plan(ClusterState state, Set<Long> lost) {
-    if (lastPlan == null || !lastPlan.state().equals(state) || !lastPlan.lost().equals(lost)) {
-      lastPlan = new Plan(state, lost, Placement.next(state, lost, config.balance()));
+  private ClusterState plan(ClusterState state, Placement.Conditions conditions) {
+    if (lastPlan == null
+        || !lastPlan.state().equals(state)
+        || !lastPlan.conditions().equals(conditions)) {
+      lastPlan = new Plan(state, conditions, Placement.next(state, conditions));
     }
     return lastPlan.next();
   }
@@ -152,7 +163,8 @@ public final class Placer {
                         || !Placements.allows(rule, node.getLabelsMap())));
     return leaves
         || lost.contains(gaining)
-        || downFor(Placement.targetDownTimeout(state, shard).toNanos()).contains(gaining);
+        || (downSince.containsKey(gaining)
+            && downFor(Placement.targetDownTimeout(state, shard).toNanos()).contains(gaining));
   }
 
   private void advance(ShardRecord shard, boolean abandon) {

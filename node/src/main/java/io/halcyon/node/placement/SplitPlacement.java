@@ -1,7 +1,6 @@
 package io.halcyon.node.placement;
 
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
 import java.util.Comparator;
 import java.util.List;
@@ -14,8 +13,9 @@ public final class SplitPlacement {
 
   /// Returns the state in which `node` is the child's preferred leader, with a replica move if
   /// necessary. Returns the same state if a half is moving, if `node` leads the parent, or if the
-  /// move would lose a failure domain or violate a placement rule.
-  public static ClusterState separated(ClusterState state, int parent, int child, long node) {
+  /// move would lose a failure domain, violate a placement rule or fill the node.
+  public static ClusterState separated(
+      ClusterState state, int parent, int child, long node, Disks disks) {
     Layout layout = new Layout(state, Set.of());
     List<ShardRecord> halves =
         layout.fullyAvailable().stream()
@@ -33,16 +33,10 @@ public final class SplitPlacement {
     if (hosts.contains(node)) {
       return LeaderPreference.preferring(state, shard, hosts.indexOf(node));
     }
-    long from = hosts.getFirst();
-    if (layout.score(shard.getGroup(), Layout.with(Layout.without(hosts, from), node))
-        < layout.score(shard.getGroup(), hosts)) {
-      return state;
-    }
-    return state.toBuilder()
-        .setShards(
-            state.getShardsList().indexOf(shard),
-            shard.toBuilder().setMove(ReplicaMove.newBuilder().setTo(node).setFrom(from)))
-        .build();
+    Move move = new Move(shard, node, hosts.getFirst());
+    return layout.keepsSpread(move) && new Headroom(state, disks).fitsEasily(node, child)
+        ? state.toBuilder().setShards(state.getShardsList().indexOf(shard), move.begun()).build()
+        : state;
   }
 
   /// Returns whether a shard is the parent or the child of the split in progress.

@@ -17,6 +17,7 @@ import io.halcyon.proto.v1.RingOrder;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.rpc.state.ShardCapacity;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -172,12 +173,21 @@ public final class RingPlans {
 
   /// Returns the state with an empty shard that is not on the ring yet.
   public static ClusterState withNewShard(ClusterState state, int group) {
-    List<Long> hosts = Placement.ofNewShard(state, group);
-    if (hosts.isEmpty()) {
-      throw invalid("no active node can have a replica");
+    Optional<String> full = ShardCapacity.refusal(state, group);
+    if (full.isPresent()) {
+      throw invalid("another shard does not fit: " + full.get());
     }
     int id = lastShard(state) + 1;
     ShardRecord.Builder shard = ShardRecord.newBuilder().setId(id).setFounded(true).setGroup(group);
+    List<Long> hosts = Placement.ofNewShard(state, shard.build());
+    if (hosts.size() < Placement.replicasOfNewShard(state, group)) {
+      throw invalid(
+          "another shard does not fit: only %d active nodes have memory for a replica; add nodes, or give them more memory"
+              .formatted(hosts.size()));
+    }
+    if (hosts.isEmpty()) {
+      throw invalid("no active node can have a replica");
+    }
     hosts.forEach(
         host -> shard.addReplicas(ReplicaRecord.newBuilder().setNode(host).setGeneration(1)));
     return state.toBuilder().addShards(shard).setLastShard(id).build();

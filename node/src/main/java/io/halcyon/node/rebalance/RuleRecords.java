@@ -12,6 +12,7 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.PlacementRule.Phase;
 import io.halcyon.rpc.state.Placements;
+import io.halcyon.rpc.state.ShardCapacity;
 import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Optional;
 import java.util.Set;
@@ -86,7 +87,7 @@ public final class RuleRecords {
     Placements.requireNodes(state, wanted);
     return before.getGroup() == PlacementGroups.UNPINNED
         ? created(state, rule.setGroup(freeGroup(state, wanted.getGroup())))
-        : with(state, rule);
+        : fitting(state, with(state, rule), "the placement rule");
   }
 
   /// Finds a dropped rule that can be reused. The labels must match, or the dropped group's old
@@ -135,7 +136,8 @@ public final class RuleRecords {
         .setLastGroup(rule.getGroup())
         .addRules(rule.setPhase(Phase.CREATING));
     ClusterState founded = RingPlans.withNewShard(after.build(), rule.getGroup());
-    if (founded.getShardsList().getLast().getReplicasCount() < Placement.ofNewShard(state).size()) {
+    if (founded.getShardsList().getLast().getReplicasCount()
+        < Placement.replicasOfNewShard(state, PlacementGroups.UNPINNED)) {
       throw new HalcyonException(
           new Failure.Unavailable(
               "placement rule \"%s\" cannot be met while nodes with its labels are drained; undrain them and retry"
@@ -177,6 +179,14 @@ public final class RuleRecords {
           throw invalid(refusal.get().message());
         }
       }
+    }
+    return fitting(state, after, "a replication factor of " + factor);
+  }
+
+  private static ClusterState fitting(ClusterState before, ClusterState after, String change) {
+    Optional<String> refusal = ShardCapacity.refusal(before, after);
+    if (refusal.isPresent()) {
+      throw invalid(change + " does not fit: with it " + refusal.get());
     }
     return after;
   }

@@ -10,10 +10,12 @@ import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.ShardSplit;
+import io.halcyon.rpc.state.ShardCapacity;
 import io.halcyon.rpc.version.ClusterVersions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -50,12 +52,30 @@ public final class ShardSplits {
       return Optional.of(
           RingChangeRejection.invalid("it has no majority of replicas on active nodes"));
     }
+    Optional<String> full =
+        ShardCapacity.refusal(state, record.getGroup()).or(() -> fullHost(state, record));
+    if (full.isPresent()) {
+      return full.map(RingChangeRejection::invalid);
+    }
     if (RingCodec.parse(state.getRing()).refinedFor(parent).isEmpty()) {
       return Optional.of(
           RingChangeRejection.invalid(
               "it has one virtual node, and the ring has no room for more"));
     }
     return Optional.empty();
+  }
+
+  /// Both halves begin on the parent's nodes.
+  private static Optional<String> fullHost(ClusterState state, ShardRecord parent) {
+    Map<Long, Integer> held = ShardCapacity.replicasByNode(state);
+    List<Long> hosts = ShardCapacity.holders(parent);
+    return state.getNodesList().stream()
+        .filter(node -> hosts.contains(node.getId()))
+        .filter(node -> held.getOrDefault(node.getId(), 0) >= ShardCapacity.replicasMax(node))
+        .findFirst()
+        .map(node ->
+            "the memory of n%d holds only %d replicas; wait until some have moved, or give it more memory"
+                .formatted(node.getId(), node.getReplicasMax()));
   }
 
   /// Returns the state in which a split is recorded; {@link ShardSplitter} carries it out.
@@ -102,6 +122,7 @@ public final class ShardSplits {
             ShardRecord.newBuilder()
                 .setId(child)
                 .addAllReplicas(replicas)
+                .addAllCopyset(record(state, parent.value()).getCopysetList())
                 .setFounded(true)
                 .setGroup(record(state, parent.value()).getGroup())
                 .setOwnedEpoch(epoch)

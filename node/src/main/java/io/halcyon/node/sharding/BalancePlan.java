@@ -4,8 +4,11 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.node.placement.Disks;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingDecision.Cause;
+import io.halcyon.rpc.state.DiskLimits;
+import io.halcyon.rpc.state.ShardCapacity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -56,6 +59,7 @@ final class BalancePlan {
       int id,
       int placementGroup,
       long leader,
+      List<Long> nodes,
       long bytes,
       List<TokenRange> ranges,
       double rate,
@@ -63,15 +67,17 @@ final class BalancePlan {
 
   private final Ring ring;
   private final long splitBytes;
+  private final Disks disks;
   private final List<Shard> shards = new ArrayList<>();
   private final List<Shard> unpinned;
   private final Map<Long, Double> nodeRates = new HashMap<>();
   private final double nodeMean;
   private final boolean hasGroups;
 
-  private BalancePlan(ClusterUsage usage, List<TokenRange> ranges, long splitBytes) {
+  private BalancePlan(ClusterUsage usage, List<TokenRange> ranges, long splitBytes, Disks disks) {
     this.ring = usage.ring();
     this.splitBytes = splitBytes;
+    this.disks = disks;
     Map<Integer, List<TokenRange>> byShard =
         ranges.stream().collect(Collectors.groupingBy(TokenRange::shard));
     for (ShardUsage shard : usage.shards()) {
@@ -83,6 +89,7 @@ final class BalancePlan {
               shard.id(),
               shard.record().getGroup(),
               leader,
+              ShardCapacity.holders(shard.record()),
               shard.bytes(),
               own,
               rate,
@@ -98,8 +105,9 @@ final class BalancePlan {
   /// leader did not report neither give nor take.
   ///
   /// @param splitBytes the size at which a shard splits
-  static Optional<Move> next(ClusterUsage usage, List<TokenRange> ranges, long splitBytes) {
-    BalancePlan plan = new BalancePlan(usage, ranges, splitBytes);
+  static Optional<Move> next(
+      ClusterUsage usage, List<TokenRange> ranges, long splitBytes, Disks disks) {
+    BalancePlan plan = new BalancePlan(usage, ranges, splitBytes, disks);
     return plan.forNodeLoad()
         .or(() ->
             usage.ring().groups().stream()
@@ -241,10 +249,10 @@ final class BalancePlan {
     }
   }
 
-  /// Returns empty if nothing would move, or if `from` would leave the ring.
+  /// Returns empty if nothing would move, if `from` would leave the ring, or if a disk would fill.
   private Optional<Move> move(
       Cause cause, String reason, Shard from, Shard to, List<TokenRange> ranges) {
-    if (ranges.isEmpty() || ranges.size() == from.ranges().size()) {
+    if (ranges.isEmpty() || ranges.size() == from.ranges().size() || !fits(from, to, ranges)) {
       return Optional.empty();
     }
     Set<Long> moved = ranges.stream().map(TokenRange::first).collect(Collectors.toSet());
@@ -268,6 +276,13 @@ final class BalancePlan {
                     .sorted()
                     .toList());
     return Optional.of(new Move(decision.build(), goal));
+  }
+
+  private boolean fits(Shard from, Shard to, List<TokenRange> ranges) {
+    double spread = Math.max(0, (double) from.bytes() - from.groupBytes());
+    double bytes = sum(ranges, BalancePlan::bytes) + spread * ranges.size() / from.ranges().size();
+    return to.nodes().stream()
+        .allMatch(node -> disks.staysWithin(node, (long) bytes, DiskLimits.BALANCE));
   }
 
   private double busyNodeRate() {

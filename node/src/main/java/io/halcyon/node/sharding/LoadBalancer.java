@@ -4,6 +4,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.ring.PlacementGroups;
+import io.halcyon.node.placement.Disks;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.ReplicaStatus;
@@ -70,7 +72,11 @@ public final class LoadBalancer {
     List<ReplicaStatus> replicas =
         reports.values().stream().flatMap(report -> report.getReplicasList().stream()).toList();
     ClusterUsage usage = ClusterUsage.of(state, reports);
-    return BalancePlan.next(usage, TokenRange.of(usage.ring(), replicas), splitBytes);
+    return BalancePlan.next(
+        usage,
+        TokenRange.of(usage.ring(), replicas),
+        SplitSize.of(state, usage, PlacementGroups.UNPINNED, splitBytes),
+        Disks.of(state, reports));
   }
 
   private void begin(ClusterState seen, BalancePlan.Move move) {

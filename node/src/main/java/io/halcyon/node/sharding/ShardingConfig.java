@@ -6,7 +6,9 @@ import java.time.Duration;
 /// Settings of automatic splits and merges, prefix `node.sharding`. Those of the system shard's
 /// leader apply.
 public record ShardingConfig(
-    @Describe("Size on disk at which a shard splits. Shards below 1/16 of it may merge.")
+    @Describe(
+            "Size on disk at which a shard splits, until 1/16 of a node's data is more. Shards "
+                + "below 1/16 of this setting may merge.")
         long splitBytes,
     @Describe(
             "Requests per second at which a shard splits if another machine has spare CPU; "

@@ -4,17 +4,20 @@ import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.version.FirstVersion;
+import io.halcyon.node.placement.Disks;
 import io.halcyon.node.placement.SplitPlacement;
 import io.halcyon.node.rebalance.RingPlans;
 import io.halcyon.node.rebalance.ShardSplits;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.NodeCapacity;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingState;
 import io.halcyon.rpc.state.Placements;
 import io.halcyon.rpc.version.ClusterVersions;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Applies decisions about shards and their tokens to the cluster state. Pure.
@@ -38,7 +41,7 @@ public final class ShardingRecords {
         .setSharding(
             state.getSharding().toBuilder()
                 .setShardsMin(plannedShards(state))
-                .setChosenForNodes(members(state).size()))
+                .setChosenForNodes(Placements.members(state).size()))
         .build();
   }
 
@@ -48,9 +51,25 @@ public final class ShardingRecords {
     return plannedShards(before) == plannedShards(after) ? after : chosen(after);
   }
 
+  /// Returns the state with each node's replica limit as it has reported it.
+  static ClusterState withLimits(ClusterState state, Map<Long, GetClusterResponse> reports) {
+    ClusterState.Builder after = state.toBuilder();
+    for (NodeRecord.Builder node : after.getNodesBuilderList()) {
+      GetClusterResponse report = reports.get(node.getId());
+      if (report != null) {
+        node.setReplicasMax(
+            report.getCapacitiesList().stream()
+                .mapToInt(NodeCapacity::getReplicasMax)
+                .findFirst()
+                .orElse(0));
+      }
+    }
+    return after.build();
+  }
+
   /// Returns the state with the bookkeeping that is due. The shard count of an upgraded cluster
   /// counts as chosen, and the new half of a finished split for load goes to its target node.
-  static ClusterState maintained(ClusterState state) {
+  static ClusterState maintained(ClusterState state, Disks disks) {
     if (!state.hasSharding()) {
       return chosen(state);
     }
@@ -60,7 +79,7 @@ public final class ShardingRecords {
     }
     ShardingDecision split = sharding.getDecisions(0);
     return SplitPlacement.separated(
-            state, split.getShard(), split.getOtherShard(), split.getTargetNode())
+            state, split.getShard(), split.getOtherShard(), split.getTargetNode(), disks)
         .toBuilder()
         .setSharding(sharding.toBuilder().clearTargetPending())
         .build();
@@ -73,10 +92,6 @@ public final class ShardingRecords {
         Placements.shards(state, PlacementGroups.UNPINNED).stream()
             .filter(shard -> shard.getId() != ShardId.SYSTEM.value() && shard.getId() != leaving)
             .count();
-  }
-
-  static List<NodeRecord> members(ClusterState state) {
-    return state.getNodesList().stream().filter(node -> !node.getDecommissioning()).toList();
   }
 
   /// Returns why no split or merge can begin now.

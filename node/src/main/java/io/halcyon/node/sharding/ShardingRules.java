@@ -1,7 +1,6 @@
 package io.halcyon.node.sharding;
 
 import io.halcyon.core.ring.PlacementGroups;
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.MachineLoad;
@@ -25,7 +24,8 @@ import java.util.stream.Stream;
 ///
 /// Two shards that may merge are together far below every threshold of a split: at most 1/8 of the
 /// size and 1/5 of the lowest rate. So a merge never causes a split, and the halves of a split
-/// never merge, until size or load change. The number of nodes is no reason for either.
+/// never merge, until size or load change. More nodes lower the {@link SplitSize}, but never below
+/// the configured one, from which merges derive theirs.
 final class ShardingRules {
   private static final double CPU_SATURATED = 0.8;
   private static final double CPU_SPARE = 0.6;
@@ -48,6 +48,7 @@ final class ShardingRules {
   private final ClusterUsage usage;
   private final PlacementRule rule;
   private final List<NodeRecord> members;
+  private final long splitBytes;
   private final double totalBytes;
   private final double totalRate;
   private final List<NodeRecord> activeNodes;
@@ -58,9 +59,8 @@ final class ShardingRules {
     this.state = state;
     this.usage = usage;
     this.rule = Placements.rule(state, group);
-    this.members =
-        Lists.filter(
-            ShardingRecords.members(state), node -> Placements.allows(rule, node.getLabelsMap()));
+    this.members = Placements.members(state, rule);
+    this.splitBytes = SplitSize.of(state, usage, group, config.splitBytes());
     this.totalBytes = usage.ofGroup(group).total(ShardUsage::spreadBytes);
     this.totalRate = usage.ofGroup(group).total(ShardUsage::spreadRate);
     this.activeNodes =
@@ -79,7 +79,7 @@ final class ShardingRules {
   }
 
   private Optional<ShardingDecision.Builder> bySize(ShardUsage shard) {
-    if (shard.bytes() < config.splitBytes()) {
+    if (shard.bytes() < splitBytes) {
       return Optional.empty();
     }
     var split =
@@ -89,13 +89,13 @@ final class ShardingRules {
                 Locale.ROOT,
                 "%,d MiB on disk; the limit is %,d MiB",
                 shard.bytes() >> 20,
-                config.splitBytes() >> 20));
+                splitBytes >> 20));
     if (shard.includesOtherHalf()) {
       split.setHeldBack("its size still includes the other half of its last split");
     } else {
       boolean skewed = shard.spreadBytes() > SIZE_SKEW_MAX * shard.share() * totalBytes;
       var weight = new Weight(shard.spreadBytes(), skewed, group -> (double) group.bytes());
-      if (!divide(split, shard, weight, HALF_MIN * (double) config.splitBytes())) {
+      if (!divide(split, shard, weight, HALF_MIN * (double) splitBytes)) {
         split.setHeldBack(
             weight
                     .dominantGroup(shard)

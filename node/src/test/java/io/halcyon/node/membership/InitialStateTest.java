@@ -2,7 +2,7 @@ package io.halcyon.node.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.node.placement.Placement;
+import io.halcyon.node.testing.TestPlacement;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
@@ -27,12 +27,23 @@ class InitialStateTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 3, 4, 5, 6, 9})
+  @ValueSource(ints = {1, 3, 4, 5, 6, 7, 9})
   void aNewClusterMovesNoReplica(int nodes) {
     List<HelloResponse> members = Collections.nCopies(nodes, HelloResponse.getDefaultInstance());
     ClusterState.Builder state = InitialState.of("c", members, 0, 3).toBuilder();
     state.getNodesBuilderList().forEach(node -> node.setLiveness(NodeRecord.Liveness.ACTIVE));
 
-    assertThat(Placement.next(state.build(), Set.of(), true)).isEqualTo(state.build());
+    assertThat(TestPlacement.next(state.build(), Set.of(), true)).isEqualTo(state.build());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 31", "3, 31", "4, 30", "5, 40"})
+  void tooManyShardsAreRefusedWithTheNumberThatFits(int nodes, int fitting) {
+    List<HelloResponse> members =
+        Collections.nCopies(nodes, HelloResponse.newBuilder().setReplicasMax(32).build());
+
+    assertThat(InitialState.refusal(members, fitting, 3)).isEmpty();
+    assertThat(InitialState.refusal(members, 1024, 3).orElseThrow())
+        .contains("holds " + fitting + ";");
   }
 }

@@ -12,6 +12,7 @@ import io.halcyon.core.testing.SeededTest;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.rebalance.RingPlans;
 import io.halcyon.node.rebalance.RuleRecords;
+import io.halcyon.node.testing.TestPlacement;
 import io.halcyon.proto.v1.ChangePlacementRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
@@ -92,7 +93,7 @@ class PlacementRulesPropertyTest {
               .filter(node -> node.getLiveness() == Liveness.DOWN && random.nextBoolean())
               .map(NodeRecord::getId)
               .collect(Collectors.toSet());
-      adopt(Placement.next(state, lost, true));
+      adopt(TestPlacement.next(state, lost, true));
       state.getShardsList().stream().filter(_ -> random.nextBoolean()).forEach(this::advance);
     }
 
@@ -108,7 +109,7 @@ class PlacementRulesPropertyTest {
       List<Long> hosts = Layout.replicas(shard);
       assertThat(hosts)
           .doesNotHaveDuplicates()
-          .hasSize(Integer.parseInt(state.getSettingsOrThrow(ClusterSettings.REPLICATION)))
+          .hasSize(Math.max(shard.getId() == 0 ? 5 : 1, Placements.replication(state)))
           .noneMatch(host -> node(host).getDecommissioning());
       hosts.forEach(host -> assertAllowed(shard, host));
       assertThat(Placements.rule(state, shard.getGroup()).getLeaderZone())
@@ -142,7 +143,9 @@ class PlacementRulesPropertyTest {
         state = RingPlans.withNewShard(state, shard.getGroup());
         Layout.replicas(state.getShardsList().getLast())
             .forEach(host -> assertAllowed(shard, host));
-        adopt(SplitPlacement.separated(state, shard.getId(), state.getLastShard(), node + 1));
+        adopt(
+            SplitPlacement.separated(
+                state, shard.getId(), state.getLastShard(), node + 1, Disks.UNLIMITED));
       }
       default -> addNode(region, random.nextInt(3));
     }
@@ -186,7 +189,7 @@ class PlacementRulesPropertyTest {
     for (int steps = 0; ; steps++) {
       assertThat(steps).as("steps without coming to rest").isLessThan(500);
       ClusterState before = state;
-      adopt(Placement.next(state, Set.of(), balance));
+      adopt(TestPlacement.next(state, Set.of(), balance));
       state.getShardsList().forEach(this::advance);
       if (state.equals(before)) {
         return;

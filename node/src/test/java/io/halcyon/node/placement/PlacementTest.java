@@ -3,6 +3,7 @@ package io.halcyon.node.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.node.testing.TestPlacement;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.NodeRecord.Liveness;
@@ -57,7 +58,7 @@ class PlacementTest {
   }
 
   private List<ReplicaMove> next(Set<Long> lost) {
-    return moves(Placement.next(state.build(), lost, true));
+    return moves(TestPlacement.next(state.build(), lost, true));
   }
 
   @Test
@@ -67,7 +68,7 @@ class PlacementTest {
     shard(2, 3, 1);
     shard(3, 1, 2);
 
-    assertThat(Placement.next(state.build(), NOBODY, true)).isEqualTo(state.build());
+    assertThat(TestPlacement.next(state.build(), NOBODY, true)).isEqualTo(state.build());
   }
 
   @Test
@@ -80,12 +81,12 @@ class PlacementTest {
     shard(3, 4, 5);
     shard(4, 1, 5);
 
-    ClusterState after = Placement.next(state.build(), NOBODY, true);
+    ClusterState after = TestPlacement.next(state.build(), NOBODY, true);
 
     assertThat(moves(after)).isEmpty();
     assertThat(after.getShardsList().stream().skip(1).map(Layout::leader))
         .containsExactlyInAnyOrder(1L, 2L, 3L, 4L, 5L);
-    assertThat(Placement.next(after, NOBODY, true)).isEqualTo(after);
+    assertThat(TestPlacement.next(after, NOBODY, true)).isEqualTo(after);
   }
 
   @Test
@@ -220,14 +221,15 @@ class PlacementTest {
     shard(1, 2, 3);
     shard(1, 2, 3);
     shard(2, 3, 1);
-    assertThat(Placement.ofNewShard(state.build())).containsExactly(3L, 1L, 2L);
+    assertThat(Placement.ofNewShard(state.build(), ShardRecord.newBuilder().setId(3).build()))
+        .containsExactly(3L, 1L, 2L);
   }
 
   /// Begins as many moves at a time as there are, until nothing is left to do.
   private ClusterState settled() {
     ClusterState now = state.build();
     while (true) {
-      ClusterState begun = Placement.next(now, NOBODY, true);
+      ClusterState begun = TestPlacement.next(now, NOBODY, true);
       ClusterState then = begun.equals(now) ? carriedOut(now) : begun;
       if (then.equals(now)) {
         return now;
@@ -264,9 +266,9 @@ class PlacementTest {
 
     ClusterState now = state.build();
     int steps = 0;
-    for (ClusterState then = Placement.next(now, NOBODY, true);
+    for (ClusterState then = TestPlacement.next(now, NOBODY, true);
         !then.equals(now);
-        then = Placement.next(now, NOBODY, true)) {
+        then = TestPlacement.next(now, NOBODY, true)) {
       now = carriedOut(then);
       assertThat(++steps).isLessThan(200);
     }

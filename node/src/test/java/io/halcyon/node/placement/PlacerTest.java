@@ -16,6 +16,7 @@ import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.NodeRecord;
 import java.lang.reflect.Proxy;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +44,13 @@ class PlacerTest {
     view.offer(state.build());
     var steps = new ReplicaSteps(view, ledBy("n" + GAINING));
 
-    new Placer(new Records(), steps, PlacementConfig.DEFAULT, new FakeClock(), Runnable::run)
+    new Placer(
+            new Records(),
+            () -> Optional.of(Disks.UNLIMITED),
+            steps,
+            PlacementConfig.DEFAULT,
+            new FakeClock(),
+            Runnable::run)
         .round();
 
     assertThat(Layout.replicas(view.current().getShards(0))).contains((long) GAINING);
@@ -71,6 +78,7 @@ class PlacerTest {
     Placer placer =
         new Placer(
             new Records(),
+            () -> Optional.of(Disks.UNLIMITED),
             new ReplicaSteps(view, ledBy("n1")),
             PlacementConfig.DEFAULT,
             clock,

@@ -7,7 +7,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.RingCodec;
-import io.halcyon.node.placement.Placement;
+import io.halcyon.node.testing.TestPlacement;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
@@ -82,6 +82,11 @@ class ShardSplitsTest {
     assertRefused(cluster().setTokenMove(TokenMove.getDefaultInstance()), 1, "already moving");
     assertRefused(cluster().clearNodes(), 1, "no majority");
     assertRefused(ShardSplits.begin(cluster().build(), PARENT).toBuilder(), 2, "s1 is being split");
+    ClusterState.Builder full = cluster();
+    full.getNodesBuilder(0).setReplicasMax(3);
+    assertRefused(full, 1, "holds 2 shards");
+    full.addNodesBuilder().setId(2);
+    assertRefused(full, 1, "the memory of n1 holds only 3 replicas");
     ClusterState.Builder moving = cluster();
     moving.getShardsBuilder(1).getMoveBuilder().setTo(2);
     assertRefused(moving, 1, "replicas is moving");
@@ -95,7 +100,7 @@ class ShardSplitsTest {
     ClusterState state = leaving.build();
 
     for (int round = 0; round < 4; round++) {
-      state = Placement.next(state, Set.of(), true);
+      state = TestPlacement.next(state, Set.of(), true);
     }
 
     assertThat(state.getShardsList())

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.version.FirstVersion;
+import io.halcyon.node.placement.Disks;
 import io.halcyon.node.placement.SplitPlacement;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each reason for a split or merge, and each reason to hold one back.
@@ -45,6 +47,27 @@ class AutoSharderTest {
         .extracting(ShardingDecision::getReason)
         .containsExactly("5,120 MiB on disk; the limit is 4,096 MiB");
     assertThat(one.meters.counter("halcyon.sharding.decisions", "cause", "size").count()).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"32, 16", "128, 32"})
+  void theSplitSizeGrowsWithTheData(int replicasMax, int shardsMax) {
+    one.replicasMax = replicasMax;
+    for (one.bytes = 100 * GIB; one.bytes < 4_000 * GIB; one.bytes *= 6) {
+      one.settle();
+      assertThat(one.shards()).isBetween(shardsMax / 2, shardsMax);
+      assertThat(one.heldBack()).isEmpty();
+    }
+  }
+
+  @Test
+  void splitsStopAtTheReplicaLimit() {
+    one.replicasMax = 4;
+    one.rate = 150_000;
+    settlesAt(
+        one,
+        3,
+        "the memory of the nodes holds 3 shards, and there are 3; add nodes, or give them more memory");
   }
 
   @Test
@@ -124,11 +147,13 @@ class AutoSharderTest {
     three.addNodes(1);
     three.edit(state -> state.setShards(3, state.getShards(1).toBuilder().setId(3)));
 
-    assertThat(SplitPlacement.separated(three.state, 1, 3, 4).getShards(3).getMove())
+    assertThat(
+            SplitPlacement.separated(three.state, 1, 3, 4, Disks.UNLIMITED).getShards(3).getMove())
         .isEqualTo(ReplicaMove.newBuilder().setFrom(2).setTo(4).build());
 
     three.edit(state -> state.getNodesBuilder(1).putLabels("zone", "only-here"));
-    assertThat(SplitPlacement.separated(three.state, 1, 3, 4)).isEqualTo(three.state);
+    assertThat(SplitPlacement.separated(three.state, 1, 3, 4, Disks.UNLIMITED))
+        .isEqualTo(three.state);
   }
 
   @Test

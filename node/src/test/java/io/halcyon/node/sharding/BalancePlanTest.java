@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.node.placement.Disks;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,8 @@ class BalancePlanTest {
       Ring.initial(new TreeMap<>(Map.of(BUSY, 16, new ShardId(2), 16, new ShardId(3), 16)));
 
   private final Map<Long, Double> rates = new HashMap<>();
+
+  private Disks disks = Disks.UNLIMITED;
 
   /// Gives each virtual node of a shard this rate.
   private void load(int shard, double rate) {
@@ -56,7 +60,8 @@ class BalancePlanTest {
     return BalancePlan.next(
             new ClusterUsage(ring, shards, Map.of()),
             TokenRange.of(ring, List.of(replica.build())),
-            ModelCluster.CONFIG.splitBytes())
+            ModelCluster.CONFIG.splitBytes(),
+            disks)
         .map(BalancePlan.Move::goal);
   }
 
@@ -112,6 +117,16 @@ class BalancePlanTest {
     load(2, 1);
     load(3, 1);
     rates.put(RING.token(RING.entryOf(0)), 10_000.0);
+    assertThat(better(RING)).isEmpty();
+  }
+
+  @Test
+  void noTokensMoveToAFullDisk() {
+    load(1, 500);
+    assertThat(better(RING)).isPresent();
+
+    var full = new Disks.Volume(100, 81, Map.of());
+    disks = new Disks(Map.of(2L, full, 3L, full), Set.of(), Map.of());
     assertThat(better(RING)).isEmpty();
   }
 }

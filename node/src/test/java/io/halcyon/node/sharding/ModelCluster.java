@@ -12,6 +12,7 @@ import io.halcyon.core.testing.FakeClock;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.placement.Placement;
 import io.halcyon.node.rebalance.RingPlans;
+import io.halcyon.node.testing.TestPlacement;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
@@ -63,6 +64,7 @@ final class ModelCluster implements AutoSharder.Host {
   /// Whether the {@link LoadBalancer} runs too.
   boolean movesTokens;
 
+  int replicasMax = 512;
   long bytes;
   double rate;
   byte[] key = StoredKey.kv(new byte[] {1});
@@ -219,11 +221,17 @@ final class ModelCluster implements AutoSharder.Host {
     ClusterState before;
     do {
       before = state;
-      ClusterState.Builder after = Placement.next(state, Set.of(), true).toBuilder();
+      ClusterState.Builder after = TestPlacement.next(state, Set.of(), true).toBuilder();
       for (ShardRecord.Builder shard : after.getShardsBuilderList()) {
-        shard.getReplicasBuilderList().stream()
-            .filter(replica -> replica.getNode() == shard.getMove().getFrom())
-            .forEach(replica -> replica.setNode(shard.getMove().getTo()));
+        List<Long> hosts = shard.getReplicasList().stream().map(ReplicaRecord::getNode).toList();
+        int from = hosts.indexOf(shard.getMove().getFrom());
+        if (shard.hasMove() && from < 0) {
+          shard.addReplicasBuilder().setNode(shard.getMove().getTo());
+        } else if (shard.hasMove() && shard.getMove().getTo() == 0) {
+          shard.removeReplicas(from);
+        } else if (shard.hasMove()) {
+          shard.getReplicasBuilder(from).setNode(shard.getMove().getTo());
+        }
         shard.clearMove();
       }
       state = after.build();
@@ -294,6 +302,7 @@ final class ModelCluster implements AutoSharder.Host {
   public GetClusterResponse report(NodeRecord node) {
     long id = node.getId();
     GetClusterResponse.Builder report = GetClusterResponse.newBuilder();
+    report.addCapacitiesBuilder().setReplicasMax(replicasMax);
     report
         .getMachineBuilder()
         .setId(oneMachine ? "m" : "m" + id)

@@ -11,6 +11,7 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingDecision.Cause;
+import io.halcyon.rpc.state.Placements;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -93,7 +94,7 @@ class ShardingPolicyPropertyTest {
     cluster.rowRate = random.nextInt(3) == 0 ? random.nextDouble(200_000) : 0;
     cluster.oneMachine = random.nextInt(5) == 0;
     cluster.addNodes(random.nextInt(3) == 0 ? random.nextInt(4) : 0);
-    List<NodeRecord> members = ShardingRecords.members(cluster.state);
+    List<NodeRecord> members = Placements.members(cluster.state);
     if (members.size() > 3 && random.nextBoolean()) {
       int index = (int) members.get(random.nextInt(members.size())).getId() - 1;
       cluster.edit(state -> state.getNodesBuilder(index).setDecommissioning(true));
@@ -123,7 +124,7 @@ class ShardingPolicyPropertyTest {
         .filteredOn(shard -> shard.getStoreBytes() >= CONFIG.splitBytes())
         .allMatch(shard -> cluster.keyBytes > shard.getStoreBytes() / 2, "is mostly one key");
     assertThat(cluster.nodesWithData())
-        .hasSize(Math.min(ShardingRecords.members(cluster.state).size(), 3 * cluster.shards()));
+        .hasSize(Math.min(Placements.members(cluster.state).size(), 3 * cluster.shards()));
     if (cluster.bytes + cluster.keyBytes == 0
         && cluster.rate + cluster.keyRate + cluster.fanOutRate + cluster.rowRate == 0) {
       assertThat(cluster.shards()).isEqualTo(minimum);

@@ -14,6 +14,7 @@ import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.Peers;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.floor.GrantorRecords;
+import io.halcyon.node.placement.Disks;
 import io.halcyon.node.placement.PlacementConfig;
 import io.halcyon.node.placement.Placer;
 import io.halcyon.node.rebalance.RingPlans;
@@ -43,6 +44,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -78,10 +80,13 @@ class LargeClusterSimulationTest {
     var placer =
         new Placer(
             cluster,
+            () -> Optional.of(Disks.UNLIMITED),
             new ReplicaSteps(cluster.leader, peers),
             PlacementConfig.DEFAULT,
             clock,
             Runnable::run);
+
+    report("leaders are balanced", cluster, converge(cluster, placer));
 
     var splitter = new ShardSplitter(cluster, peers);
     random
@@ -132,13 +137,10 @@ class LargeClusterSimulationTest {
             .putSettings(ClusterSettings.REPLICATION, "3");
     IntStream.range(1, NODES).forEach(id -> state.addNodes(node(id)));
     var system = state.addShardsBuilder();
-    List<List<Integer>> hosts = new ArrayList<>();
     for (int zone = 0; zone < ZONES; zone++) {
       system.addReplicasBuilder().setNode(zone + 1L).setGeneration(1);
-      for (int rank = 0; rank < ZONES; rank++) {
-        hosts.add(dealt(shards / ZONES, NODES / ZONES, random));
-      }
     }
+    List<Integer> copysets = dealt(shards, NODES / ZONES, random);
     for (int i = 0; i < shards; i++) {
       var shard =
           state
@@ -148,10 +150,11 @@ class LargeClusterSimulationTest {
               .setSplitFrom(random.nextInt(i + 1))
               .setSplitEpoch(i);
       for (int rank = 0; rank < ZONES; rank++) {
-        int zone = (i + rank) % ZONES;
+        long first = 1L + (long) ZONES * copysets.get(i);
         shard
+            .addCopyset(first + rank)
             .addReplicasBuilder()
-            .setNode(1L + zone + (long) ZONES * hosts.get(zone * ZONES + rank).get(i / ZONES))
+            .setNode(first + (i + rank) % ZONES)
             .setGeneration(1);
       }
     }

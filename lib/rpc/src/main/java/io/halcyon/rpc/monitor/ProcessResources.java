@@ -38,7 +38,7 @@ public record ProcessResources(Path directory) {
         this::diskFreeBytes);
     gauges.gauge(
         "halcyon.disk.capacity.bytes",
-        "Size of the volume of a node's data or a router's spill files",
+        "Used and usable space on the volume of a node's data or a router's spill files",
         this::diskCapacityBytes);
     gauges.gauge(
         "halcyon.memory.resident.bytes",
@@ -58,8 +58,14 @@ public record ProcessResources(Path directory) {
     return volume().getUsableSpace();
   }
 
+  public long diskUsedBytes() {
+    File volume = volume();
+    return volume.getTotalSpace() - volume.getFreeSpace();
+  }
+
+  /// Leaves out the free space that this process may not use, as the percentage of `df` does.
   public long diskCapacityBytes() {
-    return volume().getTotalSpace();
+    return diskUsedBytes() + diskFreeBytes();
   }
 
   /// A spill directory may not exist before the first spill.

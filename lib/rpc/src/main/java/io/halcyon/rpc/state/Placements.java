@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 public final class Placements {
   private static final String ZONE = "zone";
   private static final int TEXT_CHARS_MAX = 1_000;
+  private static final int SYSTEM_REPLICAS = 5;
 
   private Placements() {}
 
@@ -127,11 +128,8 @@ public final class Placements {
   /// replication factor needs only as many nodes as its unpinned shards have.
   private static Optional<String> shortage(
       ClusterState state, PlacementRule rule, Predicate<NodeRecord> active) {
-    List<NodeRecord> members =
-        state.getNodesList().stream().filter(node -> !node.getDecommissioning()).toList();
-    int replication =
-        Integer.parseInt(state.getSettingsOrDefault(ClusterSettings.REPLICATION, "1"));
-    int needed = Math.max(1, Math.min(replication, oddFloor(members.size())));
+    List<NodeRecord> members = members(state);
+    int needed = Math.max(1, Math.min(replication(state), oddFloor(members.size())));
     List<NodeRecord> matching =
         members.stream().filter(active).filter(node -> allows(rule, node.getLabelsMap())).toList();
     if (matching.size() < needed) {
@@ -141,6 +139,27 @@ public final class Placements {
     return matching.stream().anyMatch(node -> prefersLeader(rule, node))
         ? Optional.empty()
         : Optional.of("no active node with its labels is in its leader zone");
+  }
+
+  /// Returns how many replicas the system shard has in a cluster of so many members. Every node
+  /// needs it to serve, so it survives two failures as soon as it can.
+  public static int systemReplicas(int replication, int members) {
+    return members >= SYSTEM_REPLICAS ? Math.max(replication, SYSTEM_REPLICAS) : replication;
+  }
+
+  /// Returns the nodes that are not decommissioned.
+  public static List<NodeRecord> members(ClusterState state) {
+    return state.getNodesList().stream().filter(node -> !node.getDecommissioning()).toList();
+  }
+
+  /// Returns the {@link #members(ClusterState)} that a rule allows.
+  public static List<NodeRecord> members(ClusterState state, PlacementRule rule) {
+    return members(state).stream().filter(node -> allows(rule, node.getLabelsMap())).toList();
+  }
+
+  /// Returns the replication factor; 1 if the state does not record it.
+  public static int replication(ClusterState state) {
+    return Integer.parseInt(state.getSettingsOrDefault(ClusterSettings.REPLICATION, "1"));
   }
 
   /// Returns how many replicas are useful on so many nodes: an even number tolerates no more

@@ -5,6 +5,7 @@ import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
@@ -88,17 +89,21 @@ final class ReplicationCommand implements Callable<Integer> {
   private static long pending(ClusterState state, int wanted) {
     return state.getShardsList().stream()
         .filter(shard -> !Placements.isDropped(Placements.rule(state, shard.getGroup())))
-        .filter(shard -> !hasReached(shard, wanted))
+        .filter(shard -> !hasReached(state, shard, wanted))
         .count();
   }
 
   /// A move between two nodes lists both for a moment, and does not change the count.
-  private static boolean hasReached(ShardRecord shard, int wanted) {
+  private static boolean hasReached(ClusterState state, ShardRecord shard, int wanted) {
     ReplicaMove move = shard.getMove();
-    return (move.getTo() == 0) == (move.getFrom() == 0)
-        && shard.getReplicasList().stream()
-                .filter(replica -> replica.getNode() != move.getTo())
-                .count()
-            == wanted;
+    long replicas =
+        shard.getReplicasList().stream()
+            .filter(replica -> replica.getNode() != move.getTo())
+            .count();
+    int most =
+        shard.getId() == ShardId.SYSTEM.value()
+            ? Placements.systemReplicas(wanted, Placements.members(state).size())
+            : wanted;
+    return (move.getTo() == 0) == (move.getFrom() == 0) && replicas >= wanted && replicas <= most;
   }
 }

@@ -3,6 +3,7 @@ package io.halcyon.cli.admin;
 import io.halcyon.cli.output.ByteCount;
 import io.halcyon.cli.output.Row;
 import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RingChange;
 import io.halcyon.proto.v1.ShardRecord;
@@ -51,7 +52,11 @@ record RingReport(ClusterState state, int left, int total, long nowMillis) {
   /// null.
   @Nullable String waiting() {
     int most =
-        state.getShardsList().stream().mapToInt(ShardRecord::getReplicasCount).max().orElse(0);
+        state.getShardsList().stream()
+            .filter(shard -> shard.getId() != ShardId.SYSTEM.value())
+            .mapToInt(ShardRecord::getReplicasCount)
+            .max()
+            .orElse(0);
     return !state.hasRingChange() || state.hasTokenMove()
         ? null
         : state.getShardsList().stream()

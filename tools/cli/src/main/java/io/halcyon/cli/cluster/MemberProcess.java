@@ -11,6 +11,9 @@ import io.halcyon.cli.server.JvmDefaults;
 import io.halcyon.cli.server.ServerConfig;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.runtime.Machine;
+import io.halcyon.node.membership.InitialState;
+import io.halcyon.node.placement.NodeCapacities;
+import io.halcyon.proto.internal.v1.HelloResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -96,9 +100,7 @@ final class MemberProcess {
         JvmCommand.ofThisProcess()
             .with(JVM_FLAGS)
             .with(LESS_INLINING)
-            .with(
-                new JvmDefaults(Machine.current(), System.getenv())
-                    .ofLocalMember(cluster.members().size()))
+            .with(jvmDefaults().ofLocalMember(cluster.members().size()))
             .inheriting(INHERITED.asMatchPredicate());
     String more = System.getenv("HALCYON_JAVA_OPTS");
     return more == null || more.isBlank() ? jvm : jvm.with(List.of(more.strip().split("\\s+")));
@@ -139,14 +141,35 @@ final class MemberProcess {
 
   private static List<String> nodeFlags(Member node, ClusterManifest cluster, Path directory) {
     boolean first = Integer.parseInt(node.name().substring(1)) <= cluster.firstNodes();
-    int replication = cluster.firstNodes() >= 3 ? 3 : 1;
     return ServerArguments.node(
         directory.resolve(node.name()),
         node.address(),
         ClusterManifest.HOST + ":" + node.peerPort(),
         node.httpAddress(),
         new ServerArguments.Membership(
-            cluster.contacts(), first ? cluster.firstNodes() : 0, cluster.shards(), replication));
+            cluster.contacts(),
+            first ? cluster.firstNodes() : 0,
+            cluster.shards(),
+            replication(cluster)));
+  }
+
+  private static int replication(ClusterManifest cluster) {
+    return cluster.firstNodes() >= 3 ? 3 : 1;
+  }
+
+  /// Returns why the first nodes would refuse to create the cluster with its number of shards.
+  static Optional<String> shardsProblem(ClusterManifest cluster) {
+    long heap = jvmDefaults().localHeapBytes(cluster.members().size());
+    HelloResponse node =
+        HelloResponse.newBuilder()
+            .setReplicasMax(NodeCapacities.ofHeap(heap).getReplicasMax())
+            .build();
+    return InitialState.refusal(
+        Collections.nCopies(cluster.firstNodes(), node), cluster.shards(), replication(cluster));
+  }
+
+  private static JvmDefaults jvmDefaults() {
+    return new JvmDefaults(Machine.current(), System.getenv());
   }
 
   private static List<String> routerFlags(Member router, ClusterManifest cluster) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +99,12 @@ final class StartCommand implements Callable<Integer> {
             isolation.level());
     try (var control = ClusterControl.open(data.directory, terminal, founded)) {
       if (control.cluster().members().isEmpty()) {
-        control.found(withMembers(founded));
+        ClusterManifest cluster = withMembers(founded);
+        Optional<String> problem = MemberProcess.shardsProblem(cluster);
+        check(
+            problem.isEmpty(),
+            "--shards: " + problem.orElse("") + ", as in HALCYON_JAVA_OPTS=-Xmx1g");
+        control.found(cluster);
       } else {
         control.checkSettings(control.cluster().members());
         changeIsolation(control);

@@ -80,18 +80,27 @@ public final class JvmDefaults {
   /// Returns the options of one of several processes that share this machine. They are rarely all
   /// busy at once, so each may use twice its share of the cores.
   public List<String> ofLocalMember(int processes) {
-    int cores = cores(Math.min(machine.cores(), Math.max(2, 2 * machine.cores() / processes)));
-    long heap = Math.max(256 * MIB, Math.min(64 * MIB * cores, memoryBytes() / 4 / processes));
+    int cores = localCores(processes);
+    long heap = localHeapBytes(processes);
     List<String> options = new ArrayList<>(heapAndCollector(heap, cores));
     options.add("-XX:ActiveProcessorCount=" + cores);
-    options.add(
-        "-XX:MaxDirectMemorySize=" + mebibytes(Math.max(128 * MIB, givenHeap().orElse(heap) / 8)));
+    options.add("-XX:MaxDirectMemorySize=" + mebibytes(Math.max(128 * MIB, heap / 8)));
     if (options.contains(SERIAL) || given.contains(SERIAL)) {
       // The young generation grows only with a full collection. Without these options, a router
       // would keep a 10 MiB young generation and collect it too often.
       options.addAll(List.of("-Xms64m", "-XX:NewSize=40m"));
     }
     return List.copyOf(options);
+  }
+
+  private int localCores(int processes) {
+    return cores(Math.min(machine.cores(), Math.max(2, 2 * machine.cores() / processes)));
+  }
+
+  /// Returns the heap of one of several processes that share this machine.
+  public long localHeapBytes(int processes) {
+    long share = Math.min(64 * MIB * localCores(processes), memoryBytes() / 4 / processes);
+    return givenHeap().orElse(Math.max(256 * MIB, share));
   }
 
   private List<String> heapAndCollector(long defaultHeapBytes, int cores) {
