@@ -4,7 +4,10 @@ tests:
   - name: nothing fires within the thresholds
     interval: 1m
     input_series:
-      - {series: 'halcyon_disk_free_bytes', values: 20x30}
+      - {series: 'halcyon_disk_free_bytes', values: 26x30}
+      - {series: 'halcyon_capacity_replicas', values: 25x30}
+      - {series: 'halcyon_capacity_replicas_limit', values: 0x20 32x9}
+      - {series: 'halcyon_capacity_shards_ratio', values: 0.8x30}
       - {series: 'halcyon_disk_capacity_bytes', values: 100x30}
       - {series: 'halcyon_router_sql_statement_seconds_count', values: 0+1000x30}
       - {series: 'halcyon_router_sql_errors_total{class="23"}', values: 0+500x30}
@@ -32,6 +35,9 @@ tests:
     interval: 1m
     input_series:
       - {series: 'halcyon_disk_free_bytes', values: 4x30}
+      - {series: 'halcyon_capacity_replicas', values: 26x30}
+      - {series: 'halcyon_capacity_replicas_limit', values: 32x30}
+      - {series: 'halcyon_capacity_shards_ratio', values: 0.81x30}
       - {series: 'halcyon_disk_capacity_bytes', values: 100x30}
       - {series: 'halcyon_router_sql_statement_seconds_count', values: 0+1000x30}
       - {series: 'halcyon_router_sql_errors_total{class="23"}', values: 0x30}
@@ -56,6 +62,8 @@ tests:
         eval_time: 30m
         exp_samples:
           - {labels: '{alertname="HalcyonDiskFilling"}', value: 1}
+          - {labels: '{alertname="HalcyonReplicasNearLimit"}', value: 1}
+          - {labels: '{alertname="HalcyonShardsNearLimit"}', value: 1}
           - {labels: '{alertname="HalcyonDiskAlmostFull"}', value: 1}
           - {labels: '{alertname="HalcyonSqlErrors"}', value: 1}
           - {labels: '{alertname="HalcyonSqlInternalErrors"}', value: 1}

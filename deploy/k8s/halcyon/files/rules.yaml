@@ -77,12 +77,26 @@ groups:
           summary: The replica of shard {{ $labels.shard }} on {{ $labels.pod }} is behind its log.
           runbook: docs/operate/runbooks.md#halcyonapplylag
       - alert: HalcyonDiskFilling
-        expr: halcyon_disk_free_bytes / halcyon_disk_capacity_bytes < 0.15
+        expr: halcyon_disk_free_bytes / halcyon_disk_capacity_bytes < 0.25
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The volume of {{ or $labels.pod $labels.instance }} is more than 85 % full.
+          summary: The volume of {{ or $labels.pod $labels.instance }} is more than 75 % full; enlarge it or add nodes.
           runbook: docs/operate/runbooks.md#halcyondiskfilling
+      - alert: HalcyonReplicasNearLimit
+        expr: halcyon_capacity_replicas / (halcyon_capacity_replicas_limit > 0) > 0.8
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ or $labels.pod $labels.instance }} has over 80 % of the replicas that its memory holds; add memory or nodes."
+          runbook: docs/operate/runbooks.md#halcyonreplicasnearlimit
+      - alert: HalcyonShardsNearLimit
+        expr: max by (namespace) (halcyon_capacity_shards_ratio) > 0.8
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster has over 80 % of the shards at which splits stop; add memory or nodes.
+          runbook: docs/operate/runbooks.md#halcyonshardsnearlimit
       - alert: HalcyonOpenFiles
         expr: process_files_open_files / process_files_max_files > 0.8 and on (namespace, pod) (halcyon_storage_cache_used_bytes or halcyon_router_ring_epoch)
         for: 5m

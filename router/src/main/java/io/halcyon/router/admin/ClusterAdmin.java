@@ -135,7 +135,10 @@ public final class ClusterAdmin {
         .filter(report -> report.state() == Future.State.SUCCESS)
         .map(Future::resultNow)
         .forEach(report ->
-            response.addAllClocks(report.getClocksList()).addAllHeldBack(report.getHeldBackList()));
+            response
+                .addAllClocks(report.getClocksList())
+                .addAllHeldBack(report.getHeldBackList())
+                .addAllCapacities(report.getCapacitiesList()));
     reports.forEach((node, report) -> {
       if (report.state() == Future.State.SUCCESS) {
         machines.put(node, report.resultNow().getMachine());

@@ -63,6 +63,7 @@ public final class ClusterDiagnostics {
   public static List<Finding> of(GetClusterResponse cluster) {
     ClusterDiagnostics diagnostics = new ClusterDiagnostics(cluster);
     diagnostics.run();
+    diagnostics.findings.addAll(CapacityFindings.of(cluster));
     diagnostics.findings.addAll(TableMoves.findings(cluster.getTableMovesList()));
     Map<Finding, String> places = new LinkedHashMap<>();
     for (Finding each : diagnostics.findings) {

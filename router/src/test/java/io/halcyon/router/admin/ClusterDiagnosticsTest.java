@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.KeyLoad;
@@ -192,5 +193,57 @@ class ClusterDiagnosticsTest {
                 Severity.WARNING,
                 "router b:7400",
                 "cannot serve cluster version 15: it runs 0.1.0+746411f9, which supports 1 to 10"));
+  }
+
+  @Test
+  void aFillingDiskIsNamedBeforeItStopsPlacement() {
+    var disk = cluster.addCapacitiesBuilder().setNode(2).setDiskBytes(100).setDiskUsedBytes(74);
+    assertThat(findings()).isEmpty();
+
+    disk.setDiskUsedBytes(75);
+    assertThat(findings())
+        .containsExactly(
+            new Finding(
+                Severity.WARNING,
+                "n2",
+                "its disk is 75 % full: balancing gives it no replicas beyond 80 %",
+                "add nodes, enlarge the volumes, or delete data"));
+    disk.setDiskUsedBytes(91);
+    assertThat(findings().getFirst().what()).contains("not even in a repair");
+  }
+
+  @Test
+  void disksWithoutRoomForALostNodeAreNamed() {
+    state.addNodesBuilder().setId(4).setLiveness(NodeRecord.Liveness.ACTIVE);
+    cluster.getReplicasBuilderList().forEach(replica -> replica.setStoreBytes(35));
+    for (int node = 1; node <= 4; node++) {
+      cluster.addCapacitiesBuilder().setNode(node).setDiskBytes(100).setDiskUsedBytes(70);
+    }
+
+    assertThat(findings())
+        .extracting(Finding::what)
+        .containsExactly("the other disks have no room to rebuild n1 if it is lost");
+  }
+
+  @Test
+  void memoryIsNamedBeforeItStopsSplits() {
+    state.getNodesBuilderList().forEach(node -> node.setReplicasMax(7));
+    for (int id = 2; id <= 6; id++) {
+      assertThat(findings()).hasSize(id == 6 ? 1 : 0);
+      state.addShards(state.getShards(1).toBuilder().setId(id));
+      cluster.addAllReplicas(
+          Lists.map(
+              cluster.getReplicasList().subList(0, 3),
+              replica -> replica.toBuilder().setShard(state.getShardsCount() - 1).build()));
+    }
+
+    assertThat(findings())
+        .allMatch(finding -> finding.advice().contains("more memory"))
+        .extracting(Finding::where, Finding::what)
+        .containsExactly(
+            tuple("cluster", "has 6 shards, and the memory of its nodes holds 6: none can split"),
+            tuple(
+                "n1, n2, n3",
+                "has 7 replicas, and its memory holds 7: it gets no more, not even in a repair"));
   }
 }
