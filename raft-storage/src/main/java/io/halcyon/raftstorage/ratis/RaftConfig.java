@@ -14,8 +14,8 @@ import java.time.Duration;
 /// @param requestTimeout minimum timeout of a Raft RPC; that of appends grows with a follower's
 ///   latency
 /// @param pauseMax a process that was suspended for longer stops its Raft server
-/// @param entryBytesMax largest entry; also the size of the write buffer of each shard. Must not be
-///   lowered below the largest entry in an existing log
+/// @param entryBytesMax largest entry. Must not be lowered below the largest entry in an existing
+///   log
 /// @param pendingEntriesMax entries of one shard that wait for their commit; more are refused
 /// @param pendingBytesMax bytes of one shard that wait for their commit; more are refused
 /// @param segmentBytes size of a log file; each shard keeps the entries of its open one in the heap

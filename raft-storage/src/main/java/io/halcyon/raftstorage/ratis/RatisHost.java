@@ -22,6 +22,7 @@ import io.halcyon.raftstorage.ratis.files.MembersFile;
 import io.halcyon.raftstorage.ratis.files.TermFile;
 import io.halcyon.raftstorage.ratis.internal.CommitSignal;
 import io.halcyon.raftstorage.ratis.internal.ElectionTimeouts;
+import io.halcyon.raftstorage.ratis.internal.LargeBufferPool;
 import io.halcyon.raftstorage.ratis.internal.RatisInternals;
 import io.halcyon.raftstorage.ratis.rpc.RatisTransport;
 import java.io.IOException;
@@ -80,6 +81,7 @@ public final class RatisHost implements AutoCloseable {
   private final Path groups;
   private final RaftServer server;
   private final HostThreads threads;
+  private final LargeBufferPool buffers = new LargeBufferPool();
   private final CompletableFuture<Failure> died = new CompletableFuture<>();
   private volatile boolean closing;
   private final ClientId client = ClientId.randomId();
@@ -129,6 +131,7 @@ public final class RatisHost implements AutoCloseable {
     threads.everySecond(
         clock, () -> RatisProperties.stretchFirstElection(properties, config, clock));
     threads.everySecond(clock, this::watch);
+    threads.everySecond(clock, buffers::trim);
   }
 
   /// Checks that the Ratis on the class path has the private members that Halcyon uses. A process
@@ -199,7 +202,7 @@ public final class RatisHost implements AutoCloseable {
               config, threads, setup.checkpoints(), () -> setup.transport().fetched(group));
       ApplyWatchdog watchdog =
           watchdogs.computeIfAbsent(shard, _ -> new ApplyWatchdog(shard, config.applyTimeout()));
-      var machine = new ShardStateMachine(shard, storeDir, events, tasks, watchdog);
+      var machine = new ShardStateMachine(shard, storeDir, events, tasks, watchdog, buffers);
       LogMetricRegistries.addSyncListener(member(group), events::synced);
       return add(shard, group, members, machine);
     } catch (RuntimeException | Error e) {

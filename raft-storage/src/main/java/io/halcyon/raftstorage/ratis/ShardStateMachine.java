@@ -19,13 +19,13 @@ import io.halcyon.raftstorage.ratis.files.SegmentDirectorySync;
 import io.halcyon.raftstorage.ratis.files.SyncMark;
 import io.halcyon.raftstorage.ratis.files.TermFile;
 import io.halcyon.raftstorage.ratis.internal.ApplyThread;
-import io.halcyon.raftstorage.ratis.internal.LogWriter;
+import io.halcyon.raftstorage.ratis.internal.LargeBufferPool;
 import io.halcyon.raftstorage.ratis.internal.PendingLimit;
-import io.halcyon.raftstorage.ratis.internal.PreallocationTrim;
+import io.halcyon.raftstorage.ratis.internal.RatisInternals;
+import io.halcyon.raftstorage.ratis.internal.WriteBuffer;
 import io.halcyon.raftstorage.ratis.rpc.ElectionEligibility;
 import io.halcyon.raftstorage.ratis.rpc.LogReadListener;
 import io.halcyon.raftstorage.ratis.rpc.StagedFileOwner;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -80,6 +80,7 @@ final class ShardStateMachine extends BaseStateMachine
   private final LogEvents events;
   private final ReplicaTasks tasks;
   private final ApplyWatchdog watchdog;
+  private final LargeBufferPool buffers;
   private final AtomicBoolean failed = new AtomicBoolean();
   private final AtomicBoolean checkingLog = new AtomicBoolean();
   private volatile boolean closing;
@@ -90,9 +91,7 @@ final class ShardStateMachine extends BaseStateMachine
   private volatile boolean member = true;
   private volatile RaftServer.@Nullable Division division;
   private volatile @Nullable RaftStorage storage;
-  private volatile @Nullable SegmentDirectorySync directorySync;
-  // Used by the log writer thread.
-  private @Nullable LogWriter logWriter;
+  private volatile @Nullable SegmentSyncs syncs;
   private volatile @Nullable MembersFile membersFile;
   private volatile @Nullable SyncMark syncMark;
 
@@ -107,12 +106,14 @@ final class ShardStateMachine extends BaseStateMachine
       StoreDirectory storeDir,
       LogEvents events,
       ReplicaTasks tasks,
-      ApplyWatchdog watchdog) {
+      ApplyWatchdog watchdog,
+      LargeBufferPool buffers) {
     this.shard = shard;
     this.storeDir = storeDir;
     this.events = events;
     this.tasks = tasks;
     this.watchdog = watchdog;
+    this.buffers = buffers;
     watchdog.reset();
     adopt(storeDir.store());
   }
@@ -139,7 +140,7 @@ final class ShardStateMachine extends BaseStateMachine
       replayStart = ReplayStart.ofEmptyStore(current);
       setApplied(replayStart);
     }
-    directorySync = new SegmentDirectorySync(current);
+    var directorySync = new SegmentDirectorySync(current);
     membersFile = new MembersFile(current);
     syncMark = new SyncMark(current);
     TermFile.install(
@@ -148,6 +149,9 @@ final class ShardStateMachine extends BaseStateMachine
         e -> failAndClose(new Failure.Unavailable("term and vote cannot be written: " + e)));
     getLifeCycle().transition(LifeCycle.State.STARTING);
     getLifeCycle().transition(LifeCycle.State.RUNNING);
+    RaftLog raftLog = RatisInternals.openLog(server.getDivision(groupId));
+    WriteBuffer.install(raftLog, buffers);
+    syncs = new SegmentSyncs(raftLog, directorySync);
   }
 
   /// Returns this replica's Ratis division, or null before it runs.
@@ -234,28 +238,7 @@ final class ShardStateMachine extends BaseStateMachine
   /// Called before each sync of the log. The sync fails if this does.
   @Override
   public CompletableFuture<Void> flush(long index) {
-    try {
-      Closeable segment = openSegment();
-      Objects.requireNonNull(directorySync).force(segment);
-      if (segment != null) {
-        PreallocationTrim.beforeSync(segment);
-      }
-      return CompletableFuture.completedFuture(null);
-    } catch (IOException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
-  /// Returns the stream that the log writer thread is about to sync; null until the division runs.
-  private @Nullable Closeable openSegment() {
-    if (logWriter == null) {
-      RaftServer.Division own = division();
-      if (own == null) {
-        return null;
-      }
-      logWriter = new LogWriter(own.getRaftLog());
-    }
-    return logWriter.currentStream();
+    return Objects.requireNonNull(syncs).prepare();
   }
 
   /// Begins to record how far the log is synced; called once the division runs.

@@ -20,6 +20,10 @@ enum PrivateField {
       "org.apache.ratis.server.DivisionProperties"),
   DIVISION_STARTED(
       SERVER + "RaftServerImpl", "startComplete", "java.util.concurrent.atomic.AtomicBoolean"),
+  STATE_LOG(
+      SERVER + "ServerState",
+      "log",
+      UTIL + "MemoizedSupplier<org.apache.ratis.server.raftlog.RaftLog>"),
   UPDATER_STOP_INDEX(
       SERVER + "StateMachineUpdater",
       "stopIndex",
@@ -42,6 +46,14 @@ enum PrivateField {
   WORKER_STREAM(LOG + "SegmentedRaftLogWorker", "out", LOG + "SegmentedRaftLogOutputStream"),
   WORKER_FLUSH_CALLBACK(
       LOG + "SegmentedRaftLogWorker", "submitUpdateCommitEvent", "java.lang.Runnable"),
+  WORKER_BUFFER(LOG + "SegmentedRaftLogWorker", "writeBuffer", "java.nio.ByteBuffer"),
+  WORKER_QUEUE(
+      LOG + "SegmentedRaftLogWorker",
+      "queue",
+      UTIL + "DataBlockingQueue<" + LOG + "SegmentedRaftLog$Task>"),
+  QUEUE_LOCK(UTIL + "DataBlockingQueue", "lock", "java.util.concurrent.locks.Lock"),
+  QUEUE_ELEMENTS(UTIL + "DataQueue", "q", "java.util.Queue<E>"),
+  QUEUE_ELEMENT_SIZE(UTIL + "DataQueue", "getNumBytes", "java.util.function.ToLongFunction<E>"),
   STREAM_CHANNEL(LOG + "SegmentedRaftLogOutputStream", "out", LOG + "BufferedWriteChannel"),
   CHANNEL_FILE(LOG + "BufferedWriteChannel", "fileChannel", "java.nio.channels.FileChannel"),
   CHANNEL_BUFFER(LOG + "BufferedWriteChannel", "writeBuffer", "java.nio.ByteBuffer"),

@@ -9,9 +9,11 @@ import java.util.Properties;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 
@@ -61,6 +63,13 @@ public final class RatisInternals {
   /// Returns a view of whether a division has finished its start. Any thread may ask it.
   public static BooleanSupplier startCompleted(RaftServer.Division division) {
     return ((AtomicBoolean) PrivateField.DIVISION_STARTED.get(division))::get;
+  }
+
+  /// Opens the log of a division that is starting, as Ratis would once the state machine is
+  /// initialized. Nothing is appended to it before the start has completed.
+  public static RaftLog openLog(RaftServer.Division division) {
+    var log = (Supplier<?>) PrivateField.STATE_LOG.get(PrivateField.DIVISION_STATE.get(division));
+    return (RaftLog) log.get();
   }
 
   /// Ends a follower's bootstrapping, however far behind it is.
