@@ -16,19 +16,23 @@ import io.halcyon.raftstorage.transport.PeerCounters.Snapshot;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.search.Search;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +46,9 @@ final class NodeMetrics implements AutoCloseable {
   private final ShardingMetrics sharding = new ShardingMetrics(registry);
   private volatile @Nullable StoreMetrics stores;
 
+  /// The fsyncs of the replicas that have left. Guarded by this.
+  private NodeLatencySampler.Syncs removedSyncs = new NodeLatencySampler.Syncs(0, 0);
+
   /// Strong references to the suppliers. Meters hold them weakly, so they would otherwise be
   /// garbage collected.
   private final List<Supplier<?>> measured = new CopyOnWriteArrayList<>();
@@ -54,15 +61,43 @@ final class NodeMetrics implements AutoCloseable {
     gc.bindTo(registry);
   }
 
-  /// Returns the metrics of a shard's replica, which outlive a repair or a new incarnation.
-  ReplicaMetrics replica(ShardId shard) {
+  /// Returns the metrics of a replica that is assigned to this node, and exports them. They outlive
+  /// a repair or a new incarnation.
+  synchronized ReplicaMetrics register(ShardId shard) {
     return replicas.computeIfAbsent(shard, id -> new ReplicaMetrics(registry, id));
   }
 
-  /// Returns the number and total duration of the fsyncs of this node's logs.
-  NodeLatencySampler.Syncs logSyncs() {
-    long count = 0;
-    double nanos = 0;
+  /// Returns the metrics of a replica. Those of one that has left the node are not exported.
+  ReplicaMetrics replica(ShardId shard) {
+    ReplicaMetrics known = replicas.get(shard);
+    return known == null ? ReplicaMetrics.unexported(shard) : known;
+  }
+
+  /// Removes the meters of all other replicas and their stores.
+  synchronized void retainOnly(Predicate<ShardId> hosted) {
+    for (ShardId shard : List.copyOf(replicas.keySet())) {
+      if (!hosted.test(shard)) {
+        Timer syncs = Objects.requireNonNull(replicas.remove(shard)).logSyncs();
+        removedSyncs =
+            new NodeLatencySampler.Syncs(
+                removedSyncs.count() + syncs.count(),
+                removedSyncs.nanos() + syncs.totalTime(TimeUnit.NANOSECONDS));
+        StoreMetrics current = stores;
+        if (current != null) {
+          current.forget(shard);
+        }
+        Search.in(registry)
+            .tag("shard", Integer.toString(shard.value()))
+            .meters()
+            .forEach(registry::remove);
+      }
+    }
+  }
+
+  /// Returns the number and total duration of the fsyncs of this node's logs. Neither falls.
+  synchronized NodeLatencySampler.Syncs logSyncs() {
+    long count = removedSyncs.count();
+    double nanos = removedSyncs.nanos();
     for (ReplicaMetrics replica : replicas.values()) {
       count += replica.logSyncs().count();
       nanos += replica.logSyncs().totalTime(TimeUnit.NANOSECONDS);

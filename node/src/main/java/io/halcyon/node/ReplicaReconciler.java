@@ -198,7 +198,7 @@ final class ReplicaReconciler {
     if (replicas.find(shard.value()) != null || lacksLabels(shard)) {
       return;
     }
-    ReplicaMetrics metrics = resources.metrics().replica(shard);
+    ReplicaMetrics metrics = resources.metrics().register(shard);
     Replica replica =
         new Replica(
             shard,
@@ -264,6 +264,8 @@ final class ReplicaReconciler {
         drop(shard);
       }
     }
+    // This includes a replica that could never be opened.
+    resources.metrics().retainOnly(shard -> isAssigned(shard) || isAssigned(saved, shard));
   }
 
   /// Returns whether the shard may be pinned by a placement rule. Damaged copies that were kept as

@@ -76,12 +76,12 @@ final class ReplicaRepairer {
       return true;
     }
     if (resources.directory().isRepairing(shard)) {
-      onFailure(shard, new Failure.Corrupted(shard, "its replacement was not finished"));
+      onDamageBeforeOpening(shard, "its replacement was not finished");
       return true;
     }
     if (resources.directory().hasHeld(shard) && !raft.existing().contains(shard)) {
       // A new log would forget votes and acknowledged entries.
-      onFailure(shard, new Failure.Corrupted(shard, "the log of this replica is missing"));
+      onDamageBeforeOpening(shard, "the log of this replica is missing");
       return true;
     }
     // A recovery ends when its shard moves away, but the shard can return before its files are
@@ -94,6 +94,11 @@ final class ReplicaRepairer {
       resources.background().execute(() -> recoveryLoop(shard));
     }
     return true;
+  }
+
+  private void onDamageBeforeOpening(ShardId shard, String detail) {
+    var _ = resources.metrics().register(shard);
+    onFailure(shard, new Failure.Corrupted(shard, detail));
   }
 
   private static boolean isRecoverable(Failure failure) {

@@ -71,7 +71,7 @@ public final class StoreMetrics {
   public void watch(ShardId shard, Supplier<@Nullable ShardStore> store) {
     forget(shard);
     List<Meter> meters = new ArrayList<>();
-    Tags tags = Tags.of("shard", shard.toString());
+    Tags tags = Tags.of("shard", Integer.toString(shard.value()));
     meters.add(property("memtable", "bytes", StoreProperties.MEMTABLE_BYTES, tags, store));
     meters.add(property("sst", "bytes", StoreProperties.SST_BYTES, tags, store));
     meters.add(property("live", "bytes", StoreProperties.LIVE_BYTES, tags, store));
