@@ -19,7 +19,7 @@ import io.halcyon.raftstorage.engine.rocks.RocksSettings;
 /// @param compactionBytesPerSecond limit of flush and compaction writes; 0 for none
 /// @param backgroundJobs maximum concurrent flushes and compactions
 /// @param openFilesMax files that one store keeps open, each of 4 to 64 MiB; a read of another
-///   costs several times as much. The process's limit of open files must suffice for all stores
+///   costs several times as much. All stores together keep at most half of the process's limit
 /// @param statistics whether RocksDB counts cache hits, stalls and the like
 public record StorageConfig(
     long cacheBytes,

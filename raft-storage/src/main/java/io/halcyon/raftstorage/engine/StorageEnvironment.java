@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.engine;
 
+import io.halcyon.core.runtime.Machine;
 import io.halcyon.raftstorage.engine.cache.RowCache;
 import io.halcyon.raftstorage.engine.cache.ScanCache;
 import io.halcyon.raftstorage.engine.export.RecentWrites;
@@ -18,16 +19,21 @@ public final class StorageEnvironment implements AutoCloseable {
   private final RecentWrites.Budget recentWrites =
       new RecentWrites.Budget(Runtime.getRuntime().maxMemory() / 64);
 
-  private StorageEnvironment(StorageConfig config) {
+  private StorageEnvironment(StorageConfig config, Machine machine) {
     this.config = config;
-    this.rocks = RocksResources.open(config);
+    this.rocks = RocksResources.open(config, machine);
     this.rows = new RowCache(config.recentRowsBytes());
     this.scans = new ScanCache(config.scanCacheBytes());
   }
 
   /// Allocates the shared parts; loads the native library on first use.
   public static StorageEnvironment open(StorageConfig config) {
-    return new StorageEnvironment(config);
+    return open(config, Machine.current());
+  }
+
+  /// As {@link #open(StorageConfig)}, within the limits of `machine`.
+  public static StorageEnvironment open(StorageConfig config, Machine machine) {
+    return new StorageEnvironment(config, machine);
   }
 
   public StorageConfig config() {

@@ -51,6 +51,7 @@ public final class Database implements AutoCloseable {
   private final ShardId shard;
   private final Path directory;
   private final StoreOptions options;
+  private final OpenStores stores;
   private final MemtableBudget memtables;
   private final ReadPool readPool;
   private final RocksDB rocks;
@@ -98,6 +99,7 @@ public final class Database implements AutoCloseable {
     this.shard = shard;
     this.directory = directory;
     this.options = options;
+    this.stores = resources.stores();
     this.memtables = resources.memtables();
     this.readPool = resources.readPool();
     this.rocks = rocks;
@@ -116,7 +118,7 @@ public final class Database implements AutoCloseable {
           new Failure.Unavailable("cannot open " + directory + ": " + e.getMessage()), e);
     }
     Database database = open(shard, directory, resources, mode);
-    resources.memtables().add(database);
+    resources.stores().add(database);
     return database;
   }
 
@@ -200,6 +202,15 @@ public final class Database implements AutoCloseable {
       throw fatal(e);
     } finally {
       familyLock.writeLock().unlock();
+    }
+  }
+
+  /// Applies a share. After a failure, the next call does.
+  void useShare(StoreShare share) {
+    try {
+      options.useShare(share, rocks, byFamily);
+    } catch (RocksDBException e) {
+      throw failure(e);
     }
   }
 
@@ -502,7 +513,7 @@ public final class Database implements AutoCloseable {
     rewrites.setCanceled(true);
     cancelCompactFiles();
     gate.close();
-    memtables.remove(this);
+    stores.remove(this);
     synchronized (longSnapshots) {
       longSnapshots.forEach(this::release);
       longSnapshots.clear();

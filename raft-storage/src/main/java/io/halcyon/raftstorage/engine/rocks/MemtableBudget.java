@@ -1,15 +1,10 @@
 package io.halcyon.raftstorage.engine.rocks;
 
-import io.halcyon.core.failure.HalcyonException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Flushes the store with the largest memtables when the memtables of all stores approach their
 /// shared limit.
@@ -20,29 +15,20 @@ import org.slf4j.LoggerFactory;
 ///
 /// Thread-safe.
 final class MemtableBudget {
-  private static final Logger log = LoggerFactory.getLogger(MemtableBudget.class);
-
   /// Small records take a few times their size in a memtable. The growth between two checks still
   /// fits in the one-eighth margin.
   private static final int CHECKS_PER_LIMIT = 64;
 
   private final long thresholdBytes;
   private final long checkEveryBytes;
-  private final Set<Database> stores = ConcurrentHashMap.newKeySet();
+  private final OpenStores stores;
   private final AtomicLong uncheckedBytes = new AtomicLong();
   private final ReentrantLock checking = new ReentrantLock();
 
-  MemtableBudget(long limitBytes) {
+  MemtableBudget(long limitBytes, OpenStores stores) {
+    this.stores = stores;
     this.thresholdBytes = limitBytes / 4 * 3;
     this.checkEveryBytes = limitBytes / CHECKS_PER_LIMIT;
-  }
-
-  void add(Database store) {
-    stores.add(store);
-  }
-
-  void remove(Database store) {
-    stores.remove(store);
   }
 
   /// Counts a write to any store. May start a flush, but does not wait for it.
@@ -59,26 +45,10 @@ final class MemtableBudget {
 
   private void flushLargestIfFull() {
     Map<Database, Long> sizes = new HashMap<>();
-    for (Database store : stores) {
-      ifOpen(store, () -> sizes.put(store, store.property(StoreProperties.ACTIVE_MEMTABLE_BYTES)));
-    }
+    stores.forEach(store -> sizes.put(store, store.property(StoreProperties.ACTIVE_MEMTABLE_BYTES)));
     if (sizes.values().stream().mapToLong(Long::longValue).sum() > thresholdBytes) {
       Database largest = Collections.max(sizes.entrySet(), Map.Entry.comparingByValue()).getKey();
-      ifOpen(largest, largest::beginFlush);
-    }
-  }
-
-  /// Skips a store that is closed or has failed; its own replica reports that.
-  private static void ifOpen(Database store, Runnable call) {
-    try {
-      store.gate().enter();
-      try {
-        call.run();
-      } finally {
-        store.gate().leave();
-      }
-    } catch (HalcyonException e) {
-      log.atDebug().addKeyValue("shard", store.shard()).setCause(e).log("store skipped");
+      OpenStores.ifOpen(largest, Database::beginFlush);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.engine.rocks;
 
+import io.halcyon.core.runtime.Machine;
 import java.util.EnumSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -24,16 +25,18 @@ public final class RocksResources implements AutoCloseable {
   private final Cache cache;
   private final ReadPool readPool = new ReadPool();
   private final WriteBufferManager writeBuffers;
+  private final OpenStores stores;
   private final MemtableBudget memtables;
   private final @Nullable RateLimiter rateLimiter;
   private final @Nullable Statistics statistics;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private RocksResources(RocksSettings settings) {
+  private RocksResources(RocksSettings settings, long processFilesMax) {
     this.settings = settings;
     this.cache = new LRUCache(settings.cacheBytes());
     this.writeBuffers = new WriteBufferManager(settings.writeBufferBytesMax(), cache);
-    this.memtables = new MemtableBudget(settings.writeBufferBytesMax());
+    this.stores = new OpenStores(settings, processFilesMax);
+    this.memtables = new MemtableBudget(settings.writeBufferBytesMax(), stores);
     this.rateLimiter =
         settings.compactionBytesPerSecond() == 0
             ? null
@@ -50,9 +53,9 @@ public final class RocksResources implements AutoCloseable {
   }
 
   /// Allocates the resources; loads the native library on first use.
-  public static RocksResources open(RocksSettings settings) {
+  public static RocksResources open(RocksSettings settings, Machine machine) {
     NativeLibrary.load();
-    return new RocksResources(settings);
+    return new RocksResources(settings, machine.openFilesMax());
   }
 
   RocksSettings settings() {
@@ -70,6 +73,10 @@ public final class RocksResources implements AutoCloseable {
 
   Cache cache() {
     return cache;
+  }
+
+  OpenStores stores() {
+    return stores;
   }
 
   MemtableBudget memtables() {

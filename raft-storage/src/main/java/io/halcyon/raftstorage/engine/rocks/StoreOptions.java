@@ -12,13 +12,17 @@ import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
@@ -31,8 +35,7 @@ public final class StoreOptions implements AutoCloseable {
   private static final long MIB = 1024 * KIB;
   private static final int BLOOM_BITS_PER_KEY = 10;
 
-  /// The fraction of a memtable used for its Bloom filter: about 12 bits for a record of 75 bytes.
-  private static final double MEMTABLE_FILTER_SHARE = 0.02;
+  private static final long SMALL_ARENA_BLOCK_BYTES = 32 * KIB;
 
   /// A file is compacted when 3/8 of any 8,192 consecutive records are deletions. Queue tables and
   /// resolved intents cause this.
@@ -78,14 +81,18 @@ public final class StoreOptions implements AutoCloseable {
   private final Map<ColumnFamily, ColumnFamilyOptions> families = new EnumMap<>(ColumnFamily.class);
   private final List<AutoCloseable> owned = new ArrayList<>();
 
+  /// The share that the open store has. {@link OpenStores} serializes changes.
+  private StoreShare share;
+
   StoreOptions(RocksResources resources) {
+    share = resources.stores().share();
     RocksSettings settings = resources.settings();
     database = own(new DBOptions());
     database
         .setCreateMissingColumnFamilies(true)
         .setAtomicFlush(true)
         .setParanoidChecks(true)
-        .setMaxOpenFiles(settings.openFilesMax())
+        .setMaxOpenFiles(share.openFiles())
         .setMaxBackgroundJobs(settings.backgroundJobs())
         .setMaxSubcompactions(Math.max(1, settings.backgroundJobs() / 4))
         .setDelayedWriteRate(DELAYED_BYTES_PER_SECOND_PER_JOB * settings.backgroundJobs())
@@ -128,6 +135,37 @@ public final class StoreOptions implements AutoCloseable {
     }
   }
 
+  /// Changes the options of the open store. A memtable keeps its sizes until it is flushed.
+  void useShare(StoreShare next, RocksDB rocks, Map<ColumnFamily, ColumnFamilyHandle> handles)
+      throws RocksDBException {
+    if (next.openFiles() != share.openFiles()) {
+      rocks.setDBOptions(MutableDBOptions.builder().setMaxOpenFiles(next.openFiles()).build());
+    }
+    for (var each : handles.entrySet()) {
+      ColumnFamily family = each.getKey();
+      if (arenaBlockBytes(family, next) != arenaBlockBytes(family, share)
+          || filterRatio(family, next) != filterRatio(family, share)) {
+        rocks.setOptions(
+            each.getValue(),
+            MutableColumnFamilyOptions.builder()
+                .setArenaBlockSize(arenaBlockBytes(family, next))
+                .setMemtablePrefixBloomSizeRatio(filterRatio(family, next))
+                .build());
+      }
+    }
+    share = next;
+  }
+
+  private static long arenaBlockBytes(ColumnFamily family, StoreShare share) {
+    return family.access() == ColumnFamily.Access.SMALL
+        ? Math.min(SMALL_ARENA_BLOCK_BYTES, share.arenaBlockBytes())
+        : share.arenaBlockBytes();
+  }
+
+  private static double filterRatio(ColumnFamily family, StoreShare share) {
+    return family.access() == ColumnFamily.Access.POINT ? share.filterRatio() : 0;
+  }
+
   DBOptions database() {
     return database;
   }
@@ -143,13 +181,12 @@ public final class StoreOptions implements AutoCloseable {
 
   private ColumnFamilyOptions familyOptions(
       ColumnFamily family, long writeBuffer, RocksResources resources) {
-    boolean small = family.access() == ColumnFamily.Access.SMALL;
     long memtableBytes = resources.settings().shardWriteBufferBytes();
     ColumnFamilyOptions options = withFactories(family, byName(family));
     options
         .setWriteBufferSize(writeBuffer)
-        // Small arena blocks: eight families of several shards share one memtable budget.
-        .setArenaBlockSize(small ? 32 * KIB : 128 * KIB)
+        .setArenaBlockSize(arenaBlockBytes(family, share))
+        .setMemtablePrefixBloomSizeRatio(filterRatio(family, share))
         .setMaxWriteBufferNumber(MEMTABLES_MAX)
         .setLevel0SlowdownWritesTrigger(LEVEL_0_DELAY_FILES)
         .setLevel0StopWritesTrigger(LEVEL_0_STOP_FILES)
@@ -163,9 +200,7 @@ public final class StoreOptions implements AutoCloseable {
     if (family.access() == ColumnFamily.Access.POINT) {
       // Each write looks up its own request id, which is normally absent. The filter skips the
       // memtable search and cuts that cost to a third.
-      options
-          .setMemtableWholeKeyFiltering(true)
-          .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE);
+      options.setMemtableWholeKeyFiltering(true);
     }
     if (family == ColumnFamily.NEWEST) {
       // Partition SST files by the first key byte. A file with the last key-value pairs and the
