@@ -6,7 +6,9 @@ import java.util.List;
 /// Decides how much of a shard's log to retain. Entries range from a hundred bytes to megabytes, so
 /// both their count and their size are bounded. A follower that is catching up delays purging.
 /// Otherwise the entries after its checkpoint would be gone each time it finished a fetch.
-record LogRetention(long flushEntries, long retainedEntries, long bytesMax) {
+///
+/// @param heldEntries the most entries that are retained for such a follower
+record LogRetention(long flushEntries, long retainedEntries, long heldEntries, long bytesMax) {
   /// No entry can be purged.
   static final long NOTHING = -1;
 
@@ -17,7 +19,17 @@ record LogRetention(long flushEntries, long retainedEntries, long bytesMax) {
   private static final int HELD_ENTRIES_FACTOR = 10;
 
   static LogRetention of(RaftConfig config) {
-    return new LogRetention(config.flushEntries(), config.retainedEntries(), config.logBytesMax());
+    return new LogRetention(config.flushEntries(), config.retainedEntries(), HELD_ENTRIES_FACTOR * config.flushEntries(), config.logBytesMax());
+  }
+
+  /// Returns a retention that purges a log of `entries`, unless it is held for a follower.
+  LogRetention keepingAtMost(long entries) {
+    long retained = Math.min(retainedEntries, entries / 4);
+    return new LogRetention(Math.clamp(entries - retained, 1, flushEntries), retained, heldEntries, bytesMax);
+  }
+
+  LogRetention holdingAtMost(long entries) {
+    return new LogRetention(flushEntries, retainedEntries, Math.min(heldEntries, entries), bytesMax);
   }
 
   /// Returns the last entry that can be purged once the store is flushed, or {@link #NOTHING}.
@@ -41,7 +53,7 @@ record LogRetention(long flushEntries, long retainedEntries, long bytesMax) {
               || (many && segment.lastIndex() <= appliedIndex - retainedEntries);
       // Purge only the excess: a follower that is fetching a checkpoint needs the newest part.
       boolean excess =
-          left > heldMax || appliedIndex - segment.lastIndex() > HELD_ENTRIES_FACTOR * flushEntries;
+          left > heldMax || appliedIndex - segment.lastIndex() > heldEntries;
       long limit = excess ? appliedIndex : Math.min(appliedIndex, neededIndex - 1);
       if (!unwanted || segment.lastIndex() > limit) {
         break;

@@ -8,6 +8,7 @@ import io.halcyon.core.file.StrictFiles;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Machine;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.engine.maintenance.ScrubThrottle;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -81,6 +83,7 @@ public final class RatisHost implements AutoCloseable {
   private final Path groups;
   private final RaftServer server;
   private final HostThreads threads;
+  private final LogMemory memory;
   private final LargeBufferPool buffers = new LargeBufferPool();
   private final CompletableFuture<Failure> died = new CompletableFuture<>();
   private volatile boolean closing;
@@ -103,7 +106,7 @@ public final class RatisHost implements AutoCloseable {
       CheckpointSource checkpoints,
       RatisTransport transport) {}
 
-  private RatisHost(RaftConfig config, Setup setup) throws IOException {
+  private RatisHost(RaftConfig config, Setup setup, long heapBytes) throws IOException {
     this.config = config;
     this.setup = setup;
     this.clock = setup.transport().clock();
@@ -124,6 +127,7 @@ public final class RatisHost implements AutoCloseable {
             .setThreadGroup(new RatisThreads(setup.self(), this::threadDied))
             .build();
     this.threads = new HostThreads(setup.self().toString());
+    this.memory = new LogMemory(config, heapBytes, this::divisions, threads.fetch());
     RatisProperties.check(properties);
     RatisProperties.useGroupPauses(properties, config);
     server.start();
@@ -132,6 +136,7 @@ public final class RatisHost implements AutoCloseable {
         clock, () -> RatisProperties.stretchFirstElection(properties, config, clock));
     threads.everySecond(clock, this::watch);
     threads.everySecond(clock, buffers::trim);
+    threads.everySecond(clock, memory::startCheck);
   }
 
   /// Checks that the Ratis on the class path has the private members that Halcyon uses. A process
@@ -146,9 +151,14 @@ public final class RatisHost implements AutoCloseable {
   ///
   /// @throws HalcyonException with `Unavailable` if the address or the directory cannot be used
   public static RatisHost start(RaftConfig config, Setup setup) {
+    return start(config, setup, Machine.current().heapBytes());
+  }
+
+  /// @param heapBytes the heap of which the logs may use a part
+  static RatisHost start(RaftConfig config, Setup setup, long heapBytes) {
     verifyRatis();
     try {
-      return new RatisHost(config, setup);
+      return new RatisHost(config, setup, heapBytes);
     } catch (IOException | UncheckedIOException e) {
       throw new HalcyonException(
           new Failure.Unavailable("the Raft server cannot start: " + e.getMessage()), e);
@@ -199,7 +209,7 @@ public final class RatisHost implements AutoCloseable {
       var events = new LogEvents(shard, listener, threads.events());
       var tasks =
           new ReplicaTasks(
-              config, threads, setup.checkpoints(), () -> setup.transport().fetched(group));
+              config, threads, memory, setup.checkpoints(), () -> setup.transport().fetched(group));
       ApplyWatchdog watchdog =
           watchdogs.computeIfAbsent(shard, _ -> new ApplyWatchdog(shard, config.applyTimeout()));
       var machine = new ShardStateMachine(shard, storeDir, events, tasks, watchdog, buffers);
@@ -540,6 +550,10 @@ public final class RatisHost implements AutoCloseable {
 
   long nextCall() {
     return calls.incrementAndGet();
+  }
+
+  private List<RaftServer.Division> divisions() {
+    return logs.values().stream().flatMap(log -> Stream.ofNullable(log.machine().division())).toList();
   }
 
   /// Returns the division of an open shard, for tests.

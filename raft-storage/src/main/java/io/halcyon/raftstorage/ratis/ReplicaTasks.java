@@ -46,7 +46,7 @@ final class ReplicaTasks {
   private final HostThreads threads;
   private final CheckpointSource checkpoints;
   private final Runnable fetched;
-  private final LogRetention retention;
+  private final LogMemory memory;
   private final IdleLog idle;
   private final StagedFileCleanup cleanup;
   private final LogErasure erasure = new LogErasure();
@@ -63,13 +63,17 @@ final class ReplicaTasks {
 
   /// @param fetched called when a checkpoint has been fetched, before it is used
   ReplicaTasks(
-      RaftConfig config, HostThreads threads, CheckpointSource checkpoints, Runnable fetched) {
-    this.retention = LogRetention.of(config);
+      RaftConfig config, HostThreads threads, LogMemory memory, CheckpointSource checkpoints, Runnable fetched) {
+    this.memory = memory;
     this.idle = new IdleLog(config);
     this.cleanup = new StagedFileCleanup(config);
     this.threads = threads;
     this.checkpoints = checkpoints;
     this.fetched = fetched;
+  }
+
+  LogMemory memory() {
+    return memory;
   }
 
   LogErasure erasure() {
@@ -139,6 +143,7 @@ final class ReplicaTasks {
       idle.observe(
           StagedFileCleanup.withFiles(LogSegments.open(files), staged),
           SystemClock.INSTANCE.monotonicNanos());
+      LogRetention retention = memory.retention();
       long last =
           Math.max(
               retention.purgeable(closed, applied, needed, worth),

@@ -281,6 +281,7 @@ final class ShardStateMachine extends BaseStateMachine
     long term = entry.getTerm();
     long index = entry.getIndex();
     EntryReader reader = EntryBytes.reader(entry.getStateMachineLogEntry().getLogData());
+    tasks.memory().applied(entry.getSerializedSize());
     if (reader.evaluatedTerm() != term) {
       storeDir.store().skip(term, index);
       return new Outcome.Rejected(new Failure.NotLeader(shard, null));

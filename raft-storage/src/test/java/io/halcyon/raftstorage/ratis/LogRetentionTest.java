@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class LogRetentionTest {
   private static final long NOBODY = Long.MAX_VALUE;
-  private final LogRetention retention = new LogRetention(1_000, 100, 800);
+  private final LogRetention retention = new LogRetention(1_000, 100, 10_000, 800);
 
   private static List<ClosedSegment> segments(int count, long entries, long bytes) {
     return IntStream.range(0, count)
@@ -47,6 +47,16 @@ class LogRetentionTest {
   @Test
   void norTheHeap() {
     assertThat(retention.purgeable(segments(12, 1_000, 1), 12_000, 0, 0)).isEqualTo(1_000);
+    assertThat(retention.holdingAtMost(5_000).purgeable(segments(12, 1_000, 1), 12_000, 0, 0))
+        .isEqualTo(6_000);
+  }
+
+  @Test
+  void aSmallShareOfTheHeapStillHoldsTheLogForAFollower() {
+    LogRetention small = retention.keepingAtMost(200);
+
+    assertThat(small.purgeable(segments(8, 50, 1), 400, NOBODY, 0)).isEqualTo(350);
+    assertThat(small.purgeable(segments(8, 50, 1), 400, 60, 0)).isEqualTo(50);
   }
 
   @Test

@@ -42,6 +42,14 @@ enum PrivateField {
   LOG_WORKER(LOG + "SegmentedRaftLog", "fileLogWorker", LOG + "SegmentedRaftLogWorker"),
   LOG_SEGMENT_BYTES_MAX(LOG + "SegmentedRaftLog", "segmentMaxSize", "long"),
   CACHE_OPEN_SEGMENT(LOG + "SegmentedRaftLogCache", "openSegment", LOG + "LogSegment"),
+  CACHE_CLOSED_SEGMENTS(
+      LOG + "SegmentedRaftLogCache", "closedSegments", LOG + "SegmentedRaftLogCache$LogSegmentList"),
+  LIST_SEGMENTS(
+      LOG + "SegmentedRaftLogCache$LogSegmentList",
+      "segments",
+      "java.util.List<" + LOG + "LogSegment>"),
+  SEGMENT_CACHED_BYTES(
+      LOG + "LogSegment", "totalCacheSize", "java.util.concurrent.atomic.AtomicLong"),
   SEGMENT_BYTES(LOG + "LogSegment", "totalFileSize", "long"),
   WORKER_STREAM(LOG + "SegmentedRaftLogWorker", "out", LOG + "SegmentedRaftLogOutputStream"),
   WORKER_FLUSH_CALLBACK(

@@ -14,6 +14,8 @@ enum PrivateMethod {
   ROLE_LEADER_STATE(
       SERVER + "RoleInfo", "getLeaderState", "java.util.Optional<" + SERVER + "LeaderStateImpl>"),
   FOLLOWER_CATCH_UP(SERVER + "FollowerInfoImpl", "catchUp", "void"),
+  WORKER_EVICTABLE_INDEX(LOG + "SegmentedRaftLogWorker", "getSafeCacheEvictIndex", "long"),
+  SEGMENT_EVICT(LOG + "LogSegment", "evictCache", "void"),
   SEGMENT_ENTRY_COUNT(LOG + "LogSegment", "numOfEntries", "int"),
   SEGMENT_FIRST_INDEX(LOG + "LogSegment", "getStartIndex", "long");
 

@@ -61,6 +61,7 @@ final class RatisNodes implements AutoCloseable {
   private final Path directory;
   private final RaftConfig config;
   private final PhysicalClock clock;
+  private final long heapBytes;
   private final Map<NodeId, PeerTransport> transports = new ConcurrentHashMap<>();
   private final StorageEnvironment environment = StorageEnvironment.open(StorageConfig.DEFAULT);
   private final Map<NodeId, InetSocketAddress> addresses = new ConcurrentHashMap<>();
@@ -84,6 +85,11 @@ final class RatisNodes implements AutoCloseable {
   }
 
   RatisNodes(Path directory, RaftConfig config, PhysicalClock clock) {
+    this(directory, config, clock, Runtime.getRuntime().maxMemory());
+  }
+
+  RatisNodes(Path directory, RaftConfig config, PhysicalClock clock, long heapBytes) {
+    this.heapBytes = heapBytes;
     this.clock = clock;
     this.config = config;
     this.directory = directory;
@@ -145,7 +151,8 @@ final class RatisNodes implements AutoCloseable {
             nodeDirectory(node),
             this::address,
             this::fetch,
-            new HalcyonTransport(transport)));
+            new HalcyonTransport(transport)),
+        heapBytes);
   }
 
   /// Blocks a shard's checkpoint fetches until they are released.
