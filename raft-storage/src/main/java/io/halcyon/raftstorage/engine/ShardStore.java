@@ -116,7 +116,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     this.rows = new NewestRows(database, environment.rows(), new CachedRuns(environment.scans()));
     this.outcomes = new OutcomeFilter(database);
     this.attempts = new AttemptFilter(database);
-    this.batches = new BatchDirectory(database);
+    this.batches = new BatchDirectory(database, environment.batchCaches());
     this.writer =
         new StoreWriter(database, rows, outcomes, attempts, batches, environment.recentWrites());
     this.watermarks = writer.watermarks();
@@ -523,6 +523,7 @@ public final class ShardStore implements SstWriter, AutoCloseable {
   public void close() {
     database.close();
     rows.invalidateAll();
+    batches.clearCache();
     writer.recent().close();
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.engine;
 
+import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.runtime.Machine;
 import io.halcyon.raftstorage.engine.cache.RowCache;
 import io.halcyon.raftstorage.engine.cache.ScanCache;
@@ -8,7 +9,7 @@ import io.halcyon.raftstorage.engine.rocks.RocksResources;
 import java.util.concurrent.Executor;
 
 /// What all stores of a process share: RocksDB's native resources and, on the heap, the row cache,
-/// the scan cache and the budget for indexes of recent writes.
+/// the scan cache and the budgets for indexes of recent writes and for cached intent batches.
 ///
 /// Thread-safe. Close it after the stores that were opened with it.
 public final class StorageEnvironment implements AutoCloseable {
@@ -16,12 +17,14 @@ public final class StorageEnvironment implements AutoCloseable {
   private final RocksResources rocks;
   private final RowCache rows;
   private final ScanCache scans;
-  private final RecentWrites.Budget recentWrites =
-      new RecentWrites.Budget(Runtime.getRuntime().maxMemory() / 64);
+  private final RecentWrites.Budget recentWrites;
+  private final MemoryPool batchCaches;
 
   private StorageEnvironment(StorageConfig config, Machine machine) {
     this.config = config;
     this.rocks = RocksResources.open(config, machine);
+    this.recentWrites = new RecentWrites.Budget(machine.heapBytes() / 64);
+    this.batchCaches = new MemoryPool(machine.heapBytes() / 32);
     this.rows = new RowCache(config.recentRowsBytes());
     this.scans = new ScanCache(config.scanCacheBytes());
   }
@@ -61,6 +64,10 @@ public final class StorageEnvironment implements AutoCloseable {
 
   RecentWrites.Budget recentWrites() {
     return recentWrites;
+  }
+
+  MemoryPool batchCaches() {
+    return batchCaches;
   }
 
   public RowCache rows() {

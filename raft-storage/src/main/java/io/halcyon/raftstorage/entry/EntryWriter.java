@@ -39,8 +39,8 @@ public final class EntryWriter {
   public static final int KEY_BYTES_MAX = 0xFFFF;
 
   private static final int INITIAL_BYTES = 4096;
-  private static final int RETAINED_BYTES_MAX = 4 * 1024 * 1024;
 
+  private final SpareBuffer spare = new SpareBuffer();
   private byte[] buffer = new byte[INITIAL_BYTES];
   private int length = HEADER;
   private int count;
@@ -52,12 +52,15 @@ public final class EntryWriter {
       throw new IllegalArgumentException("term must not be negative: " + evaluatedTerm);
     }
     this.evaluatedTerm = evaluatedTerm;
+    clear();
+    return this;
+  }
+
+  /// Discards the entry, and gives up the memory of a large one.
+  public void clear() {
     length = HEADER;
     count = 0;
-    if (buffer.length > RETAINED_BYTES_MAX) {
-      buffer = new byte[INITIAL_BYTES];
-    }
-    return this;
+    buffer = spare.shrink(buffer, INITIAL_BYTES);
   }
 
   /// Adds a version of `key`.
@@ -327,7 +330,7 @@ public final class EntryWriter {
 
   private void reserve(int needed) {
     if (needed > buffer.length) {
-      buffer = Arrays.copyOf(buffer, Math.max(needed, (int) Math.min(2L * length, 1 << 30)));
+      buffer = spare.grow(buffer, needed);
     }
   }
 

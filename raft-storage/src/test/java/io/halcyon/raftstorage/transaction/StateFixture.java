@@ -5,6 +5,7 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
+import io.halcyon.core.runtime.Machine;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
@@ -29,12 +30,17 @@ final class StateFixture implements AutoCloseable {
   private final Path directory;
   private TokenSet owned = TokenSet.EMPTY;
   private final ChangeWriter writer = new ChangeWriter(StoredKey::token, () -> owned);
-  private StorageEnvironment environment = StorageEnvironment.open(CONFIG);
+  private StorageEnvironment environment;
   private ShardStore store;
   private StoredShardState state;
   private long index;
 
   StateFixture(Path directory) {
+    this(directory, Machine.current());
+  }
+
+  StateFixture(Path directory, Machine machine) {
+    this.environment = StorageEnvironment.open(CONFIG, machine);
     this.directory = directory;
     this.store = ShardStore.open(SHARD, directory, environment);
     this.state = state(store);

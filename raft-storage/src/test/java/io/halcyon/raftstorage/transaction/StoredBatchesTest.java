@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
+import io.halcyon.core.runtime.Machine;
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.batch.BatchWrites;
+import io.halcyon.raftstorage.engine.batch.StoredBatch;
 import io.halcyon.raftstorage.engine.maintenance.StoreHash;
 import io.halcyon.raftstorage.engine.maintenance.StoreHasher;
 import io.halcyon.raftstorage.engine.move.RecordPage;
@@ -73,6 +77,27 @@ class StoredBatchesTest {
 
   private static Change resolve(boolean inherited) {
     return new Change.ResolveBatch(BATCH.header(), COMMITTED, inherited);
+  }
+
+  @Test
+  void beyondTheLimitForAllStoresEachCachesOneBatch() {
+    try (var small = new StateFixture(directory.resolve("small"), new Machine(1, 1, 32, 4096))) {
+      for (StateFixture each : List.of(db, small)) {
+        var other = new Write(key(KEYS), StateFixture.value("v"), Write.BLIND);
+        each.apply(new Change.PutBatch(BATCH), new Change.PutBatch(new IntentBatch(TXN, 10, List.of(other))));
+      }
+
+      assertThat(keepsTheFirstOfTwoBatches(db.store())).isTrue();
+      assertThat(keepsTheFirstOfTwoBatches(small.store())).isFalse();
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a batch that is read again is another object
+  private static boolean keepsTheFirstOfTwoBatches(ShardStore store) {
+    List<StoredBatch> both = store.batches().values();
+    BatchWrites first = store.writesOf(both.getFirst());
+    assertThat(store.writesOf(both.getLast())).isNotNull();
+    return first == store.writesOf(both.getFirst());
   }
 
   @SeededTest(runs = 5)

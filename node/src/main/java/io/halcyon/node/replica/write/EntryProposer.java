@@ -79,6 +79,7 @@ public final class EntryProposer {
     long latest = clock.peek();
     long nextBound = bound.next(latest, clock.physical().millis());
     byte[] bytes = writer.finish(nextBound, closedTimestamp(leader, entry, source, latest));
+    writer.clear();
     metrics.proposed(entry.writes.size() + entry.proposals.size(), bytes.length);
     long proposedNanos = clock.physical().monotonicNanos();
     pacer.onProposed(entry.writes.size() + entry.awaitedCount, proposedNanos);

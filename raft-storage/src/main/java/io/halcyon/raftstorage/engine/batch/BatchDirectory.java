@@ -3,6 +3,7 @@ package io.halcyon.raftstorage.engine.batch;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.raftstorage.engine.format.ColumnFamily;
 import io.halcyon.raftstorage.engine.format.MetaKeys;
 import io.halcyon.raftstorage.engine.rocks.BoundedIterator;
@@ -41,10 +42,15 @@ public final class BatchDirectory {
   @GuardedBy("this")
   private final SequencedMap<Key, BatchWrites> cache = new LinkedHashMap<>(16, 0.75f, true);
 
-  @GuardedBy("this")
-  private long cachedBytes;
+  /// This store's part of {@link #shared}.
+  private final MemoryPool cached;
 
-  public BatchDirectory(Database database) {
+  private final MemoryPool shared;
+
+  /// @param shared limits the caches of all stores, except for one batch in each
+  public BatchDirectory(Database database, MemoryPool shared) {
+    this.shared = shared;
+    this.cached = shared.newSubpool(CACHE_BYTES_MAX);
     this.database = database;
     byte[] start = {MetaKeys.BATCH};
     byte[] end = {MetaKeys.BATCH + 1};
@@ -93,8 +99,16 @@ public final class BatchDirectory {
     if (batch != null) {
       bySpan = bySpan.without(batch.span(), other -> other.name().equals(name));
     }
-    BatchWrites cached = cache.remove(name);
-    cachedBytes -= cached == null ? 0 : cached.heapBytes();
+    BatchWrites writes = cache.remove(name);
+    if (writes != null) {
+      cached.release(writes.heapBytes());
+    }
+  }
+
+  /// Returns the cache's memory; called when the store has been closed.
+  public synchronized void clearCache() {
+    cache.clear();
+    cached.release(cached.bytes());
   }
 
   /// Returns a batch's writes; null if they are not stored.
@@ -130,9 +144,9 @@ public final class BatchDirectory {
 
   private synchronized void keep(Key name, BatchWrites writes) {
     if (byName.containsKey(name) && cache.putIfAbsent(name, writes) == null) {
-      cachedBytes += writes.heapBytes();
-      while (cachedBytes > CACHE_BYTES_MAX && cache.size() > 1) {
-        cachedBytes -= cache.pollFirstEntry().getValue().heapBytes();
+      cached.forceReserve(writes.heapBytes());
+      while ((cached.isExceeded() || shared.isExceeded()) && cache.size() > 1) {
+        cached.release(cache.pollFirstEntry().getValue().heapBytes());
       }
     }
   }

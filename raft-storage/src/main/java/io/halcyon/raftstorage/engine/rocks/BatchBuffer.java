@@ -3,6 +3,7 @@ package io.halcyon.raftstorage.engine.rocks;
 import io.halcyon.raftstorage.engine.format.ColumnFamily;
 import io.halcyon.raftstorage.engine.format.Layout;
 import io.halcyon.raftstorage.engine.format.VersionSlice;
+import io.halcyon.raftstorage.entry.SpareBuffer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -34,10 +35,10 @@ public final class BatchBuffer {
   private static final int COUNT_AT = 8;
   private static final int VARINT_BYTES_MAX = 5;
   private static final int INITIAL_BYTES = 16 * 1024;
-  private static final int RETAINED_BYTES_MAX = 8 * 1024 * 1024;
 
   private final Map<ColumnFamily, Integer> familyIds;
   private final ColumnFamily[] families;
+  private final SpareBuffer spare = new SpareBuffer();
   private byte[] buffer = new byte[INITIAL_BYTES];
   private int length = HEADER;
   private int count;
@@ -66,10 +67,9 @@ public final class BatchBuffer {
     return new BatchBuffer(ids);
   }
 
+  /// Empties the batch, and gives up the memory of a large one.
   public void reset() {
-    if (buffer.length > RETAINED_BYTES_MAX) {
-      buffer = new byte[INITIAL_BYTES];
-    }
+    buffer = spare.shrink(buffer, INITIAL_BYTES);
     length = HEADER;
     count = 0;
   }
@@ -260,7 +260,7 @@ public final class BatchBuffer {
   private int begin(byte tag, ColumnFamily family, int keyLength, int valueLength) {
     long needed = (long) length + 1 + 3L * VARINT_BYTES_MAX + keyLength + valueLength;
     if (needed > buffer.length) {
-      buffer = Arrays.copyOf(buffer, Math.toIntExact(Math.max(needed, 2L * buffer.length)));
+      buffer = spare.grow(buffer, Math.toIntExact(needed));
     }
     int at = length;
     buffer[at++] = tag;

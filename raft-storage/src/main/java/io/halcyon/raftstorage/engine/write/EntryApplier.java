@@ -76,6 +76,11 @@ final class EntryApplier {
     this.purges = new PurgeRanges(database, discarded);
   }
 
+  /// Returns the size of the last entry, or of the largest old version if that is more.
+  int retainedBytes() {
+    return Math.max(buffer.length, record.length);
+  }
+
   /// Adds the records of `entry` to the batch, and leaves the entry rewound.
   ///
   /// @param maxTimestamp greatest timestamp in the store before the entry

@@ -26,6 +26,7 @@ import io.halcyon.raftstorage.engine.rocks.BatchBuffer;
 import io.halcyon.raftstorage.engine.rocks.Database;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.Ingestion;
+import io.halcyon.raftstorage.entry.SpareBuffer;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -156,7 +157,6 @@ public final class StoreWriter {
       boolean written = false;
       rows.beginWrite();
       try {
-        batch.reset();
         if (ingestion != null) {
           watermarks.raise(entry, summary.timestamp(), 0);
           rows.invalidateRange(ingestion.first(), ingestion.last());
@@ -189,12 +189,22 @@ public final class StoreWriter {
           rows.invalidateAll();
         }
         rows.endWrite();
+        forgetEntry();
       }
       forgottenBeforeMillis = dedupHorizon;
       applied = after;
       return true;
     } finally {
       lock.unlock();
+    }
+  }
+
+  /// A node has many stores, so none keeps the memory of a large entry until its next one.
+  @GuardedBy("lock")
+  private void forgetEntry() {
+    batch.reset();
+    if (applier != null && applier.retainedBytes() > SpareBuffer.RETAINED_BYTES_MAX) {
+      applier = null;
     }
   }
 
