@@ -5,14 +5,17 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.host.ReplicaContext;
 import io.halcyon.node.replica.host.ReplicaListener;
+import io.halcyon.node.replica.host.ReplicaMemory;
 import io.halcyon.node.replica.state.EvaluationExecutors;
 import io.halcyon.node.replica.state.ReplicaMetrics;
 import io.halcyon.node.replica.txn.LockMemoryLimiter;
+import io.halcyon.node.replica.txn.ParticipantCaches;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
@@ -72,7 +75,7 @@ public final class TestNode implements AutoCloseable {
     Replica opened =
         new Replica(
             shard.shard,
-            new ReplicaContext(clock, floor, lease, new LockMemoryLimiter(HELD_BYTES_MAX)),
+            new ReplicaContext(clock, floor, lease, new ReplicaMemory(new LockMemoryLimiter(HELD_BYTES_MAX), new MemoryPool(Long.MAX_VALUE), new ParticipantCaches(Long.MAX_VALUE, () -> 1))),
             shard.config,
             new EvaluationExecutors(
                 shard.tasks::add, shard.tasks::add, shard::readFromDisk, this::later),

@@ -115,7 +115,7 @@ public final class Participant {
             reservations,
             inFlight,
             locks,
-            new RecentWriters(),
+            new RecentWriters(config.recentWritersBytes()),
             patcher);
     this.txnRecords = new TxnRecords(context, config);
     this.resolver = new Resolver(context, this::wakeLockWaiters);

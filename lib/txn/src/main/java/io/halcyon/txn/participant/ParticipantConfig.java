@@ -10,15 +10,17 @@ package io.halcyon.txn.participant;
 /// @param retryWindowMillis for how long outcomes are remembered, counted from the creation of the
 ///   request; above the longest life of a transaction and all retries of its client
 /// @param heardMax coordinators remembered at an anchor
+/// @param recentWritersBytes heap for the last writers of keys, which explain conflicts; 2 MiB hold about ten thousand
 public record ParticipantConfig(
     long heartbeatTimeoutMillis,
     long reportWaitMillis,
     long keepPlaceMillis,
     long tickMillis,
     long retryWindowMillis,
-    int heardMax) {
+    int heardMax,
+    int recentWritersBytes) {
   public static final ParticipantConfig DEFAULT =
-      new ParticipantConfig(5_000, 50, 2_000, 10, 600_000, 100_000);
+      new ParticipantConfig(5_000, 50, 2_000, 10, 600_000, 100_000, 2 << 20);
 
   public ParticipantConfig {
     if (tickMillis <= 0 || reportWaitMillis < 0 || heardMax <= 0) {

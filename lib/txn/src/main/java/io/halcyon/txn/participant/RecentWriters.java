@@ -9,21 +9,23 @@ import org.jspecify.annotations.Nullable;
 /// Caches the last writer of recently written keys in this term. It is used only to explain
 /// conflicts.
 final class RecentWriters {
-  /// About ten thousand keys of the usual length.
-  private static final int BYTES_MAX = 2 << 20;
-
   private static final int OVERHEAD_BYTES = 150;
 
   private record Written(long at, TxnRef by) {}
 
   private final Map<Key, Written> writers = new LinkedHashMap<>();
+  private final long bytesMax;
   private long bytes;
+
+  RecentWriters(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
 
   void wrote(Key key, long at, TxnRef by) {
     forget(key);
     writers.put(key, new Written(at, by));
     bytes += bytes(key, by);
-    while (bytes > BYTES_MAX) {
+    while (bytes > bytesMax) {
       forget(writers.keySet().iterator().next());
     }
   }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// demand.
 public final class FakeShard {
   public static final ParticipantConfig CONFIG =
-      new ParticipantConfig(1_000, 20, 500, 10, 600_000, 100);
+      new ParticipantConfig(1_000, 20, 500, 10, 600_000, 100, 2 << 20);
   private static final long LEAD_MILLIS = 1_000;
 
   private final ParticipantConfig config;

@@ -14,7 +14,7 @@ class RecentWritersTest {
       new TxnRef(new TxnId(new RequestId(1, 0, 1), 1, 0), Key.of("a"));
 
   private static long remembered(int keys, String padding) {
-    RecentWriters writers = new RecentWriters();
+    RecentWriters writers = new RecentWriters(ParticipantConfig.DEFAULT.recentWritersBytes());
     IntStream.range(0, keys).forEach(i -> writers.wrote(Key.of(i + padding), 1, WRITER));
     return IntStream.range(0, keys)
         .filter(i -> writers.writer(Key.of(i + padding), 1) != null)

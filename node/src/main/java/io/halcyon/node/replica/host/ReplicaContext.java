@@ -3,11 +3,10 @@ package io.halcyon.node.replica.host;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.state.Lease;
-import io.halcyon.node.replica.txn.LockMemoryLimiter;
 
 /// The services that all replicas of a node share: the clock, the floor, the serving lease, and the
-/// memory limit for locks. {@link Replica} passes each to the parts that use it.
+/// limits of memory. {@link Replica} passes each to the parts that use it.
 ///
 /// @param lease decides whether this node may serve now
 public record ReplicaContext(
-    HlcClock clock, FloorKeeper floor, Lease lease, LockMemoryLimiter lockMemory) {}
+    HlcClock clock, FloorKeeper floor, Lease lease, ReplicaMemory memory) {}

@@ -38,7 +38,6 @@ import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaMetrics;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.node.replica.state.ShardExecutor;
-import io.halcyon.node.replica.txn.LockMemoryLimiter;
 import io.halcyon.node.replica.txn.ParticipantCallQueue;
 import io.halcyon.node.replica.txn.ParticipantHost;
 import io.halcyon.node.replica.txn.ParticipantResponder;
@@ -76,7 +75,7 @@ final class ReplicaParts {
   final HlcClock clock;
   private final FloorKeeper floor;
   private final Lease lease;
-  private final LockMemoryLimiter lockMemory;
+  private final ReplicaMemory memory;
   private final ReplicaConfig config;
   private final EvaluationExecutors executors;
   private final ReplicaMetrics metrics;
@@ -127,7 +126,7 @@ final class ReplicaParts {
     this.clock = context.clock();
     this.floor = context.floor();
     this.lease = context.lease();
-    this.lockMemory = context.lockMemory();
+    this.memory = context.memory();
     this.config = config;
     this.executors = executors;
     this.metrics = metrics;
@@ -143,7 +142,7 @@ final class ReplicaParts {
         new ReplicaRole(
             shard, logHandle, bound, lease, executor, failure -> listener.failed(shard, failure));
 
-    backlog = new Backlog(shard, config);
+    backlog = new Backlog(shard, config, memory.queuedWrites());
 
     writeQueue = new WriteQueue(role, clock, metrics, executor, backlog);
     callQueue =
@@ -268,7 +267,8 @@ final class ReplicaParts {
         clock,
         floor,
         config,
-        lockMemory,
+        memory.locks(),
+        memory.caches(),
         responder,
         proposals,
         new ParticipantEnvironment(),

@@ -19,7 +19,6 @@ import io.halcyon.raftstorage.engine.rocks.ReadScope;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.txn.bound.LogBound;
-import io.halcyon.txn.cache.TimestampCache;
 import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.participant.Input;
@@ -67,8 +66,6 @@ public final class ParticipantHost {
     boolean isMoveSource();
   }
 
-  private static final int CACHE_SLOTS = 1 << 16;
-  private static final int CACHE_RANGES = 256;
   private static final long IDLE_NANOS = 10_000_000_000L;
   private static final long IDLE_TICK_MILLIS = 1_000;
 
@@ -123,6 +120,7 @@ public final class ParticipantHost {
       FloorKeeper floor,
       ReplicaConfig config,
       LockMemoryLimiter lockMemory,
+      ParticipantCaches caches,
       ParticipantResponder responder,
       ProposalQueue proposals,
       Environment environment,
@@ -141,7 +139,8 @@ public final class ParticipantHost {
     this.leader = leader;
     this.locks = locks;
     this.ownership = data.ownership();
-    this.participantConfig = participantConfig(config);
+    ParticipantCaches.Sizes sizes = caches.sizes();
+    this.participantConfig = participantConfig(config, sizes);
     // Acknowledged writes also took their timestamps from this clock.
     long startTimestamp = clock.now();
     TermBound termBound = TermBound.of(bound, leader.term);
@@ -152,7 +151,7 @@ public final class ParticipantHost {
             participantConfig,
             new RaisedBound(termBound, lowWater),
             state,
-            new TimestampCache(CACHE_SLOTS, CACHE_RANGES, lowWater),
+            sizes.newTimestampCache(lowWater),
             new RowPatcher(),
             new OwnedRows(ownership),
             locks);
@@ -160,7 +159,7 @@ public final class ParticipantHost {
     lastUsedNanos = clock.physical().monotonicNanos();
   }
 
-  private static ParticipantConfig participantConfig(ReplicaConfig config) {
+  private static ParticipantConfig participantConfig(ReplicaConfig config, ParticipantCaches.Sizes sizes) {
     ParticipantConfig defaults = ParticipantConfig.DEFAULT;
     return new ParticipantConfig(
         defaults.heartbeatTimeoutMillis(),
@@ -168,7 +167,8 @@ public final class ParticipantHost {
         defaults.keepPlaceMillis(),
         defaults.tickMillis(),
         config.retryWindow().toMillis(),
-        defaults.heardMax());
+        defaults.heardMax(),
+        sizes.recentWritersBytes());
   }
 
   /// Raises the term's low-water mark to the timestamp at which the participant started.

@@ -22,16 +22,22 @@ public final class Backlog {
   /// The latest entry's latency has the weight 1/SMOOTHING in the moving average.
   private static final int SMOOTHING = 4;
 
+  /// A shorter queue accepts a write even if other shards have used up the node's limit.
+  private static final int GUARANTEED_BYTES = 64 << 10;
+
   private final ShardId shard;
   private final ReplicaConfig config;
   private final AtomicInteger ops = new AtomicInteger();
+  private final MemoryPool node;
   private final MemoryPool memory;
   private final AtomicLong entryNanos = new AtomicLong();
 
-  public Backlog(ShardId shard, ReplicaConfig config) {
+  /// @param node counts the queues of all shards of the node
+  public Backlog(ShardId shard, ReplicaConfig config, MemoryPool node) {
     this.shard = shard;
     this.config = config;
-    this.memory = new MemoryPool(config.queuedBytesMax());
+    this.node = node;
+    this.memory = node.newSubpool(config.queuedBytesMax());
   }
 
   /// Counts a write until {@link #release} is called, or returns why it must not be queued.
@@ -42,6 +48,9 @@ public final class Backlog {
     long bytesAhead = memory.forceReserve(size) - size;
     if (opsAhead >= config.queuedOpsMax() || bytesAhead + size > memory.bytesMax()) {
       return refuse(size, "too many writes queued");
+    }
+    if (bytesAhead >= GUARANTEED_BYTES && node.isExceeded()) {
+      return refuse(size, "too many writes queued, with the other shards of its node");
     }
     long entriesAhead =
         Math.max(opsAhead / config.entryOpsMax(), bytesAhead / config.entryBytesMax());

@@ -26,10 +26,10 @@ import io.halcyon.node.replica.command.Reply;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.host.ReplicaContext;
 import io.halcyon.node.replica.host.ReplicaListener;
+import io.halcyon.node.replica.host.ReplicaMemory;
 import io.halcyon.node.replica.state.EvaluationExecutors;
 import io.halcyon.node.replica.state.Lease;
 import io.halcyon.node.replica.state.ReplicaMetrics;
-import io.halcyon.node.replica.txn.LockMemoryLimiter;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.v1.IncrementRequest;
 import io.halcyon.raftstorage.engine.ShardStore;
@@ -108,7 +108,7 @@ public class LeaderBenchmark {
                 clock,
                 new FloorKeeper(alone, clock, (_, _) -> {}),
                 new Held(),
-                LockMemoryLimiter.ofHeap()),
+                ReplicaMemory.ofHeap(() -> 1)),
             ReplicaConfig.DEFAULT,
             new EvaluationExecutors(Runnable::run, Runnable::run, Runnable::run, (_, _) -> {}),
             ReplicaMetrics.unexported(SHARD),
