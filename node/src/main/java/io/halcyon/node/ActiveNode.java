@@ -25,9 +25,9 @@ import io.halcyon.node.repair.Scrubber;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.host.ReplicaContext;
 import io.halcyon.node.replica.host.ReplicaListener;
+import io.halcyon.node.replica.host.ReplicaMemory;
 import io.halcyon.node.replica.host.ReplicaSet;
 import io.halcyon.node.replica.state.Lease;
-import io.halcyon.node.replica.txn.LockMemoryLimiter;
 import io.halcyon.node.sharding.AutoSharder;
 import io.halcyon.node.sharding.MachineSampler;
 import io.halcyon.node.system.SystemLeader;
@@ -456,11 +456,11 @@ final class ActiveNode implements AutoCloseable {
 
   /// Updates the rest of the node when a replica is opened or deleted.
   private final class ReconcilerCallbacks implements ReplicaReconciler.Callbacks {
-    private final LockMemoryLimiter lockMemory = LockMemoryLimiter.ofHeap();
+    private final ReplicaMemory memory = ReplicaMemory.ofHeap(() -> replicas.all().size());
 
     @Override
     public ReplicaContext context() {
-      return new ReplicaContext(clock, floor, servingLease(), lockMemory);
+      return new ReplicaContext(clock, floor, servingLease(), memory);
     }
 
     @Override
