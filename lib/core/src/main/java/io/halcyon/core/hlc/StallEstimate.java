@@ -1,7 +1,8 @@
 package io.halcyon.core.hlc;
 
 /// How much of the recent time a process could not run, estimated from how late a sleeping thread
-/// wakes. That shows a CPU quota, busy neighbours and the collector's pauses alike.
+/// wakes. That shows a CPU quota and the collector's pauses alike. Threads that compete for the cores
+/// one by one show only in a {@link #withContention measure of contention}.
 ///
 /// Timeouts must grow before heartbeats become rarer, and shrink after them. The slowdown therefore
 /// covers several seconds, while timeouts follow the peaks of a one-second window.
@@ -16,6 +17,10 @@ public record StallEstimate(
   private static final long TIMER_SLACK_NANOS = 1_000_000;
 
   static final int SLOWDOWN_MAX = 20;
+
+  /// A busy server's own threads compete too, and that must not delay its failovers. A collection
+  /// of a small heap takes about a fifth of an election timeout, so it still fits.
+  private static final double CONTENTION_PER_SLOWDOWN = 4;
 
   private static final double PEAK_MEMORY_NANOS = 6e9;
 
@@ -57,6 +62,14 @@ public record StallEstimate(
         lastSecond,
         Math.max(peakSlowdown * peakWeight, lastSecond.slowdown()),
         Math.max(longestNanos * peakWeight, (double) stall));
+  }
+
+  /// Returns the estimate after a busy thread took `factor` times as long as it would alone. That
+  /// stretches timeouts, because the next pause of this process, or of a peer on the same machine,
+  /// will be as much longer.
+  public StallEstimate withContention(double factor) {
+    double slowdown = Math.min(factor / CONTENTION_PER_SLOWDOWN, SLOWDOWN_MAX);
+    return new StallEstimate(lasting, recent, Math.max(peakSlowdown, slowdown), longestNanos);
   }
 
   /// See {@link PhysicalClock#slowdown}.

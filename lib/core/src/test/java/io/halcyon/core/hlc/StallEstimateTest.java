@@ -18,6 +18,16 @@ class StallEstimateTest {
   }
 
   @Test
+  void heavyContentionStretchesTimeoutsAlthoughSleepsEndOnTime() {
+    long timeout = 1_000_000_000;
+    StallEstimate starved = StallEstimate.NONE.withContention(16);
+
+    assertThat(starved.stretch(timeout, 0)).isEqualTo(4 * timeout);
+    assertThat(starved.slowdown()).as("heartbeats keep their rate").isEqualTo(1);
+    assertThat(StallEstimate.NONE.withContention(7).stretch(timeout, 0)).isEqualTo(timeout);
+  }
+
+  @Test
   void ordinarySchedulingAndShortPausesChangeNoTimeout() {
     StallEstimate estimate = after(StallEstimate.NONE, 60, 5, 15).after(MILLI, 300 * MILLI);
 

@@ -19,6 +19,11 @@ public final class StallMonitor {
 
   private static final int SHORT_SLEEPS = 20;
 
+  /// A thread that wakes this late has waited for a core, so a probe is worth its CPU.
+  private static final long QUEUED_NANOS_MIN = 1_500_000;
+
+  private static final long PROBE_INTERVAL_NANOS = 2_000_000_000;
+
   // Guarded by this.
   private int users;
   private @Nullable Thread thread;
@@ -53,6 +58,7 @@ public final class StallMonitor {
     StallEstimate estimate = StallEstimate.NONE;
     int shortSleeps = 0;
     long woke = SystemClock.INSTANCE.monotonicNanos();
+    long probed = woke;
     while (true) {
       long sleep = shortSleeps > 0 ? SHORT_SLEEP_NANOS : SLEEP_NANOS;
       long due = woke + sleep;
@@ -64,6 +70,19 @@ public final class StallMonitor {
       estimate = estimate.after(sleep, woke - due);
       shortSleeps =
           woke - due >= StallEstimate.STALL_NANOS_MIN ? SHORT_SLEEPS : Math.max(0, shortSleeps - 1);
+      // A process that already knows that it lacks CPU has none to spare.
+      if (woke - due >= QUEUED_NANOS_MIN
+          && woke - probed >= PROBE_INTERVAL_NANOS
+          && SystemClock.INSTANCE.slowdown() == 1
+          && publish(estimate, woke + ContentionProbe.ELAPSED_NANOS_MAX)) {
+        ContentionProbe probe = ContentionProbe.run(SystemClock.INSTANCE::monotonicNanos);
+        estimate =
+            estimate
+                .after(probe.elapsedNanos() - probe.longestGapNanos(), probe.longestGapNanos())
+                .withContention(probe.contention());
+        woke = SystemClock.INSTANCE.monotonicNanos();
+        probed = woke;
+      }
     }
   }
 
