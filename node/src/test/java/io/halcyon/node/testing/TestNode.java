@@ -75,7 +75,14 @@ public final class TestNode implements AutoCloseable {
     Replica opened =
         new Replica(
             shard.shard,
-            new ReplicaContext(clock, floor, lease, new ReplicaMemory(new LockMemoryLimiter(HELD_BYTES_MAX), new MemoryPool(Long.MAX_VALUE), new ParticipantCaches(Long.MAX_VALUE, () -> 1))),
+            new ReplicaContext(
+                clock,
+                floor,
+                lease,
+                new ReplicaMemory(
+                    new LockMemoryLimiter(HELD_BYTES_MAX),
+                    new MemoryPool(Long.MAX_VALUE),
+                    new ParticipantCaches(Long.MAX_VALUE, () -> 1))),
             shard.config,
             new EvaluationExecutors(
                 shard.tasks::add, shard.tasks::add, shard::readFromDisk, this::later),

@@ -19,17 +19,23 @@ record LogRetention(long flushEntries, long retainedEntries, long heldEntries, l
   private static final int HELD_ENTRIES_FACTOR = 10;
 
   static LogRetention of(RaftConfig config) {
-    return new LogRetention(config.flushEntries(), config.retainedEntries(), HELD_ENTRIES_FACTOR * config.flushEntries(), config.logBytesMax());
+    return new LogRetention(
+        config.flushEntries(),
+        config.retainedEntries(),
+        HELD_ENTRIES_FACTOR * config.flushEntries(),
+        config.logBytesMax());
   }
 
   /// Returns a retention that purges a log of `entries`, unless it is held for a follower.
   LogRetention keepingAtMost(long entries) {
     long retained = Math.min(retainedEntries, entries / 4);
-    return new LogRetention(Math.clamp(entries - retained, 1, flushEntries), retained, heldEntries, bytesMax);
+    return new LogRetention(
+        Math.clamp(entries - retained, 1, flushEntries), retained, heldEntries, bytesMax);
   }
 
   LogRetention holdingAtMost(long entries) {
-    return new LogRetention(flushEntries, retainedEntries, Math.min(heldEntries, entries), bytesMax);
+    return new LogRetention(
+        flushEntries, retainedEntries, Math.min(heldEntries, entries), bytesMax);
   }
 
   /// Returns the last entry that can be purged once the store is flushed, or {@link #NOTHING}.
@@ -52,8 +58,7 @@ record LogRetention(long flushEntries, long retainedEntries, long heldEntries, l
           (large && left > bytesMax / 2)
               || (many && segment.lastIndex() <= appliedIndex - retainedEntries);
       // Purge only the excess: a follower that is fetching a checkpoint needs the newest part.
-      boolean excess =
-          left > heldMax || appliedIndex - segment.lastIndex() > heldEntries;
+      boolean excess = left > heldMax || appliedIndex - segment.lastIndex() > heldEntries;
       long limit = excess ? appliedIndex : Math.min(appliedIndex, neededIndex - 1);
       if (!unwanted || segment.lastIndex() > limit) {
         break;

@@ -553,7 +553,9 @@ public final class RatisHost implements AutoCloseable {
   }
 
   private List<RaftServer.Division> divisions() {
-    return logs.values().stream().flatMap(log -> Stream.ofNullable(log.machine().division())).toList();
+    return logs.values().stream()
+        .flatMap(log -> Stream.ofNullable(log.machine().division()))
+        .toList();
   }
 
   /// Returns the division of an open shard, for tests.

@@ -63,7 +63,11 @@ final class ReplicaTasks {
 
   /// @param fetched called when a checkpoint has been fetched, before it is used
   ReplicaTasks(
-      RaftConfig config, HostThreads threads, LogMemory memory, CheckpointSource checkpoints, Runnable fetched) {
+      RaftConfig config,
+      HostThreads threads,
+      LogMemory memory,
+      CheckpointSource checkpoints,
+      Runnable fetched) {
     this.memory = memory;
     this.idle = new IdleLog(config);
     this.cleanup = new StagedFileCleanup(config);

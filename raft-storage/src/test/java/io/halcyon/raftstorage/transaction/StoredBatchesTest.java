@@ -84,7 +84,9 @@ class StoredBatchesTest {
     try (var small = new StateFixture(directory.resolve("small"), new Machine(1, 1, 32, 4096))) {
       for (StateFixture each : List.of(db, small)) {
         var other = new Write(key(KEYS), StateFixture.value("v"), Write.BLIND);
-        each.apply(new Change.PutBatch(BATCH), new Change.PutBatch(new IntentBatch(TXN, 10, List.of(other))));
+        each.apply(
+            new Change.PutBatch(BATCH),
+            new Change.PutBatch(new IntentBatch(TXN, 10, List.of(other))));
       }
 
       assertThat(keepsTheFirstOfTwoBatches(db.store())).isTrue();

@@ -100,7 +100,8 @@ final class TxnSimulationContext {
     }
     return neverTimesOut
         ? new ParticipantConfig(1_000_000, 15, 150, TICK_MILLIS, 1_000_001, 1_000, 2 << 20)
-        : new ParticipantConfig(300, 15, 150, TICK_MILLIS, forgets ? 2_000 : 60_000, 1_000, 2 << 20);
+        : new ParticipantConfig(
+            300, 15, 150, TICK_MILLIS, forgets ? 2_000 : 60_000, 1_000, 2 << 20);
   }
 
   CoordinatorConfig coordinators() {

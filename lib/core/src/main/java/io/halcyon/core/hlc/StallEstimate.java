@@ -1,8 +1,8 @@
 package io.halcyon.core.hlc;
 
 /// How much of the recent time a process could not run, estimated from how late a sleeping thread
-/// wakes. That shows a CPU quota and the collector's pauses alike. Threads that compete for the cores
-/// one by one show only in a {@link #withContention measure of contention}.
+/// wakes. That shows a CPU quota and the collector's pauses alike. Threads that compete for the
+/// cores one by one show only in a {@link #withContention measure of contention}.
 ///
 /// Timeouts must grow before heartbeats become rarer, and shrink after them. The slowdown therefore
 /// covers several seconds, while timeouts follow the peaks of a one-second window.

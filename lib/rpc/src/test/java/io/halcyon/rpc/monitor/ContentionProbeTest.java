@@ -15,7 +15,10 @@ class ContentionProbeTest {
     long[] now = {0};
     return ContentionProbe.run(() -> {
       long count = ++readings[0];
-      now[0] += count % SLICE_READINGS == 0 ? waitNanos.applyAsLong(count / SLICE_READINGS) : READING_NANOS;
+      now[0] +=
+          count % SLICE_READINGS == 0
+              ? waitNanos.applyAsLong(count / SLICE_READINGS)
+              : READING_NANOS;
       return now[0];
     });
   }

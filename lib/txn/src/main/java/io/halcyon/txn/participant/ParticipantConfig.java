@@ -10,7 +10,8 @@ package io.halcyon.txn.participant;
 /// @param retryWindowMillis for how long outcomes are remembered, counted from the creation of the
 ///   request; above the longest life of a transaction and all retries of its client
 /// @param heardMax coordinators remembered at an anchor
-/// @param recentWritersBytes heap for the last writers of keys, which explain conflicts; 2 MiB hold about ten thousand
+/// @param recentWritersBytes heap for the last writers of keys, which explain conflicts; 2 MiB hold
+///   about ten thousand
 public record ParticipantConfig(
     long heartbeatTimeoutMillis,
     long reportWaitMillis,

@@ -9,7 +9,8 @@ import java.util.function.IntSupplier;
 /// (docs/internals/admission-control.md#memory-pools).
 ///
 /// @param queuedWrites counts the write queues of all shards
-public record ReplicaMemory(LockMemoryLimiter locks, MemoryPool queuedWrites, ParticipantCaches caches) {
+public record ReplicaMemory(
+    LockMemoryLimiter locks, MemoryPool queuedWrites, ParticipantCaches caches) {
   /// @param replicaCount supplies how many replicas the node has
   public static ReplicaMemory ofHeap(IntSupplier replicaCount) {
     return new ReplicaMemory(

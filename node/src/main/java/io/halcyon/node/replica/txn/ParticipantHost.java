@@ -159,7 +159,8 @@ public final class ParticipantHost {
     lastUsedNanos = clock.physical().monotonicNanos();
   }
 
-  private static ParticipantConfig participantConfig(ReplicaConfig config, ParticipantCaches.Sizes sizes) {
+  private static ParticipantConfig participantConfig(
+      ReplicaConfig config, ParticipantCaches.Sizes sizes) {
     ParticipantConfig defaults = ParticipantConfig.DEFAULT;
     return new ParticipantConfig(
         defaults.heartbeatTimeoutMillis(),

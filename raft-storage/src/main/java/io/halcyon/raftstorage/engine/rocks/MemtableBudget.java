@@ -45,7 +45,8 @@ final class MemtableBudget {
 
   private void flushLargestIfFull() {
     Map<Database, Long> sizes = new HashMap<>();
-    stores.forEach(store -> sizes.put(store, store.property(StoreProperties.ACTIVE_MEMTABLE_BYTES)));
+    stores.forEach(
+        store -> sizes.put(store, store.property(StoreProperties.ACTIVE_MEMTABLE_BYTES)));
     if (sizes.values().stream().mapToLong(Long::longValue).sum() > thresholdBytes) {
       Database largest = Collections.max(sizes.entrySet(), Map.Entry.comparingByValue()).getKey();
       OpenStores.ifOpen(largest, Database::beginFlush);

@@ -31,7 +31,8 @@ record StoreShare(int openFiles, double filterRatio, long arenaBlockBytes) {
     long files = Math.max(OPEN_FILES_MIN, processFilesMax / 2 / stores);
     return new StoreShare(
         (int) Math.min(settings.openFilesMax(), files),
-        Math.min(FILTER_RATIO_MAX, memtableBytes / 6.0 / FILTERS / settings.shardWriteBufferBytes()),
+        Math.min(
+            FILTER_RATIO_MAX, memtableBytes / 6.0 / FILTERS / settings.shardWriteBufferBytes()),
         Long.highestOneBit(
             Math.clamp(memtableBytes / 8 / BLOCKS, ARENA_BLOCK_BYTES_MIN, ARENA_BLOCK_BYTES_MAX)));
   }

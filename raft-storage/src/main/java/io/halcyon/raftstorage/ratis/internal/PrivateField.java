@@ -43,7 +43,9 @@ enum PrivateField {
   LOG_SEGMENT_BYTES_MAX(LOG + "SegmentedRaftLog", "segmentMaxSize", "long"),
   CACHE_OPEN_SEGMENT(LOG + "SegmentedRaftLogCache", "openSegment", LOG + "LogSegment"),
   CACHE_CLOSED_SEGMENTS(
-      LOG + "SegmentedRaftLogCache", "closedSegments", LOG + "SegmentedRaftLogCache$LogSegmentList"),
+      LOG + "SegmentedRaftLogCache",
+      "closedSegments",
+      LOG + "SegmentedRaftLogCache$LogSegmentList"),
   LIST_SEGMENTS(
       LOG + "SegmentedRaftLogCache$LogSegmentList",
       "segments",

@@ -50,11 +50,13 @@ public final class SegmentCache {
   /// @param matchIndex the last entry of a follower; the segment of its next one stays
   public void evict(long appliedIndex, long matchIndex) {
     try (var _ = log.writeLock()) {
-      long written = (long) PrivateMethod.WORKER_EVICTABLE_INDEX.get(PrivateField.LOG_WORKER.get(log));
+      long written =
+          (long) PrivateMethod.WORKER_EVICTABLE_INDEX.get(PrivateField.LOG_WORKER.get(log));
       for (Object segment : closedSegments()) {
         long first = (long) PrivateMethod.SEGMENT_FIRST_INDEX.get(segment);
         long last = first + entryCount(segment) - 1;
-        if (last <= Math.min(written, appliedIndex) && (matchIndex < first - 1 || matchIndex >= last)) {
+        if (last <= Math.min(written, appliedIndex)
+            && (matchIndex < first - 1 || matchIndex >= last)) {
           PrivateMethod.SEGMENT_EVICT.run(segment);
         }
       }

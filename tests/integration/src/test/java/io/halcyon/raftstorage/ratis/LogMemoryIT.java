@@ -26,8 +26,10 @@ class LogMemoryIT {
   /// No log comes near the limits of `node.raft`, or becomes idle.
   @Test
   void logsTogetherStayWithinTheirPartOfTheHeap(@TempDir Path directory) {
-    try (var nodes = new RatisNodes(directory, RaftConfig.DEFAULT, SystemClock.INSTANCE, HEAP_BYTES)) {
-      List<RatisCluster> shards = Stream.generate(() -> new RatisCluster(nodes)).limit(SHARDS).toList();
+    try (var nodes =
+        new RatisNodes(directory, RaftConfig.DEFAULT, SystemClock.INSTANCE, HEAP_BYTES)) {
+      List<RatisCluster> shards =
+          Stream.generate(() -> new RatisCluster(nodes)).limit(SHARDS).toList();
       shards.forEach(shard -> shard.start(NODE, List.of(NODE)));
       for (int i = 0; i < RECORDS_MAX; i++) {
         writeToEach(shards);
@@ -38,7 +40,8 @@ class LogMemoryIT {
           () -> {
             writeToEach(shards); // a sealed segment is closed by the next entry
             return sum(nodes, shards, log -> new SegmentCache(log).heapBytes()) <= HEAP_BYTES / 16
-                && sum(nodes, shards, log -> log.getNextIndex() - log.getStartIndex()) <= RECORDS_MAX;
+                && sum(nodes, shards, log -> log.getNextIndex() - log.getStartIndex())
+                    <= RECORDS_MAX;
           });
     }
   }
@@ -50,7 +53,8 @@ class LogMemoryIT {
     }
   }
 
-  private static long sum(RatisNodes nodes, List<RatisCluster> shards, ToLongFunction<RaftLog> size) {
+  private static long sum(
+      RatisNodes nodes, List<RatisCluster> shards, ToLongFunction<RaftLog> size) {
     return shards.stream()
         .map(shard -> Objects.requireNonNull(nodes.host(NODE).division(shard.shard())).getRaftLog())
         .mapToLong(size)
