@@ -8,6 +8,8 @@ import io.halcyon.core.testing.Eventually;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import io.halcyon.raftstorage.log.TestEntries;
 import io.halcyon.raftstorage.ratis.internal.SegmentCache;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -30,7 +32,10 @@ class LogMemoryIT {
         new RatisNodes(directory, RaftConfig.DEFAULT, SystemClock.INSTANCE, HEAP_BYTES)) {
       List<RatisCluster> shards =
           Stream.generate(() -> new RatisCluster(nodes)).limit(SHARDS).toList();
-      shards.forEach(shard -> shard.start(NODE, List.of(NODE)));
+      shards.getFirst().start(NODE, List.of(NODE));
+      long before = directBytes();
+      shards.stream().skip(1).forEach(shard -> shard.start(NODE, List.of(NODE)));
+      assertThat(directBytes() - before).isLessThan(RaftConfig.DEFAULT.entryBytesMax());
       for (int i = 0; i < RECORDS_MAX; i++) {
         writeToEach(shards);
       }
@@ -44,6 +49,13 @@ class LogMemoryIT {
                     <= RECORDS_MAX;
           });
     }
+  }
+
+  private static long directBytes() {
+    return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+        .filter(each -> each.getName().equals("direct"))
+        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+        .sum();
   }
 
   private static void writeToEach(List<RatisCluster> shards) {
