@@ -39,8 +39,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
@@ -48,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +74,8 @@ public final class RunningScan implements ShardScan {
       Comparator.comparing(ByteString::isEmpty)
           .thenComparing(ByteString.unsignedLexicographicalComparator());
 
+  private static final Comparator<Page> PAGE_ORDER = Comparator.comparing(Page::resume, END_ORDER);
+
   private final BlockingShardClient calls;
   private final long readAt;
   private final boolean followerRead;
@@ -85,12 +89,14 @@ public final class RunningScan implements ShardScan {
   private final Consumer<List<byte[]>> pusher;
   private final Supplier<@Nullable MessageReservation> reservations;
   private final Deque<Part> unrequested = new ArrayDeque<>();
-  private final List<Part> parts = new ArrayList<>();
   // The parts whose next page is requested or has arrived, in the order of their requests.
   private final Deque<Part> requested = new ArrayDeque<>();
-  // The pages that have arrived for `nextLowest`; at most one of each part.
-  private final Queue<Page> held =
-      new PriorityQueue<>(Comparator.comparing(Page::resume, END_ORDER));
+  // The pages that have arrived for `nextLowest`, and those of them whose successors have not been
+  // asked for.
+  private final Queue<Page> held = new PriorityQueue<>(PAGE_ORDER);
+  private final Queue<Page> uncontinued = new PriorityQueue<>(PAGE_ORDER);
+  private long heldBytes;
+  private @Nullable PageSizer sizer;
   private ByteString end;
   private boolean repeatableOrder;
   private final @Nullable FanOut fanOut = OpenSession.fanOutOfThread();
@@ -104,6 +110,10 @@ public final class RunningScan implements ShardScan {
     ByteString resume() {
       return response.getResume();
     }
+
+    int bytes() {
+      return response.getOutput().size();
+    }
   }
 
   /// The remaining range to read on one shard.
@@ -115,9 +125,9 @@ public final class RunningScan implements ShardScan {
     final @Nullable TokenSet tokens;
 
     /// The transaction's own writes that belong to the shard.
-    final List<FragmentWrite> writes = new ArrayList<>();
+    final List<FragmentWrite> writes;
 
-    ByteString start;
+    final ByteString start;
     int refusals;
 
     Duration pause = PAUSE_MIN;
@@ -126,10 +136,16 @@ public final class RunningScan implements ShardScan {
     /// A response that has arrived before its turn.
     @Nullable ShardResponse early;
 
-    Part(int shard, ShardMap map, @Nullable TokenSet tokens, ByteString start) {
+    Part(
+        int shard,
+        ShardMap map,
+        @Nullable TokenSet tokens,
+        List<FragmentWrite> writes,
+        ByteString start) {
       this.shard = shard;
       this.map = map;
       this.tokens = tokens;
+      this.writes = writes;
       this.start = start;
     }
   }
@@ -158,8 +174,13 @@ public final class RunningScan implements ShardScan {
     this.fragment = ByteString.copyFrom(fragment);
     this.writes = writes;
     this.shardCount = shards.size();
-    shards.forEach(shard -> add(new Part(shard, map, null, ByteString.copyFrom(range.start()))));
-    prefetch();
+    IntFunction<List<FragmentWrite>> writesOf = writesByShard(map);
+    ByteString start = ByteString.copyFrom(range.start());
+    for (int shard : shards) {
+      unrequested.add(new Part(shard, map, null, writesOf.apply(shard), start));
+    }
+    // Further pages wait for the first read, before which they may still be made smaller.
+    prefetch(PageSizer.SHARDS_MAX);
   }
 
   /// Makes the shards take turns, so that the order of the pages does not depend on which responds
@@ -168,24 +189,34 @@ public final class RunningScan implements ShardScan {
     repeatableOrder = true;
   }
 
-  private void add(Part part) {
-    for (Write write : writes) {
-      if (part.map.locate(write.key()) == part.shard) {
-        var sent = FragmentWrite.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(write.key()));
-        if (write.value() != null) {
-          sent.setValue(UnsafeByteOperations.unsafeWrap(write.value()));
-        }
-        part.writes.add(sent.build());
-      }
+  @Override
+  public void sharePages(int pageRows, IntFunction<byte[]> fragments) {
+    if (PageSizer.isNeeded(shardCount)) {
+      sizer = new PageSizer(shardCount, pageRows, fragments);
     }
-    parts.add(part);
-    unrequested.add(part);
+  }
+
+  private IntFunction<List<FragmentWrite>> writesByShard(ShardMap map) {
+    Map<Integer, List<FragmentWrite>> byShard = new HashMap<>();
+    for (Write write : writes) {
+      var sent = FragmentWrite.newBuilder().setKey(UnsafeByteOperations.unsafeWrap(write.key()));
+      if (write.value() != null) {
+        sent.setValue(UnsafeByteOperations.unsafeWrap(write.value()));
+      }
+      byShard.computeIfAbsent(map.locate(write.key()), _ -> new ArrayList<>()).add(sent.build());
+    }
+    return shard -> byShard.getOrDefault(shard, List.of());
   }
 
   private void prefetch() {
+    prefetch(Integer.MAX_VALUE);
+  }
+
+  private void prefetch(int requestsMax) {
     MessageReservation reservation = reservations.get();
     // A prefetched page cannot wait for memory once it has arrived.
     while (!unrequested.isEmpty()
+        && requested.size() < requestsMax
         && (reservation == null || !reservation.isPoolUnderPressure())
         && prefetched.tryGrow(BulkAccess.PAGE_BYTES)) {
       requestPage(unrequested.remove(), null);
@@ -202,7 +233,7 @@ public final class RunningScan implements ShardScan {
             .setBulk(isBulk.getAsBoolean())
             .addAllWrites(part.writes)
             .setShards(shardCount)
-            .setFragment(fragment);
+            .setFragment(sizer == null ? fragment : sizer.fragment());
     TokenSet tokens = part.tokens;
     for (int range = 0; tokens != null && range < tokens.size(); range++) {
       request.addFirsts(tokens.first(range)).addLasts(tokens.last(range));
@@ -223,65 +254,97 @@ public final class RunningScan implements ShardScan {
 
   @Override
   public byte @Nullable [] next() {
+    prefetch();
     while (!requested.isEmpty() || !unrequested.isEmpty()) {
       Page page = page();
-      advancePast(page);
-      if (!page.response.getOutput().isEmpty()) {
+      continueAfter(page);
+      if (report(page)) {
         return page.response.getOutput().toByteArray();
       }
     }
     return null;
   }
 
-  private void advancePast(Page page) {
+  /// Reports a page's counts, and returns whether it has output.
+  private boolean report(Page page) {
     onPage.accept(
         new PageCounts(
             page.response.getRowsRead(),
             page.response.getRowsMatched(),
             page.response.getColocatedRowsReadList()));
+    return !page.response.getOutput().isEmpty();
+  }
+
+  private void continueAfter(Page page) {
     if (!page.resume().isEmpty() && !page.resume().equals(end)) {
-      page.part.start = page.resume();
-      unrequested.add(page.part);
+      Part part = page.part;
+      unrequested.add(new Part(part.shard, part.map, part.tokens, part.writes, page.resume()));
     }
     prefetch();
   }
 
   @Override
   public byte @Nullable [] nextLowest() {
-    while (holdPageOfEachPart()) {
+    while (true) {
+      while (!isLowestHeld()) {
+        holdPage();
+      }
+      if (held.isEmpty()) {
+        return null;
+      }
+      // Continues the lowest pages, among them all that end where the one to return does.
+      int ahead = sizer == null ? 0 : sizer.readAhead();
+      while (!uncontinued.isEmpty()
+          && (held.size() - uncontinued.size() <= ahead
+              || PAGE_ORDER.compare(uncontinued.element(), held.element()) <= 0)) {
+        continueAfter(uncontinued.remove());
+      }
       Page page = held.remove();
-      advancePast(page);
-      if (!page.response.getOutput().isEmpty()) {
+      heldBytes -= page.bytes();
+      if (report(page)) {
         return page.response.getOutput().toByteArray();
       }
     }
-    return null;
   }
 
-  /// Returns false if all parts are finished.
-  private boolean holdPageOfEachPart() {
-    while (!requested.isEmpty() || !unrequested.isEmpty()) {
-      held.add(page());
-      prefetch();
+  /// Returns whether no page that is still to arrive can end below those that are held.
+  private boolean isLowestHeld() {
+    Page lowest = held.peek();
+    return unrequested.isEmpty()
+        && requested.stream()
+            .allMatch(
+                part -> lowest != null && END_ORDER.compare(part.start, lowest.resume()) >= 0);
+  }
+
+  private void holdPage() {
+    Page page = page();
+    if (sizer == null || sizer.admit(page.response, heldBytes)) {
+      heldBytes += page.bytes();
+      held.add(page);
+      uncontinued.add(page);
+    } else {
+      unrequested.addFirst(page.part);
     }
-    return !held.isEmpty();
+    prefetch();
   }
 
   @Override
   public byte @Nullable [] truncate() {
-    if (!holdPageOfEachPart() || held.element().resume().isEmpty()) {
+    while (!requested.isEmpty() || !unrequested.isEmpty()) {
+      holdPage();
+    }
+    if (held.isEmpty() || held.element().resume().isEmpty()) {
       return null;
     }
     end = held.element().resume();
-    for (Iterator<Page> pages = held.iterator(); pages.hasNext(); ) {
-      Page page = pages.next();
-      if (!page.resume().equals(end)) {
-        pages.remove();
-        if (!page.part.start.equals(end)) {
-          unrequested.add(page.part);
-        }
+    for (Page page : held) {
+      if (!page.resume().equals(end) && END_ORDER.compare(page.part.start, end) < 0) {
+        unrequested.add(page.part);
       }
     }
+    held.removeIf(page -> !page.resume().equals(end));
+    heldBytes = held.stream().mapToLong(Page::bytes).sum();
+    uncontinued.removeIf(page -> !page.resume().equals(end));
     return end.toByteArray();
   }
 
@@ -371,15 +434,16 @@ public final class RunningScan implements ShardScan {
       unrequested.add(part);
       return;
     }
-    parts.remove(part);
     TokenSet left = part.tokens == null ? part.map.tokensOf(part.shard) : part.tokens;
     if (part.shard == Ring.NO_OWNER) {
       left = PlacementGroups.tokens(StoredKey.group(part.start.toByteArray()));
     }
+    IntFunction<List<FragmentWrite>> writesOf = writesByShard(map);
     for (int shard : map.ownersOf(left)) {
       TokenSet owned = map.tokensOf(shard);
       TokenSet own = left.intersection(owned);
-      add(new Part(shard, map, own.equals(owned) ? null : own, part.start));
+      unrequested.add(
+          new Part(shard, map, own.equals(owned) ? null : own, writesOf.apply(shard), part.start));
     }
   }
 
@@ -447,14 +511,15 @@ public final class RunningScan implements ShardScan {
 
   @Override
   public void close() {
-    requested.clear();
-    unrequested.clear();
-    held.clear();
-    for (Part part : parts) {
+    for (Part part : requested) {
       if (part.inFlight != null) {
         part.inFlight.cancel(false);
       }
     }
+    requested.clear();
+    unrequested.clear();
+    held.clear();
+    uncontinued.clear();
     prefetched.releaseAll();
   }
 }

@@ -8,13 +8,21 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.SeededTest;
+import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.sql.error.SqlError;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -23,6 +31,7 @@ import org.junit.jupiter.api.Test;
 class RunningScanTest {
   private static final int KEYS = 250;
   private static final int PAGE_KEYS = 5;
+  private static final int MANY = 1_024;
 
   private final AtomicInteger evaluated = new AtomicInteger();
 
@@ -106,6 +115,94 @@ class RunningScanTest {
 
       assertThat(read).isEqualTo(KEYS);
       assertThat(evaluated).hasValue(KEYS);
+    }
+  }
+
+  /// Row `i` is at shard `1 + i % MANY`. A fragment is its row limit, and a page begins with the
+  /// number of its rows and the first of them.
+  private static ShardFragmentResponse widePage(
+      int shard, ShardFragmentRequest request, IntUnaryOperator width) {
+    int start = request.getStart().asReadOnlyByteBuffer().getInt(1);
+    int end = request.getEnd().asReadOnlyByteBuffer().getInt(1);
+    int rowsMax = request.getFragment().asReadOnlyByteBuffer().getInt();
+    int first = start + Math.floorMod(shard - 1 - start, MANY);
+    int next = first;
+    int rows = 0;
+    int bytes = 0;
+    for (; next < end && rows < rowsMax && bytes < 512 << 10; next += MANY, rows++) {
+      bytes += width.applyAsInt(next);
+    }
+    var page = ShardFragmentResponse.newBuilder().setRowsRead(rows);
+    if (rows > 0) {
+      page.setOutput(
+          ByteString.copyFrom(ByteBuffer.allocate(bytes).putInt(rows).putInt(first).array()));
+    }
+    return (next < end ? page.setResume(ByteString.copyFrom(wideKey(next))) : page).build();
+  }
+
+  private static byte[] wideKey(int row) {
+    return ByteBuffer.allocate(5).put(StoredKey.SQL).putInt(row).array();
+  }
+
+  private static byte[] limit(int rows) {
+    return ByteBuffer.allocate(4).putInt(rows).array();
+  }
+
+  /// The rows get a hundred times wider on the way, so pages that were sized for the narrow ones
+  /// are too large.
+  @Test
+  void thePagesOfManyShardsShareTheirMemory() {
+    int narrow = 400 * MANY;
+    IntUnaryOperator width = row -> row < narrow ? 40 : 4_000;
+    try (Harness harness = new Harness(3, MANY)) {
+      // A shard's pages by their first rows; one that is requested again was dropped.
+      Map<Integer, Integer> unread = new ConcurrentHashMap<>();
+      AtomicLong unreadBytes = new AtomicLong();
+      AtomicLong peakBytes = new AtomicLong();
+      harness.cluster.fragments =
+          (shard, request) -> {
+            ShardFragmentResponse page = widePage(shard, request, width);
+            evaluated.incrementAndGet();
+            ByteString output = page.getOutput();
+            if (!output.isEmpty()) {
+              Integer dropped = unread.put(output.asReadOnlyByteBuffer().getInt(4), output.size());
+              long bytes = unreadBytes.addAndGet(output.size() - (dropped == null ? 0 : dropped));
+              peakBytes.accumulateAndGet(bytes, Math::max);
+            }
+            return page;
+          };
+      BitSet read = new BitSet();
+      int rows = 0;
+      byte[] end = null;
+      try (RunningScan scan =
+          new BulkAccess(harness.dispatcher, SystemClock.INSTANCE, 0)
+              .scan(
+                  new BulkAccess.Range(
+                      wideKey(0), wideKey(2 * narrow), null, harness.cluster.now(), false),
+                  limit(Integer.MAX_VALUE),
+                  List.of(),
+                  new TrafficMeter(),
+                  () -> null,
+                  () -> false,
+                  _ -> {})) {
+        scan.sharePages(Integer.MAX_VALUE, RunningScanTest::limit);
+        for (byte[] page = scan.nextLowest(); page != null; page = scan.nextLowest()) {
+          ByteBuffer header = ByteBuffer.wrap(page);
+          int count = header.getInt();
+          int first = header.getInt();
+          unreadBytes.addAndGet(-Objects.requireNonNull(unread.remove(first)));
+          IntStream.range(0, count).forEach(i -> read.set(first + i * MANY));
+          rows += count;
+          if (end == null && read.length() > narrow + 10 * MANY) {
+            end = scan.truncate();
+          }
+        }
+      }
+      // 24 MiB of any pages, and twice its share of 16 MiB for each shard.
+      assertThat(peakBytes).hasValueLessThan(56 << 20);
+      assertThat(evaluated).as("pages").hasValueLessThan(16 * MANY);
+      assertThat(end).isEqualTo(wideKey(rows));
+      assertThat(read.nextClearBit(0)).isEqualTo(rows);
     }
   }
 

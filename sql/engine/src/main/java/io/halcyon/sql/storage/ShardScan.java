@@ -2,6 +2,7 @@ package io.halcyon.sql.storage;
 
 import io.halcyon.sql.fragment.PageCounts;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A pushed-down scan of a range, in which each shard evaluates a fragment over its own rows. Calls
@@ -11,6 +12,13 @@ public interface ShardScan extends AutoCloseable {
   /// Returns the encoded result of another page, in no particular order; null when there are no
   /// more.
   byte @Nullable [] next();
+
+  /// Lets the scan shrink its pages, so that those that {@link #nextLowest} holds do not grow with
+  /// the number of shards. Call it before reading.
+  ///
+  /// @param pageRows the row limit of the scan's fragment, which must have no predicates
+  /// @param fragments encodes that fragment with another row limit
+  default void sharePages(int pageRows, IntFunction<byte[]> fragments) {}
 
   /// Like {@link #next}, but returns the page that ends at the lowest key, so that no shard gets
   /// ahead of the others. It holds a page of each shard. Use it instead of `next`, not in addition.

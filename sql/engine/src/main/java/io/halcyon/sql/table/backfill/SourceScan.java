@@ -33,6 +33,7 @@ public record SourceScan(BackfillRowProcessor processor, int pageRows) {
     byte[] end = null;
     boolean truncated = false;
     try (ShardScan scan = snapshot.scanAtShards(from, tableEnd, null, fragment.toBytes())) {
+      scan.sharePages(pageRows, rows -> processor.projection(rows).toBytes());
       for (byte[] page = scan.nextLowest(); page != null; page = scan.nextLowest()) {
         List<byte[]> withOutOfLineValues = new ArrayList<>();
         FragmentOutput.rows(fragment, FragmentOutput.open(page, withOutOfLineValues::add))
