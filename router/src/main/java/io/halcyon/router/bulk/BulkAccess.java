@@ -6,7 +6,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.memory.MemoryPool;
-import io.halcyon.core.memory.MemoryReservation;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpKind;
@@ -54,19 +54,15 @@ public final class BulkAccess {
   /// Limits the prefetched pages of all scans to a sixteenth of the heap.
   private final MemoryPool prefetchMemory = MemoryPool.ofHeap(16);
 
-  /// An in-flight batch is held twice: as a request and in encoded form.
-  static final long BATCH_FOOTPRINT_BYTES = 2L * ShardedLoad.INGESTED_BYTES_MAX;
-
-  private final MemoryPool ingestMemory;
+  private final MemoryPool loadMemory;
   private final BlockingShardClient calls;
   private final PhysicalClock clock;
   private final long session = Randomness.identity();
   private final AtomicLong sequence = new AtomicLong();
 
-  /// @param ingestBytesMax the memory limit for the batches of all loads that are ingested as SST
-  ///   files
+  /// @param ingestBytesMax the memory limit for the batches of all loads
   public BulkAccess(Dispatcher dispatcher, PhysicalClock clock, long ingestBytesMax) {
-    this.ingestMemory = MemoryPool.ofHeap(8, ingestBytesMax);
+    this.loadMemory = MemoryPool.ofHeap(8, ingestBytesMax);
     this.calls = new BlockingShardClient(dispatcher, CALL_TIMEOUT);
     this.clock = clock;
   }
@@ -74,24 +70,19 @@ public final class BulkAccess {
   /// @param notAfter called for each batch; supplies the highest timestamp at which it may be
   ///   written
   public KeyLoad load(LongSupplier notAfter) {
-    return new ShardedLoad(this, notAfter, false);
+    return new ShardedLoad(this, loadMemory, notAfter, false);
   }
 
   /// Opens a load of distinct keys that other clients may read and write concurrently. Requires
   /// {@link #ingests}.
   public KeyLoad loadVisible() {
-    return new ShardedLoad(this, () -> Long.MAX_VALUE, true);
+    return new ShardedLoad(this, loadMemory, () -> Long.MAX_VALUE, true);
   }
 
   /// Returns whether large batches are ingested as SST files.
   public boolean ingests() {
-    return ingestMemory.bytesMax() >= BATCH_FOOTPRINT_BYTES
+    return loadMemory.bytesMax() >= ShardedLoad.BATCH_FOOTPRINT_BYTES
         && clusterVersion() >= FirstVersion.SPLITS;
-  }
-
-  /// Returns a reservation for the batches of one load that are ingested.
-  MemoryReservation newIngestReservation() {
-    return ingestMemory.newReservation();
   }
 
   /// Returns the cluster version.
@@ -133,9 +124,11 @@ public final class BulkAccess {
           .limit(PREFIXES_MAX)
           .map(ByteString::copyFrom)
           .forEach(request::addPrefixes);
+      Call call = Call.newBuilder().setShardSize(request).build();
       bytes +=
-          sendToAllShards(
-                  OpKind.READ_CALL, Call.newBuilder().setShardSize(request).build(), prefixes)
+          calls
+              .retryOnRingChange(
+                  map -> sendToAll(OpKind.READ_CALL, call, map.shardsOfPrefixes(prefixes), map))
               .stream()
               .mapToLong(CallResult::getShardSize)
               .sum();
@@ -143,14 +136,10 @@ public final class BulkAccess {
     return bytes;
   }
 
-  private List<CallResult> sendToAllShards(OpKind kind, Call call, List<byte[]> prefixes) {
-    return calls.retryOnRingChange(map -> {
-      List<CompletableFuture<CallResult>> answers =
-          map.shardsOfPrefixes(prefixes).stream()
-              .map(shard -> calls.send(kind, call, shard, map.epoch()))
-              .toList();
-      return answers.stream().map(BlockingShardClient::await).toList();
-    });
+  private List<CallResult> sendToAll(OpKind kind, Call call, List<Integer> shards, ShardMap map) {
+    List<CompletableFuture<CallResult>> answers =
+        Lists.map(shards, shard -> calls.send(kind, call, shard, map.epoch()));
+    return Lists.map(answers, BlockingShardClient::await);
   }
 
   /// The key range and timestamp of a scan.
@@ -220,7 +209,14 @@ public final class BulkAccess {
                     .setReadUntil(readUntil))
             .build();
     ClusterState before = calls.map().state();
-    var _ = sendToAllShards(OpKind.WRITE_CALL, call, List.of(start));
+    var _ =
+        calls.retryOnRingChange(map -> {
+          // Every router tries once a minute for as long as the keys may be read. One shard's
+          // refusal spares the others.
+          List<Integer> shards = map.shardsOfPrefixes(List.of(start));
+          var _ = sendToAll(OpKind.WRITE_CALL, call, shards.subList(0, 1), map);
+          return sendToAll(OpKind.WRITE_CALL, call, shards.subList(1, shards.size()), map);
+        });
     if (before.hasTokenMove()
         || before.hasSplit()
         || before.getLastShard() != calls.map().state().getLastShard()

@@ -3,6 +3,7 @@ package io.halcyon.router.bulk;
 import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.core.wire.PairReader;
 import io.halcyon.core.wire.PairWriter;
@@ -16,23 +17,40 @@ import io.halcyon.sql.storage.KeyLoad;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.LinkedHashMap;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /// One bulk load. It buffers each shard's keys into batches and keeps a few batches in flight.
 ///
-/// A small batch becomes a log entry. A batch that can reserve memory keeps growing and is ingested
-/// as an SST file (docs/internals/ingestion.md). Owned by one thread.
+/// A small batch becomes a log entry, and a large one is ingested as an SST file
+/// (docs/internals/ingestion.md). All batches count in the router's pool. When that is full, the
+/// oldest are sent early, so more shards mean smaller batches and not more memory. Owned by one
+/// thread.
 final class ShardedLoad implements KeyLoad {
   /// A larger batch makes a larger log entry, which delays the shard's other writes.
   private static final int LOGGED_BYTES = 256 << 10;
 
   /// Within the nodes' limits for one call.
   static final int INGESTED_BYTES_MAX = (2 << 20) - 1024;
+
+  /// A batch takes up to twice its size: first in a buffer that doubles, then as a request and in
+  /// encoded form.
+  private static final int COPIES = 2;
+
+  static final long BATCH_FOOTPRINT_BYTES = (long) COPIES * INGESTED_BYTES_MAX;
+
+  /// What a load may reserve even in a full pool: enough to keep a shard's log busy, and that for
+  /// only a few shards.
+  private static final long GUARANTEED_SHARD_BYTES = 2 << 20;
+
+  private static final int GUARANTEED_SHARDS_MAX = 8;
+
+  /// The reservation changes in steps, because all loads share the pool's counter.
+  private static final long STEP_BYTES = 64 << 10;
 
   private static final int VISIBLE_KEYS_MAX = 10_000;
   private static final int IN_FLIGHT_PER_SHARD = 3;
@@ -47,26 +65,31 @@ final class ShardedLoad implements KeyLoad {
       ShardLoadRequest request, int shard, long epoch, CompletableFuture<CallResult> answer) {}
 
   private final BulkAccess loads;
-  private final MemoryReservation ingestMemory;
+  private final MemoryPool pool;
+  private final MemoryReservation memory;
   private final LongSupplier notAfter;
   private final boolean visible;
-  private final Map<Integer, Batch> gathered = new HashMap<>();
+  // By shard, the oldest first.
+  private final SequencedMap<Integer, Batch> gathered = new LinkedHashMap<>();
   private final Deque<Sent> inFlight = new ArrayDeque<>();
-  // The shards that have been sent batches; only one for a colocated table.
+  // The shards that have had keys; only one for a colocated table.
   private final BitSet targets = new BitSet();
 
   /// The pairs of batches that were rejected because their shards no longer own them.
   private final Deque<byte[]> refused = new ArrayDeque<>();
 
   private ShardMap map;
+  private long gatheredBytes;
+  private long inFlightBytes;
   private int refusals;
   private boolean shortRuns;
 
   /// @param visible whether other clients may read and write the keys concurrently
-  ShardedLoad(BulkAccess loads, LongSupplier notAfter, boolean visible) {
+  ShardedLoad(BulkAccess loads, MemoryPool pool, LongSupplier notAfter, boolean visible) {
     this.notAfter = notAfter;
     this.loads = loads;
-    this.ingestMemory = loads.newIngestReservation();
+    this.pool = pool;
+    this.memory = pool.newReservation();
     this.visible = visible;
     this.map = loads.mapAfter(0);
   }
@@ -93,26 +116,49 @@ final class ShardedLoad implements KeyLoad {
       gather(key, value);
       return;
     }
+    int before = pairs.size();
     pairs.add(key, value);
+    gatheredBytes += pairs.size() - before;
+    targets.set(shard);
     boolean full = visible && pairs.count() == VISIBLE_KEYS_MAX;
     if (!batch.ingest && pairs.size() >= LOGGED_BYTES) {
-      batch.ingest = !shortRuns && reserve();
+      batch.ingest = !shortRuns && loads.ingests() && hasRoomToIngest();
       full |= !batch.ingest;
     }
     if (full) {
       send(shard);
     }
+    if (footprint() > memory.bytes()) {
+      makeRoom();
+    }
   }
 
-  /// Waits for this load's own batches to free memory, but never for other loads.
-  private boolean reserve() {
-    while (!loads.ingests() || !ingestMemory.tryGrow(BulkAccess.BATCH_FOOTPRINT_BYTES)) {
-      if (inFlight.stream().noneMatch(sent -> sent.request.getIngest())) {
-        return false;
+  /// Returns whether the other loads leave this one the memory of a whole file.
+  private boolean hasRoomToIngest() {
+    long missing = BATCH_FOOTPRINT_BYTES - memory.bytes();
+    return missing <= 0 || pool.fits(missing);
+  }
+
+  private long footprint() {
+    return COPIES * (gatheredBytes + inFlightBytes);
+  }
+
+  /// Sends this load's batches and waits for them until it fits; never waits for other loads. About
+  /// a third of its bytes stay in flight, so that gathering and writing overlap.
+  private void makeRoom() {
+    while (!tryReserve()) {
+      if (2 * inFlightBytes < gatheredBytes) {
+        send(gathered.sequencedKeySet().getFirst());
+      } else {
+        settle(inFlight.remove());
       }
-      settle(inFlight.remove());
     }
-    return true;
+  }
+
+  private boolean tryReserve() {
+    long guaranteed =
+        GUARANTEED_SHARD_BYTES * Math.min(targets.cardinality(), GUARANTEED_SHARDS_MAX);
+    return memory.tryResize(Math.ceilDiv(footprint(), STEP_BYTES) * STEP_BYTES, guaranteed);
   }
 
   private void send(int shard) {
@@ -125,8 +171,9 @@ final class ShardedLoad implements KeyLoad {
             .setIngest(batch.ingest)
             .setVisible(visible)
             .build();
+    gatheredBytes -= batch.pairs.size();
+    inFlightBytes += batch.pairs.size();
     send(request, shard);
-    targets.set(shard);
     while (inFlight.size() > IN_FLIGHT_PER_SHARD * targets.cardinality()
         || (!inFlight.isEmpty() && inFlight.element().answer.isDone())) {
       settle(inFlight.remove());
@@ -167,9 +214,8 @@ final class ShardedLoad implements KeyLoad {
       }
       refused.add(sent.request.getPairs().toByteArray());
     }
-    if (sent.request.getIngest()) {
-      ingestMemory.shrink(BulkAccess.BATCH_FOOTPRINT_BYTES);
-    }
+    inFlightBytes -= sent.request.getPairs().size();
+    memory.forceResize(Math.min(memory.bytes(), footprint()));
   }
 
   private void awaitNewerMap() {
@@ -197,6 +243,8 @@ final class ShardedLoad implements KeyLoad {
     gathered.clear();
     inFlight.clear();
     refused.clear();
-    ingestMemory.releaseAll();
+    gatheredBytes = 0;
+    inFlightBytes = 0;
+    memory.releaseAll();
   }
 }

@@ -8,7 +8,7 @@ import java.time.Duration;
 /// @param operationsMax operations in flight through the router, at most
 /// @param bytesMax bytes of requests in flight through the router, at most
 /// @param retryAfter what a shed client is told to wait
-/// @param ingestBytesMax memory for batches of bulk loads that are ingested
+/// @param ingestBytesMax memory for the batches of bulk loads
 @Describe("Load shedding.")
 public record AdmissionConfig(
     @Describe("Maximum operations in flight through the router.") int operationsMax,
@@ -18,8 +18,8 @@ public record AdmissionConfig(
                 + "large requests.")
         Duration retryAfter,
     @Describe(
-            "Memory for bulk-load batches that shards ingest as SST files, at most an eighth o"
-                + "f the heap; other batches go through the Raft log. 0 turns ingestion off.")
+            "Memory for the batches of bulk loads, at most an eighth of the heap. Shards ingest "
+                + "large batches as SST files. 0 turns ingestion off.")
         long ingestBytesMax) {
   public static final AdmissionConfig DEFAULT =
       new AdmissionConfig(20_000, 64L << 20, Duration.ofMillis(50));

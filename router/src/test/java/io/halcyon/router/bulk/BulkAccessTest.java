@@ -8,6 +8,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.router.fake.Harness;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class BulkAccessTest {
@@ -28,6 +29,28 @@ class BulkAccessTest {
           .isInstanceOfSatisfying(
               HalcyonException.class,
               e -> assertThat(e.failure()).isInstanceOf(Failure.OutOfRange.class));
+    }
+  }
+
+  @Test
+  void aDropThatIsTooEarlyAsksOneOfManyShards() {
+    try (Harness harness = new Harness(3, 1_024)) {
+      BulkAccess bulk = new BulkAccess(harness.dispatcher, SystemClock.INSTANCE, 0);
+      byte[] start = {StoredKey.SQL, 0, 0, 1, 0};
+      byte[] end = {StoredKey.SQL, 0, 0, 1, 1};
+      AtomicInteger asked = new AtomicInteger();
+      harness.cluster.beforeDrop =
+          () -> {
+            asked.incrementAndGet();
+            throw new HalcyonException(new Failure.OutOfRange("still readable"));
+          };
+      assertThatThrownBy(() -> bulk.drop(start, end, 1)).hasMessageContaining("still readable");
+      harness.get("behind the drops").body();
+      assertThat(asked.getAndSet(0)).isOne();
+
+      harness.cluster.beforeDrop = asked::incrementAndGet;
+      bulk.drop(start, end, 1);
+      assertThat(asked).hasValue(1_024);
     }
   }
 }

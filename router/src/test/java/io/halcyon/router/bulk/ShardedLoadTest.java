@@ -6,11 +6,13 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.wire.PairWriter;
 import io.halcyon.proto.internal.v1.ShardLoadRequest;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.sql.storage.KeyLoad;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +49,35 @@ class ShardedLoadTest {
 
       assertThat(sent.stream().filter(ShardLoadRequest::getIngest).count()).isEqualTo(files);
       assertThat(sent).map(ShardLoadRequest::getSerializedSize).allMatch(size -> size < 2 << 20);
+    }
+  }
+
+  /// A batch counts twice, and without a pool a load may reserve 16 MiB.
+  @ParameterizedTest
+  @CsvSource({"1024, 0, 8, 0", "32, 32, 16, 80"})
+  void manyShardsShareTheMemoryOfALoad(int shards, long pool, long heldMax, int ingestedPercent) {
+    try (Harness harness = new Harness(3, shards);
+        KeyLoad load = access(harness, FirstVersion.SPLITS, pool).load(() -> Long.MAX_VALUE)) {
+      AtomicLong arrived = new AtomicLong();
+      AtomicLong ingested = new AtomicLong();
+      harness.cluster.beforeLoad =
+          batch -> {
+            arrived.addAndGet(batch.getPairs().size());
+            ingested.addAndGet(batch.getIngest() ? batch.getPairs().size() : 0);
+          };
+      long put = 0;
+      long held = 0;
+      for (int i = 0; put < (2 * heldMax) << 20; i++) {
+        byte[] key = Harness.key("k" + i);
+        load.put(key, VALUE);
+        put += PairWriter.HEADER_BYTES + key.length + VALUE.length;
+        held = Math.max(held, put - arrived.get());
+      }
+      load.finish();
+
+      assertThat(held).isLessThanOrEqualTo(heldMax << 20);
+      assertThat(arrived).hasValue(put);
+      assertThat(100 * ingested.get() / put).isGreaterThanOrEqualTo(ingestedPercent);
     }
   }
 

@@ -19,6 +19,7 @@ import io.halcyon.proto.internal.v1.ShardExportResponse;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.proto.internal.v1.ShardLoadRequest;
+import io.halcyon.proto.internal.v1.ShardScanResponse;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.KeyValue;
@@ -57,6 +58,12 @@ public final class FakeCluster {
 
   /// Called for each load request that reaches its leader; may throw.
   public volatile Consumer<ShardLoadRequest> beforeLoad = _ -> {};
+
+  /// Called for each drop request that reaches its leader; may throw.
+  public volatile Runnable beforeDrop = () -> {};
+
+  /// Called with each shard's piece of a scan.
+  public volatile Consumer<ShardScanResponse> afterScan = _ -> {};
 
   /// Evaluates a page of a fragment at a shard.
   public volatile BiFunction<Integer, ShardFragmentRequest, ShardFragmentResponse> fragments =
@@ -308,7 +315,11 @@ public final class FakeCluster {
               shard,
               id(call.getConditional().getRequestId()),
               () -> bytes(shard.conditional(call.getConditional())));
-      case SHARD_SCAN -> bytes(shard.scan(call.getShardScan()));
+      case SHARD_SCAN -> {
+        CallResult piece = shard.scan(call.getShardScan());
+        afterScan.accept(piece.getShardScan());
+        yield bytes(piece);
+      }
       case SHARD_MULTI_GET -> bytes(shard.multiGet(call.getShardMultiGet()));
       // Export tests need only whether a shard responds and which intents block it.
       case SHARD_EXPORT ->
@@ -328,7 +339,10 @@ public final class FakeCluster {
               CallResult.newBuilder()
                   .setShardFragment(fragments.apply(request.shard(), call.getShardFragment()))
                   .build());
-      case SHARD_DROP -> bytes(CallResult.getDefaultInstance());
+      case SHARD_DROP -> {
+        beforeDrop.run();
+        yield bytes(CallResult.getDefaultInstance());
+      }
       case MULTI_GET, SCAN, SHARD_SIZE, KIND_NOT_SET ->
           throw new HalcyonException(new Failure.Invalid("not for nodes: " + call.getKindCase()));
     };

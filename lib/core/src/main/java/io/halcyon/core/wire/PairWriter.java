@@ -17,7 +17,7 @@ public final class PairWriter {
   public static final int HEADER_BYTES = 6;
 
   private static final int KEY_BYTES_MAX = 0xFFFF;
-  private static final int INITIAL_BYTES = 16 << 10;
+  private static final int INITIAL_BYTES = 256;
 
   private byte[] buffer = new byte[INITIAL_BYTES];
   private int size;
