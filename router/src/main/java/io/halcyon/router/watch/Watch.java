@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class Watch {
   private static final int WINDOW_MAX = 4;
 
-  /// The approximate size of one message from a shard that has a backlog.
-  private static final int SHARD_MESSAGE_BYTES = 1 << 20;
-
   private static final Duration STALLED = Duration.ofSeconds(10);
   private static final long TICK_MILLIS_MAX = 1_000;
 
@@ -61,6 +58,9 @@ public final class Watch {
     /// Whether more events are likely: the lane has sent no message yet, or its last message had
     /// events.
     boolean busy = true;
+
+    /// Whether its last message was [shortened][MessageShare], so that it reads on by reopening.
+    boolean shortened;
 
     /// When its resolved timestamp last advanced, or its old intents were last pushed.
     long lastAdvanceNanos;
@@ -101,7 +101,7 @@ public final class Watch {
   private boolean opened;
   private boolean suspended;
   private boolean ended;
-  private boolean drainQueued;
+  private int idleLanes;
   private long sentNanos;
   private long takenNanos;
   private long startedNanos;
@@ -213,6 +213,7 @@ public final class Watch {
     int attempt = ++lane.attempt;
     lane.lastMessageNanos = dispatcher.nowNanos();
     lane.withheld = 0;
+    lane.shortened = false;
     lane.targetNode = lane.route.candidate(attempt);
     String address = dispatcher.view().current().address(lane.targetNode);
     if (address == null) {
@@ -249,7 +250,7 @@ public final class Watch {
     lane.stream = stream;
     // Prefetched messages must fit into the free half of the buffer, but each lane gets at least
     // one.
-    long fitting = config.bufferBytesMax() / 2 / SHARD_MESSAGE_BYTES / lanes.size();
+    long fitting = config.bufferBytesMax() / 2 / MessageShare.SHARD_MESSAGE_BYTES / lanes.size();
     stream.request(Math.clamp(fitting, 1, WINDOW_MAX));
   }
 
@@ -260,10 +261,12 @@ public final class Watch {
         || lanes.get(lane.index) != lane;
   }
 
-  private void received(Lane lane, int attempt, WatchResponse message) {
+  private void received(Lane lane, int attempt, WatchResponse whole) {
     if (stale(lane, attempt)) {
       return;
     }
+    boolean full = merge.bufferedBytes() > config.bufferBytesMax();
+    WatchResponse message = full ? MessageShare.of(whole, lanes.size()) : whole;
     lane.lastMessageNanos = dispatcher.nowNanos();
     lane.reachedNanos = lane.lastMessageNanos;
     if (message.getResolvedTimestamp() > lane.resolved) {
@@ -273,26 +276,26 @@ public final class Watch {
     lane.backoffs = 0;
     lane.failure = null;
     lane.withheld++;
-    lane.busy = message.getEventsCount() > 0;
+    boolean busy = message.getEventsCount() > 0;
+    if (busy != lane.busy) {
+      lane.busy = busy;
+      idleLanes += busy ? -1 : 1;
+    }
     rounds = 1;
     lane.route.confirmLeader(lane.targetNode);
     if (!merge.add(lane.index, message)) {
       laneEnded(lane, attempt, new Failure.Internal("changes out of order"));
       return;
     }
+    if (message.getEventsCount() < whole.getEventsCount()) {
+      lane.shortened = true;
+      lane.attempt++;
+      cancelStream(lane);
+    }
     if (!memory.tryReserve(merge.bufferedBytes(), lane.lastMessageNanos)) {
       suspend();
     }
-    if (lane.busy) {
-      drain();
-    } else if (!drainQueued) {
-      // Draining visits every lane, so progress reports that arrive together share one pass.
-      drainQueued = true;
-      loop.execute(() -> {
-        drainQueued = false;
-        drain();
-      });
-    }
+    drain();
   }
 
   private void suspend() {
@@ -411,7 +414,7 @@ public final class Watch {
       }
     }
     if (!ended) {
-      boolean busy = lanes.isEmpty() || lanes.stream().anyMatch(lane -> lane.busy);
+      boolean busy = lanes.isEmpty() || idleLanes < lanes.size();
       memory.shrink(merge.bufferedBytes(), busy, dispatcher.nowNanos());
       memory.setStalled(!sink.ready(), evict);
       pull();
@@ -420,11 +423,20 @@ public final class Watch {
 
   private void pull() {
     boolean filling = merge.bufferedBytes() > config.bufferBytesMax() / 2;
-    boolean stuckOnClient = filling && !sink.ready();
-    for (Lane lane : lanes) {
+    if (filling && !sink.ready()) {
+      return;
+    }
+    // Reopening a lane may close them all.
+    while (!lanes.isEmpty()) {
+      int index = merge.nextToRead(filling);
+      if (index < 0) {
+        return;
+      }
+      Lane lane = lanes.get(index);
       ShardStream stream = lane.stream;
-      boolean allowed = !filling || (!stuckOnClient && merge.isLaggard(lane.index));
-      if (stream != null && lane.withheld > 0 && allowed) {
+      if (lane.shortened) {
+        openLane(lane);
+      } else if (stream != null) {
         int count = lane.withheld;
         lane.withheld = 0;
         stream.request(count);
@@ -530,6 +542,7 @@ public final class Watch {
   private void closeLanes() {
     lanes.forEach(Watch::cancelStream);
     lanes.clear();
+    idleLanes = 0;
   }
 
   private static void cancelStream(Lane lane) {

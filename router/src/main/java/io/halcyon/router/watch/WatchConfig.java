@@ -8,7 +8,8 @@ import java.time.Duration;
 /// @param watchesMax watches open at a time, at most
 /// @param feedsMax change feeds open at a time, at most
 /// @param bufferBytesMax events of one watch that wait for a slow shard or a slow client, besides
-///   one message of each shard; from half of it on, shards that are ahead are not asked for more
+///   one message of each shard, or a share of 16 MiB if that is less; from half of it on, shards
+///   that are ahead are not asked for more
 /// @param messageBytesMax events in one message to the client, about; the events of one timestamp
 ///   are never parted
 /// @param slowClientTimeout how long a client may take nothing while events wait
@@ -19,8 +20,8 @@ public record WatchConfig(
         int watchesMax,
     @Describe("Maximum concurrent change feeds.") int feedsMax,
     @Describe(
-            "Bytes of events that one watch may buffer for a slow shard or client, plus one "
-                + "message per shard. A larger transaction ends a watch, but not a feed.")
+            "Bytes of events that one watch may buffer for a slow shard or client, plus about "
+                + "16 MiB of the shards' messages. A larger transaction ends a watch, but not a feed.")
         int bufferBytesMax,
     @Describe(
             "Target size of a message to the client; the events of one timestamp are never "

@@ -14,6 +14,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WatchMergeTest {
   private static final int LARGE = 1 << 20;
@@ -123,6 +125,30 @@ class WatchMergeTest {
 
     assertThat(merge.next(false)).isNull();
     assertThat(Objects.requireNonNull(merge.next(true)).getResolvedTimestamp()).isEqualTo(9);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMessageVisitsFewOfManyLanes(boolean inParts) {
+    int lanes = 1_024;
+    int messages = 3 * lanes;
+    WatchMerge merge = new WatchMerge(lanes, Cursor.after(1), LARGE, inParts);
+    long before = merge.comparisons();
+    int events = 0;
+    int reads = 0;
+    for (int i = 0; i < messages; i++) {
+      merge.add(i % lanes, message(2 + i, 2 + i));
+      for (WatchResponse next = merge.next(false); next != null; next = merge.next(false)) {
+        events += next.getEventsCount();
+      }
+      while (merge.nextToRead(true) >= 0) {
+        reads++;
+      }
+    }
+
+    assertThat(events).isEqualTo(messages - lanes + 1);
+    assertThat(reads).as("one laggard for each message").isEqualTo(events);
+    assertThat((merge.comparisons() - before) / messages).isLessThan(200);
   }
 
   /// What a shard tells from a timestamp on: the changes of one timestamp may be in several

@@ -6,16 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.proto.internal.v1.WatchShardRequest;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchRangeRequest;
 import io.halcyon.proto.v1.WatchRequest;
 import io.halcyon.proto.v1.WatchResponse;
+import io.halcyon.router.dispatch.DispatchEvents;
+import io.halcyon.router.dispatch.Dispatcher;
+import io.halcyon.router.fake.FakeCluster;
 import io.halcyon.router.fake.FakeShardStreams;
 import io.halcyon.router.fake.Harness;
+import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.rpc.Bugs;
+import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.memory.MessageReservation;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -24,7 +31,9 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -54,6 +63,7 @@ class WatchTest {
     volatile boolean ready = true;
     volatile @Nullable Failure end;
     Purpose purpose = Purpose.CLIENT_WATCH;
+    Runnable onSend = () -> {};
     volatile Duration unreachableMax = Duration.ofMinutes(1);
 
     @Override
@@ -73,6 +83,7 @@ class WatchTest {
 
     @Override
     public void send(WatchResponse message) {
+      onSend.run();
       messages.add(message);
     }
 
@@ -359,6 +370,68 @@ class WatchTest {
       follower.take(sink.take());
     }
     assertThat(sink.end).isNull();
+  }
+
+  /// Shards whose backlog is one full message each. Change `i` is at shard `1 + i % MANY`.
+  private static final class Backlog implements ShardStreams {
+    static final int MANY = 1_024;
+    static final int EVENTS = 32 * MANY;
+    static final long FIRST = 10;
+    private static final ByteString KEY = ByteString.copyFrom(Harness.key("k"));
+    private static final ByteString VALUE = ByteString.copyFrom(new byte[32 << 10]);
+
+    @Override
+    public ShardStream open(String address, WatchShardRequest request, Listener listener) {
+      WatchResponse.Builder message = WatchResponse.newBuilder();
+      for (long at = FIRST + request.getShard() - 1; at < FIRST + EVENTS; at += MANY) {
+        if (at > request.getAfterTimestamp()) {
+          message.addEventsBuilder().setTimestamp(at).setKey(KEY).setValue(VALUE);
+        }
+      }
+      listener.message(message.setResolvedTimestamp(FIRST + EVENTS).build());
+      return new ShardStream() {
+        @Override
+        public void request(int count) {}
+
+        @Override
+        public void cancel() {}
+      };
+    }
+  }
+
+  @Test
+  void theBacklogsOfManyShardsShareTheBuffer() throws Exception {
+    MessageMemoryPool pool = new MessageMemoryPool(1L << 40, SystemClock.INSTANCE, harness.loop);
+    ClusterView view = new ClusterView();
+    view.accept(new FakeCluster(3, Backlog.MANY).state());
+    Dispatcher dispatcher =
+        new Dispatcher(
+            view,
+            harness.links,
+            pool,
+            harness.loop,
+            SystemClock.INSTANCE,
+            Harness.RETRY,
+            DispatchEvents.NONE);
+    AtomicLong peakBytes = new AtomicLong();
+    Sink sink = new Sink();
+    sink.onSend = () -> peakBytes.accumulateAndGet(pool.bytes(), Math::max);
+    open(
+        new Watches(
+            dispatcher, new Backlog(), () -> harness.loop, Harness.RETRY, WatchConfig.DEFAULT),
+        everything(1),
+        sink);
+
+    Follower follower = new Follower();
+    while (follower.events.size() < 3 * Backlog.MANY) {
+      follower.take(sink.take());
+    }
+
+    assertThat(follower.events.stream().map(WatchEvent::getTimestamp).toList())
+        .isEqualTo(
+            LongStream.range(0, follower.events.size()).mapToObj(i -> Backlog.FIRST + i).toList());
+    // The buffer, and one event of each shard because that exceeds its share.
+    assertThat(peakBytes).hasValueBetween(16 << 20, 52 << 20);
   }
 
   @Test
