@@ -30,8 +30,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Guarded by its own lock; sends and completions happen outside of it.
 final class ScanCall {
-  private static final int PIECE_ITEMS_MIN = 16;
-  private static final int PIECE_BYTES_MIN = 64 << 10;
+  // A piece exceeds its share up to these sizes, so that short scans take one round trip. The more
+  // shards, the less each adds.
+  private static final int PIECE_ITEMS = 16;
+  private static final int PIECE_ITEMS_MIN = 4;
+  private static final int ITEMS_OF_ALL_PIECES = 2_048;
+  private static final int PIECE_BYTES = 64 << 10;
+
   private static final int EMPTY_PIECES_MAX = 1_000;
 
   private record PieceRequest(
@@ -48,7 +53,6 @@ final class ScanCall {
   private ScanRange whole = new ScanRange(ByteString.EMPTY, ByteString.EMPTY, false);
   private @Nullable ScanMerge merge;
   private List<Integer> shards = List.of();
-  private boolean[] inFlight = {};
   private long epoch;
   private long readAt;
   private int generation;
@@ -106,7 +110,6 @@ final class ScanCall {
       generation++;
       epoch = map.epoch();
       shards = merge.remainingIsEmpty() ? List.of() : map.unpinnedShards();
-      inFlight = new boolean[shards.size()];
       merge.restart(shards.size());
     }
     proceed();
@@ -137,11 +140,7 @@ final class ScanCall {
 
   private List<PieceRequest> nextRequests(ScanMerge merging) {
     List<PieceRequest> requests = new ArrayList<>();
-    for (int lane : merging.emptyLanes()) {
-      if (inFlight[lane]) {
-        continue;
-      }
-      inFlight[lane] = true;
+    for (int lane = merging.nextEmptyLane(); lane >= 0; lane = merging.nextEmptyLane()) {
       requests.add(
           new PieceRequest(generation, lane, shards.get(lane), epoch, piece(merging, lane)));
       if (readAt == 0) {
@@ -154,8 +153,10 @@ final class ScanCall {
   private ShardScanRequest piece(ScanMerge merging, int lane) {
     ScanRange rest = merging.remaining(lane);
     int share = merging.missingItems() / shards.size();
-    int items = Math.clamp(share + share / 4 + 1, PIECE_ITEMS_MIN, config.pageItemsMax());
-    int bytes = Math.max(PIECE_BYTES_MIN, config.pageBytesMax() / shards.size());
+    int least = Math.clamp(ITEMS_OF_ALL_PIECES / shards.size(), PIECE_ITEMS_MIN, PIECE_ITEMS);
+    int items = Math.max(least, share + share / 4 + 1);
+    int shareBytes = Math.ceilDiv(config.pageBytesMax(), shards.size());
+    int bytes = Math.clamp(PIECE_BYTES, shareBytes, 2 * shareBytes);
     return ShardScanRequest.newBuilder()
         .setStart(rest.start())
         .setEnd(rest.end())
@@ -226,7 +227,6 @@ final class ScanCall {
       throw new HalcyonException(
           new Failure.Unavailable("s" + pieceRequest.shard() + " makes no progress in a scan"));
     }
-    inFlight[pieceRequest.lane()] = false;
     merging.add(pieceRequest.lane(), piece.getItemsList(), piece.getMore(), piece.getResume());
   }
 

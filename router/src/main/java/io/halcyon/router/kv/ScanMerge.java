@@ -18,10 +18,15 @@ import org.jspecify.annotations.Nullable;
 /// Pure and not thread-safe.
 final class ScanMerge {
   private static final class Lane {
+    final int index;
     final ArrayDeque<KeyValue> buffered = new ArrayDeque<>();
     boolean more = true;
     @Nullable ByteString last;
     @Nullable ByteString resume;
+
+    Lane(int index) {
+      this.index = index;
+    }
   }
 
   private final ScanRange range;
@@ -30,6 +35,8 @@ final class ScanMerge {
   private final List<KeyValue> page = new ArrayList<>();
   private final List<Lane> lanes = new ArrayList<>();
   private final PriorityQueue<Lane> heads;
+  // The lanes that need a piece, and have not been returned by `nextEmptyLane`.
+  private final ArrayDeque<Lane> unasked = new ArrayDeque<>();
   private int emptyLaneCount;
   private int bytes;
   private boolean full;
@@ -50,8 +57,10 @@ final class ScanMerge {
     lanes.clear();
     heads.clear();
     for (int i = 0; i < laneCount; i++) {
-      lanes.add(new Lane());
+      lanes.add(new Lane(i));
     }
+    unasked.clear();
+    unasked.addAll(lanes);
     emptyLaneCount = laneCount;
   }
 
@@ -76,7 +85,9 @@ final class ScanMerge {
     lane.more = more;
     lane.resume = more && !resume.isEmpty() ? resume : null;
     lane.buffered.addAll(items);
-    if (!needsPiece(lane)) {
+    if (lane.more && lane.buffered.isEmpty()) {
+      unasked.add(lane);
+    } else {
       emptyLaneCount--;
     }
     if (!lane.buffered.isEmpty()) {
@@ -102,24 +113,16 @@ final class ScanMerge {
         heads.add(lane);
       } else if (lane.more) {
         emptyLaneCount++;
+        unasked.add(lane);
       }
       full = page.size() >= itemsMax;
     }
   }
 
-  /// Returns the lanes whose next piece must be fetched before the page can grow.
-  List<Integer> emptyLanes() {
-    List<Integer> empty = new ArrayList<>();
-    for (int i = 0; i < lanes.size(); i++) {
-      if (needsPiece(lanes.get(i))) {
-        empty.add(i);
-      }
-    }
-    return empty;
-  }
-
-  private static boolean needsPiece(Lane lane) {
-    return lane.more && lane.buffered.isEmpty();
+  /// Returns a lane whose next piece must be fetched before the page can grow, once for each piece;
+  /// -1 if there is none.
+  int nextEmptyLane() {
+    return unasked.isEmpty() ? -1 : unasked.remove().index;
   }
 
   /// Returns the range that a lane has not delivered yet.

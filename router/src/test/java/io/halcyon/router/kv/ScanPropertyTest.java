@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,22 @@ class ScanPropertyTest {
         ScanRequest request = request(random);
         assertThat(scanAll(harness, request)).isEqualTo(expected(model, request));
       }
+    }
+  }
+
+  @Test
+  void aPageReadsLittleOfEachOfManyShards() throws Exception {
+    try (Harness harness = new Harness(3, 1_024)) {
+      String value = "x".repeat(2_000);
+      for (int i = 0; i < 20_000; i++) {
+        harness.cluster.put(Harness.key("k" + i), value);
+      }
+      AtomicLong bytes = new AtomicLong();
+      harness.cluster.afterScan = piece -> bytes.addAndGet(piece.getSerializedSize());
+
+      assertThat(scan(harness, ScanRequest.getDefaultInstance()).getItemsCount()).isEqualTo(1_000);
+
+      assertThat(bytes).hasValueLessThan(9 << 20);
     }
   }
 

@@ -12,16 +12,22 @@ import org.jspecify.annotations.Nullable;
 
 /// Divides a range scan among shards and merges their pages. Stateless.
 final class ShardScans {
-  /// Each shard is asked for at least this many rows beyond its share, so that short scans take one
-  /// round trip.
+  /// Each shard is asked for this many rows beyond its share, so that short scans take one round
+  /// trip.
   static final int EXTRA_ROWS = 32;
+
+  /// More shards share the extra rows of this many, because the coordinator holds them all.
+  private static final int SHARDS_MAX = 64;
+
+  private static final int EXTRA_ROWS_MIN = 8;
 
   private ShardScans() {}
 
   /// Returns the row limit of the first request to each shard.
   static int firstLimit(TxnCommand.Scan scan, int shards) {
     long share = scan.limit() / Math.max(1, shards);
-    return (int) Math.min(scan.limit(), share + share / 4 + EXTRA_ROWS + scan.run());
+    long extra = ((long) EXTRA_ROWS + scan.run()) * SHARDS_MAX / Math.max(SHARDS_MAX, shards);
+    return (int) Math.min(scan.limit(), share + share / 4 + Math.max(EXTRA_ROWS_MIN, extra));
   }
 
   /// Returns the index join for each shard. A shard with more than its share of the entries cannot
