@@ -128,6 +128,9 @@ public final class InMemoryStorage implements Storage {
     public long rowsEvaluated;
     public long rowsWritten;
     public long bytesWritten;
+
+    /// How many transactions the thread has begun.
+    public long transactions;
   }
 
   private static final ThreadLocal<Counts> COUNTS = ThreadLocal.withInitial(Counts::new);
@@ -150,6 +153,7 @@ public final class InMemoryStorage implements Storage {
   @Override
   public synchronized StorageTransaction begin(TransactionMode mode) {
     transactions.incrementAndGet();
+    counts().transactions++;
     return new InMemoryTransaction(this, committed, false);
   }
 

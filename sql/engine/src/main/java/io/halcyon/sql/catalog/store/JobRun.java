@@ -52,6 +52,11 @@ public record JobRun(
     return checkpoint == null ? 0 : checkpoint.rows() + checkpoint.rowsOfRun();
   }
 
+  /// Returns whether another process may take the job over at a timestamp.
+  public boolean isExpiredAt(long timestamp) {
+    return until < timestamp;
+  }
+
   public JobRun leasedUntil(long timestamp) {
     return new JobRun(timestamp, positions, checkpoint, setbacks, trouble);
   }

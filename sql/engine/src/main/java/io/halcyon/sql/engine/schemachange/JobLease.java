@@ -154,7 +154,7 @@ public final class JobLease implements AutoCloseable {
   private static Optional<LeasedJob> takeOver(ReadsAndWrites transaction, Duration length, int id) {
     Job job = JobStore.job(transaction, id);
     JobRun run = JobStore.run(transaction, id);
-    if (run == null || run.until() >= transaction.readTimestamp()) {
+    if (run == null || !run.isExpiredAt(transaction.readTimestamp())) {
       return Optional.empty();
     }
     if (job != null && job.end() == null) {

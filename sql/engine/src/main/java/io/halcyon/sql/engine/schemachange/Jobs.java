@@ -17,8 +17,11 @@ import io.halcyon.sql.engine.transaction.SqlFailureTranslator;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.table.backfill.BackfillPlan;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -121,16 +124,24 @@ public final class Jobs implements AutoCloseable {
     return JobLease.seize(storage, leaseDuration, id);
   }
 
-  private void adoptOrphans() {
+  /// Every process runs this, so jobs that have an owner cost it one read together.
+  void adoptOrphans() {
     if (!storage.mayHave(JobStore.runsPrefix())) {
       return;
     }
-    for (int id : storage.readSnapshot(JobStore::runs).keySet()) {
+    for (int id : storage.readSnapshot(Jobs::expired)) {
       JobLease lease = JobLease.takeOver(storage, leaseDuration, id);
       if (lease != null) {
         runInBackground(lease);
       }
     }
+  }
+
+  private static List<Integer> expired(StorageReads snapshot) {
+    return JobStore.runs(snapshot).entrySet().stream()
+        .filter(run -> run.getValue().isExpiredAt(snapshot.readTimestamp()))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /// Runs a statement as a job, and returns when the job has succeeded.

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.sql.answer.Answer;
+import io.halcyon.sql.catalog.store.JobRun;
+import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.engine.EngineRunner;
+import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,5 +67,21 @@ class JobsTest {
     EngineRunner other = new EngineRunner(sql.storage).as("other");
     assertThat(other.run("show jobs")).isEmpty();
     assertThatThrownBy(() -> other.run("cancel job 1")).hasMessage("job 1 does not exist");
+  }
+
+  @Test
+  void theSearchForOrphansOpensNoTransactionForAJobThatHasAnOwner() {
+    Jobs jobs = new EngineRunner(sql.storage).engine.jobs();
+    sql.storage.update(transaction -> {
+      for (int id = 1; id <= 100; id++) {
+        JobStore.putRun(transaction, id, JobRun.FIRST.leasedUntil(id == 7 ? 0 : Long.MAX_VALUE));
+      }
+    });
+    InMemoryStorage.Counts counts = sql.storage.count();
+
+    jobs.adoptOrphans();
+
+    assertThat(counts.transactions).as("the search, and the expired job").isEqualTo(2);
+    assertThat(sql.storage.readSnapshot(JobStore::runs).keySet()).hasSize(99).doesNotContain(7);
   }
 }
