@@ -89,6 +89,7 @@ public final class Dispatcher {
     this.backoff = new Backoff(config);
     this.probes = new LeaderProbes(clock, config.attemptTimeout().toNanos() / 2);
     this.events = events;
+    view.onChange(map -> windows.keySet().retainAll(map.addresses().keySet()));
   }
 
   /// Sets the resolver for transactions that block single operations. Without one, a blocked

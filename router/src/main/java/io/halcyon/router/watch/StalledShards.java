@@ -38,6 +38,7 @@ final class StalledShards {
   StalledShards(Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
     this.calls = new BlockingShardClient(dispatcher, TIMEOUT);
+    dispatcher.view().onChange(map -> answeredNanos.keySet().removeIf(id -> map.route(id) == null));
   }
 
   /// Asks a shard for its old intents and pushes their transactions, unless that is already in

@@ -40,6 +40,7 @@ final class ClosedTimestampRequester {
 
   ClosedTimestampRequester(Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
+    dispatcher.view().onChange(map -> sent.keySet().removeIf(id -> map.route(id.value()) == null));
   }
 
   /// Records that a shard is being read at a snapshot of the given age.
