@@ -15,7 +15,7 @@ import io.halcyon.router.txn.admin.TransactionAdmin;
 import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.monitor.ProcessResources;
 import io.halcyon.rpc.version.ClusterVersions;
-import io.halcyon.sql.engine.SqlEngine;
+import io.halcyon.sql.engine.DistributedSqlEngine;
 
 /// What a router knows about its own sessions, transactions, statements and resources, and the
 /// handler through which every router asks for it.
@@ -88,7 +88,7 @@ record MonitoringComponent(
   }
 
   private static ClusterStatistics startStatistics(
-      RouterContext context, SqlEngine engine, PeerRouters peers) {
+      RouterContext context, DistributedSqlEngine engine, PeerRouters peers) {
     if (!context.config().sql().statistics()) {
       engine.counters().disable();
     }
@@ -99,6 +99,7 @@ record MonitoringComponent(
             context.identity().id(),
             () -> ClusterVersions.of(context.view().current().state()));
     statistics.start();
+    engine.countRoutersWith(statistics::routerCount);
     context.onClose(statistics::close);
     return statistics;
   }

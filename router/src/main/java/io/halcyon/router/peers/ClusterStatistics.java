@@ -70,6 +70,11 @@ public final class ClusterStatistics implements StatisticsSource, AutoCloseable 
     }
   }
 
+  /// Returns the number of routers, including this one, as of about the last minute. Never blocks.
+  public int routerCount() {
+    return 1 + known.presentCount();
+  }
+
   void ping() {
     var _ = broadcast(question(Kind.PING));
   }

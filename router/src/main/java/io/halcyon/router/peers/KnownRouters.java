@@ -19,6 +19,10 @@ final class KnownRouters {
     present.add(router);
   }
 
+  synchronized int presentCount() {
+    return present.size();
+  }
+
   /// Records which routers responded to a broadcast request.
   ///
   /// @return the latest time at which a router may have left; 0 if none has

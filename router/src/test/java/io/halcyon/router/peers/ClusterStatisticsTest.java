@@ -60,10 +60,12 @@ class ClusterStatisticsTest {
   @Test
   void aRouterThatLeavesBeforeAnyReportRestartsThePeriod() {
     far.ping();
+    assertThat(near.routerCount()).isEqualTo(2);
     reachable = false;
 
     assertThat(reportAt(2_000).completeSinceMillis()).isEqualTo(2_000);
     assertThat(reportAt(3_000).completeSinceMillis()).isEqualTo(2_000);
+    assertThat(near.routerCount()).isOne();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -15,6 +16,7 @@ import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
 import io.halcyon.sql.engine.catalog.TableCache;
 import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
+import io.halcyon.sql.engine.maintenance.AutoAnalyzer;
 import io.halcyon.sql.engine.maintenance.BackgroundMaintenance;
 import io.halcyon.sql.engine.maintenance.SqlErasure;
 import io.halcyon.sql.engine.maintenance.VectorRetraining;
@@ -50,6 +52,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.random.RandomGenerator;
 
 /// The SQL engine over the distributed key-value store. It builds the engine's components and gives
 /// each the others that it uses; none of them refers back to it. Thread-safe.
@@ -79,6 +83,7 @@ public final class DistributedSqlEngine implements SqlEngine {
   private final AnalyzeRunner analyzer;
   private final Sources sources = new Sources();
   private final ModificationCounts modifications = new ModificationCounts();
+  private volatile IntSupplier routers = () -> 1;
 
   /// Creates an engine whose sessions can notify, but not listen.
   public DistributedSqlEngine(Storage storage, EngineConfig config, PhysicalClock clock) {
@@ -96,7 +101,8 @@ public final class DistributedSqlEngine implements SqlEngine {
             config.statementBytesMax(),
             new SpillSpace(config.spillDirectory(), config.spillBytesMax())),
         clock,
-        notifications);
+        notifications,
+        Randomness.unseeded());
   }
 
   DistributedSqlEngine(
@@ -104,7 +110,8 @@ public final class DistributedSqlEngine implements SqlEngine {
       EngineConfig config,
       ProcessMemory memory,
       PhysicalClock clock,
-      NotificationFeed notifications) {
+      NotificationFeed notifications,
+      RandomGenerator random) {
     this.notifications = notifications;
     this.clock = clock;
     this.storage = storage;
@@ -163,7 +170,18 @@ public final class DistributedSqlEngine implements SqlEngine {
             clock);
     this.maintenance =
         new BackgroundMaintenance(
-            storage, catalogs, statistics, counters, modifications, analyzer, clock);
+            storage,
+            catalogs,
+            sequences,
+            counters,
+            new AutoAnalyzer(
+                catalogs, statistics, modifications, analyzer, () -> routers.getAsInt(), random),
+            clock);
+  }
+
+  /// Tells the engine how many routers share the writes, including this one.
+  public void countRoutersWith(IntSupplier count) {
+    routers = count;
   }
 
   private JobAttempt newJobAttempt(JobLease lease, Runnable checkCancelled) {

@@ -28,6 +28,7 @@ import io.halcyon.sql.value.Batch;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// Runs autocommit statements on an engine over in-memory storage.
@@ -67,7 +68,26 @@ public final class EngineRunner {
         storage,
         CONTEXT,
         new DistributedSqlEngine(
-            storage, EngineConfig.DEFAULT, memory, SystemClock.INSTANCE, NotificationFeed.NONE));
+            storage,
+            EngineConfig.DEFAULT,
+            memory,
+            SystemClock.INSTANCE,
+            NotificationFeed.NONE,
+            Randomness.seeded(1)));
+  }
+
+  /// Returns the engine of one of several routers over the same data.
+  public EngineRunner oneOfRouters(int routers, RandomGenerator random) {
+    var other =
+        new DistributedSqlEngine(
+            storage,
+            EngineConfig.DEFAULT,
+            engine.memory(),
+            SystemClock.INSTANCE,
+            NotificationFeed.NONE,
+            random);
+    other.countRoutersWith(() -> routers);
+    return new EngineRunner(storage, context, other);
   }
 
   private EngineRunner(InMemoryStorage storage, SessionContext context) {

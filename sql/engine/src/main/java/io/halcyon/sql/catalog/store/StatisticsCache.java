@@ -45,10 +45,13 @@ public final class StatisticsCache implements KnownStatistics {
   private static final class Entry {
     private final StatisticsStore.Loaded loaded;
     private final AtomicBoolean valuesDue;
+    private final long changedAt;
     private volatile TableStatistics current;
 
     /// @param previous supplies the statistics until the values of a pinned table have been read
-    Entry(StatisticsStore.Loaded loaded, @Nullable Entry previous) {
+    /// @param changedAt the version at which a change was noticed; 0 to keep that of `previous`
+    Entry(StatisticsStore.Loaded loaded, @Nullable Entry previous, long changedAt) {
+      this.changedAt = changedAt == 0 && previous != null ? previous.changedAt : changedAt;
       this.loaded = loaded;
       this.valuesDue = new AtomicBoolean(loaded.valuesAt() != 0);
       this.current =
@@ -136,15 +139,33 @@ public final class StatisticsCache implements KnownStatistics {
     if (changed == null || changed.size() > 1 + cached.size() / TABLES_PER_PAGE) {
       Map<Long, Entry> all = new ConcurrentHashMap<>();
       StatisticsStore.load(transaction)
-          .forEach((table, read) -> all.put(table, new Entry(read, cached.get(table))));
+          .forEach((table, read) ->
+              all.put(
+                  table,
+                  new Entry(
+                      read,
+                      cached.get(table),
+                      changed != null && changed.contains(table) ? now : 0)));
       cached = all;
     } else {
       for (long table : changed) {
         StatisticsStore.Loaded read = StatisticsStore.load(transaction, table);
-        cached.compute(table, (_, previous) -> read == null ? null : new Entry(read, previous));
+        cached.compute(
+            table, (_, previous) -> read == null ? null : new Entry(read, previous, now));
       }
     }
     return now;
+  }
+
+  /// Returns the version of the statistics that were last read.
+  public synchronized long version() {
+    return version;
+  }
+
+  /// Returns whether a table is known to have been analyzed after a {@link #version}.
+  public boolean hasChangedSince(long table, long version) {
+    Entry entry = cached.get(table);
+    return entry != null && entry.changedAt > version;
   }
 
   /// Returns all cached statistics, by table id.

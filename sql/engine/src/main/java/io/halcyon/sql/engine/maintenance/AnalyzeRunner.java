@@ -38,14 +38,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// Runs `ANALYZE`. Reads the tables in a snapshot of committed data and writes the statistics in a
 /// separate transaction. Neither uses the session's transaction, so the reads cause no
 /// serialization failures. Thread-safe.
 public final class AnalyzeRunner {
+  /// The most tables whose statistics one transaction removes.
+  private static final int REMOVED_TABLES_MAX = 500;
+
   private final Storage storage;
   private final CatalogCache catalogs;
   private final TransactionFactory transactions;
@@ -91,7 +96,7 @@ public final class AnalyzeRunner {
     } finally {
       reader.storage().rollback();
     }
-    write(samples, reader.snapshot(), false);
+    write(samples, reader.snapshot());
     count(
         catalog.databaseOf(known),
         samples.found.keySet(),
@@ -148,7 +153,10 @@ public final class AnalyzeRunner {
           context,
           "\"%s\" will be analyzed in the background after the commit".formatted(table.name()));
     }
-    write(samples, reader.snapshot(), all && later.isEmpty());
+    write(samples, reader.snapshot());
+    if (all) {
+      removeOfDroppedTables();
+    }
     whole.forEach(table -> modifications.subtract(table, modifiedBefore.getOrDefault(table, 0L)));
     count(
         transaction.snapshot().database().id(),
@@ -259,20 +267,31 @@ public final class AnalyzeRunner {
     return named;
   }
 
-  /// @param sampled the catalog under which the rows were read
-  /// @param all whether to also remove the statistics of dropped tables
-  private void write(Samples samples, CatalogSnapshot sampled, boolean all) {
-    Map<Integer, TableStatistics> found = samples.found;
-    Map<Long, TableStatistics> gone = new HashMap<>();
-    if (all) {
-      statistics.read();
-      gone.putAll(statistics.all());
-      CatalogSnapshot catalog = catalogs.current();
-      gone.keySet().removeIf(table -> catalog.find(table.intValue()) != null);
+  /// Reads the statistics, and removes those of dropped tables, which every router would cache.
+  void removeOfDroppedTables() {
+    statistics.read();
+    Map<Long, TableStatistics> gone = statistics.all();
+    CatalogSnapshot catalog = catalogs.current();
+    gone.keySet().removeIf(table -> catalog.find(table.intValue()) != null);
+    if (gone.isEmpty()) {
+      return;
     }
+    for (List<Long> tables :
+        gone.keySet().stream().gather(Gatherers.windowFixed(REMOVED_TABLES_MAX)).toList()) {
+      storage.update(transaction -> {
+        StatisticsStore.logChange(transaction, storage.clusterVersion(), tables);
+        tables.forEach(table ->
+            StatisticsStore.remove(transaction, table, Objects.requireNonNull(gone.get(table))));
+      });
+    }
+    statistics.read();
+  }
+
+  /// @param sampled the catalog under which the rows were read
+  private void write(Samples samples, CatalogSnapshot sampled) {
+    Map<Integer, TableStatistics> found = samples.found;
     storage.update(transaction -> {
-      List<Long> tables = new ArrayList<>(gone.keySet());
-      found.keySet().forEach(table -> tables.add((long) table));
+      List<Long> tables = found.keySet().stream().map(Integer::longValue).toList();
       StatisticsStore.logChange(transaction, storage.clusterVersion(), tables);
       StatisticsStore.requireRecent(transaction, samples.sampledAt);
       // Moving a table to another tablespace needs the lock that was just acquired.
@@ -283,7 +302,6 @@ public final class AnalyzeRunner {
           StatisticsStore.write(transaction, table, resident ? each : each.withoutValues());
         }
       });
-      gone.forEach((table, each) -> StatisticsStore.remove(transaction, table, each));
     });
     statistics.read();
     found.keySet().forEach(table -> statistics.readValues(table));

@@ -6,13 +6,11 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.TableStatistics;
-import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.catalog.store.StorageIdAllocator.UnreferencedStorage;
 import io.halcyon.sql.catalog.store.TablespaceRules;
 import io.halcyon.sql.engine.catalog.CatalogCache;
-import io.halcyon.sql.engine.transaction.ModificationCounts;
+import io.halcyon.sql.engine.sequence.Sequences;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.storage.ClusterPlacement;
@@ -21,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntPredicate;
@@ -35,17 +32,11 @@ public final class BackgroundMaintenance {
   private static final Logger log = LoggerFactory.getLogger(BackgroundMaintenance.class);
   private static final Duration PAUSE = Duration.ofSeconds(60);
 
-  /// As PostgreSQL's `autovacuum_analyze_threshold` and `autovacuum_analyze_scale_factor`.
-  private static final long CHANGES_MIN = 50;
-
-  private static final double CHANGED_SHARE = 0.1;
-
   private final Storage storage;
   private final CatalogCache catalogs;
-  private final StatisticsCache statistics;
+  private final Sequences sequences;
   private final LocalStatistics counters;
-  private final ModificationCounts modifications;
-  private final AnalyzeRunner analyzer;
+  private final AutoAnalyzer analyzer;
   private final PhysicalClock clock;
   private final AtomicBoolean inProgress = new AtomicBoolean();
   private volatile long dueNanos;
@@ -53,16 +44,14 @@ public final class BackgroundMaintenance {
   public BackgroundMaintenance(
       Storage storage,
       CatalogCache catalogs,
-      StatisticsCache statistics,
+      Sequences sequences,
       LocalStatistics counters,
-      ModificationCounts modifications,
-      AnalyzeRunner analyzer,
+      AutoAnalyzer analyzer,
       PhysicalClock clock) {
     this.storage = storage;
     this.catalogs = catalogs;
-    this.statistics = statistics;
+    this.sequences = sequences;
     this.counters = counters;
-    this.modifications = modifications;
     this.analyzer = analyzer;
     this.clock = clock;
     this.dueNanos = clock.monotonicNanos() + PAUSE.toNanos();
@@ -92,6 +81,7 @@ public final class BackgroundMaintenance {
   private void run() {
     try {
       counters.prune(this::existingIds);
+      pruneSequences();
       reconcileTablespaces();
       removeUnused();
       analyzeChanged();
@@ -101,6 +91,13 @@ public final class BackgroundMaintenance {
       dueNanos = clock.monotonicNanos() + PAUSE.toNanos();
       inProgress.set(false);
     }
+  }
+
+  /// Forgets the state that this router keeps for sequences that no longer need it.
+  ///
+  /// @return the number of sequences that are still known
+  public int pruneSequences() {
+    return sequences.prune(catalogs::current);
   }
 
   private IntPredicate existingIds() {
@@ -124,18 +121,7 @@ public final class BackgroundMaintenance {
   ///
   /// @return the number of tables analyzed
   public int analyzeChanged() {
-    int analyzed = 0;
-    for (Map.Entry<Integer, Long> change : modifications.snapshot().entrySet()) {
-      int table = change.getKey();
-      TableStatistics known = statistics.of(table);
-      double rows = known == null ? 0 : known.rows();
-      if (change.getValue() > CHANGES_MIN + CHANGED_SHARE * rows) {
-        modifications.reset(table);
-        analyzer.run(table);
-        analyzed++;
-      }
-    }
-    return analyzed;
+    return analyzer.analyzeChanged();
   }
 
   /// Removes storage that was dropped long enough ago, and shadow storage whose transaction has

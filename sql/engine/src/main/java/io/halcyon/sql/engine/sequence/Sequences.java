@@ -11,6 +11,7 @@ import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.context.SequenceAccess.SequencePosition;
 import io.halcyon.sql.error.SqlError;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Allocates sequence values. They are allocated outside the caller's transaction, so no caller
@@ -37,6 +39,10 @@ public final class Sequences {
   private static final int TRIES = 50;
   private static final long POLL_MILLIS = 100;
   private static final byte[] NO_MARK = {};
+
+  /// The catalog has no temporary or uncommitted sequences, whose cached values are worth keeping
+  /// while there are few.
+  private static final int UNPRUNED_MAX = 1_000;
 
   private final Storage storage;
   private volatile boolean transactionIdsStarted;
@@ -120,6 +126,14 @@ public final class Sequences {
       return waiting.stream().filter(request -> request.sequence.equals(own.sequence)).toList();
     }
 
+    synchronized boolean isUnused(CatalogSnapshot catalog) {
+      return waiting.isEmpty()
+          && (cached == null
+              || cached.isEmpty()
+              || !(catalog.find(cached.sequence.id()) instanceof SequenceDescriptor current
+                  && current.positionKey() == cached.sequence.positionKey()));
+    }
+
     /// @param taken null if the allocation failed
     synchronized void distribute(
         @Nullable ValueRange taken, List<ValueRequest> requests, long setvalCountBefore) {
@@ -184,6 +198,18 @@ public final class Sequences {
     }
     transactionIdsStarted = true;
     return next(TRANSACTION_IDS, 1, whileWaiting, _ -> {})[0];
+  }
+
+  /// Removes the queues that have no callers and no values of an existing sequence, if there are
+  /// many. A caller that has just looked one up still allocates correctly, only apart from others.
+  ///
+  /// @return the number of remaining queues
+  public int prune(Supplier<CatalogSnapshot> catalogs) {
+    if (queues.size() > UNPRUNED_MAX) {
+      CatalogSnapshot catalog = catalogs.get();
+      queues.values().removeIf(queue -> queue.isUnused(catalog));
+    }
+    return queues.size();
   }
 
   private WaitQueue queueOf(SequenceDescriptor sequence) {

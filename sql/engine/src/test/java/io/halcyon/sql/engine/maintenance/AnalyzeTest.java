@@ -3,8 +3,12 @@ package io.halcyon.sql.engine.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.error.SqlError;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +54,44 @@ class AnalyzeTest {
     sql.run("delete from events where id > 1700");
     assertThat(sql.maintenance().analyzeChanged()).isEqualTo(1);
     assertThat(first("select * from events")).isEqualTo("Seq Scan on events  (rows=1700)");
+  }
+
+  /// Returns the analyses of some minutes, in each of which every router modifies the same rows.
+  private int analysesOfRouters(int count, int minutes, int rows) {
+    RandomGenerator random = Randomness.seeded(1);
+    List<EngineRunner> routers =
+        Stream.generate(() -> sql.oneOfRouters(count, random)).limit(count).toList();
+    routers.forEach(router -> router.statistics().read());
+    int analyses = 0;
+    for (int minute = 0; minute < minutes; minute++) {
+      for (EngineRunner router : routers) {
+        router.run("update counters set n = n + 1 where id <= " + rows);
+        analyses += router.maintenance().analyzeChanged();
+      }
+    }
+    return analyses;
+  }
+
+  @Test
+  void manyRoutersAnalyzeATableNeitherLateNorEachForItself() {
+    sql.run("create table counters (id int primary key, n int)");
+    sql.run("insert into counters select generate_series(1, 5000), 0");
+    sql.run("analyze counters");
+
+    // The threshold is 550 rows. No router reaches it, but together they do five times.
+    assertThat(analysesOfRouters(50, 1, 55)).isBetween(1, 5);
+    assertThat(analysesOfRouters(10, 2, 600)).as("all reach it every minute").isBetween(1, 3);
+  }
+
+  @Test
+  void aDroppedTableIsForgotten() {
+    sql.run("analyze events");
+    sql.run("delete from events where id > 1000");
+    sql.run("drop table events");
+
+    assertThat(sql.maintenance().analyzeChanged()).isZero();
+
+    assertThat(sql.statistics().all()).isEmpty();
   }
 
   @Test

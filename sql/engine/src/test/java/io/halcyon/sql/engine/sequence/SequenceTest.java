@@ -122,4 +122,20 @@ class SequenceTest {
 
     assertThat(sql.run("select nextval('s')")).containsExactly("12");
   }
+
+  @Test
+  void aRouterForgetsTheSequencesThatAreGone() {
+    sql.run("create sequence kept cache 10");
+    sql.run("select nextval('kept')");
+    for (int i = 0; i < 500; i++) {
+      sql.run("create sequence brief cache 10");
+      sql.run("select nextval('brief')");
+      sql.run("alter sequence brief restart");
+      sql.run("select nextval('brief')");
+      sql.run("drop sequence brief");
+    }
+
+    assertThat(sql.maintenance().pruneSequences()).isOne();
+    assertThat(sql.run("select nextval('kept')")).containsExactly("2");
+  }
 }
