@@ -3,6 +3,7 @@ package io.halcyon.testkit;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Machine;
+import io.halcyon.node.Node;
 import io.halcyon.node.NodeConfig;
 import io.halcyon.node.membership.MembershipConfig;
 import io.halcyon.node.placement.NodeCapacities;
@@ -24,6 +25,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -106,7 +109,11 @@ public final class EmbeddedCluster implements AutoCloseable {
         node.start();
       }
       cluster.startRouter();
-      cluster.awaitReady(spec.readyWithin());
+      cluster.await(() -> cluster.failure().isPresent() || cluster.isReady(), spec.readyWithin());
+      Optional<Throwable> failure = cluster.failure();
+      if (failure.isPresent()) {
+        throw new IOException(failure.get().getMessage(), failure.get());
+      }
       if (spec.spreadsTables()) {
         cluster.spreadNewTables();
       }
@@ -273,12 +280,23 @@ public final class EmbeddedCluster implements AutoCloseable {
   ///
   /// @throws IllegalStateException if the wait times out
   public void awaitReady(Duration timeout) {
-    await(
-        () ->
-            routerReady()
-                && nodes.stream()
-                    .allMatch(node -> node.running().isEmpty() || node.paused() || node.ready()),
-        timeout);
+    await(this::isReady, timeout);
+  }
+
+  private boolean isReady() {
+    return routerReady()
+        && nodes.stream()
+            .allMatch(node -> node.running().isEmpty() || node.paused() || node.ready());
+  }
+
+  /// Returns why a node has closed itself, if one has.
+  private Optional<Throwable> failure() {
+    return nodes.stream()
+        .flatMap(node -> node.running().stream())
+        .map(Node::whenClosed)
+        .filter(CompletableFuture::isCompletedExceptionally)
+        .map(CompletableFuture::exceptionNow)
+        .findFirst();
   }
 
   private void await(BooleanSupplier condition, Duration timeout) {

@@ -12,6 +12,7 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.rpc.FreePorts;
 import io.halcyon.rpc.state.ShardCapacity;
+import io.halcyon.testkit.Halcyon;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -47,7 +47,7 @@ class CapacityIT {
     }
   }
 
-  private Node start(int founders, int shards) throws IOException {
+  private void start() throws IOException {
     int number = nodes.size() + 1;
     Node node =
         Node.start(
@@ -56,8 +56,7 @@ class CapacityIT {
                 addresses.get(number - 1),
                 addresses.get(number + 4),
                 "127.0.0.1:0",
-                new MembershipConfig(
-                    addresses.subList(0, founders), number <= founders ? founders : 0, shards, 3)),
+                new MembershipConfig(addresses.subList(0, 3), number <= 3 ? 3 : 0, 1, 3)),
             SystemClock.INSTANCE,
             NioSocketChannel::new,
             () ->
@@ -67,7 +66,6 @@ class CapacityIT {
                     .setDiskUsedBytes(usedGibibytes.getOrDefault(number, 0L) * GIB)
                     .build());
     nodes.add(node);
-    return node;
   }
 
   private ClusterState await(String what, Predicate<ClusterState> condition) {
@@ -83,22 +81,20 @@ class CapacityIT {
   }
 
   @Test
-  void aClusterIsNotCreatedWithMoreShardsThanFit() throws IOException {
-    Node node = start(1, REPLICAS_MAX);
-
-    assertThatThrownBy(() -> node.whenClosed().get(1, TimeUnit.MINUTES))
-        .hasMessageContaining("8 shards do not fit: the memory of these nodes holds 7");
+  void aClusterIsNotCreatedWithMoreShardsThanFit() {
+    assertThatThrownBy(() -> Halcyon.cluster(3).shards(1_000).start())
+        .hasMessageContaining("1000 shards do not fit: the memory of these nodes holds ");
   }
 
   @Test
   void replicasLeaveAFullDiskAndAFifthMemberEnlargesTheSystemShard() throws IOException {
     usedGibibytes.put(1, 95L);
     for (int i = 0; i < 3; i++) {
-      start(3, 1);
+      start();
     }
     await("the cluster", _ -> nodes.stream().allMatch(Node::ready));
 
-    start(3, 1);
+    start();
     ClusterState state =
         await("n1 to be empty", now -> !ShardCapacity.replicasByNode(now).containsKey(1L));
     assertThat(state.getNodesList())
@@ -106,7 +102,7 @@ class CapacityIT {
         .containsExactly(8, 8, 8, 8);
 
     usedGibibytes.clear();
-    start(3, 1);
+    start();
     await("five grantors", now -> now.getGrantors().getCurrentCount() == 5);
   }
 }
