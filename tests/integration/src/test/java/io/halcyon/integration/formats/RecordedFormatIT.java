@@ -57,13 +57,14 @@ class RecordedFormatIT {
     return Halcyon.cluster(1).shards(2).directory(directory).readyWithin(PATIENCE);
   }
 
-  /// The last cluster versions of the releases 0.1.0, 0.2.0 and 0.3.0.
+  /// The last cluster versions of the releases 0.1.0 to 0.4.0.
   @ParameterizedTest
   @ValueSource(
       ints = {
         FirstVersion.OWNERS_PRIVILEGES,
         FirstVersion.PLACEMENT,
-        FirstVersion.LOGICAL_REPLICATION
+        FirstVersion.LOGICAL_REPLICATION,
+        FirstVersion.RECORDED_REFERENCES
       })
   void dataOfAReleaseIsReadAndWritten(int level) throws IOException {
     readAndWrite(level);
@@ -85,8 +86,7 @@ class RecordedFormatIT {
         FirstVersion.INTENT_BATCHES,
         FirstVersion.PREDEFINED_ROLES,
         FirstVersion.CHANGE_RECORDS,
-        FirstVersion.COLOCATION,
-        FirstVersion.RECORDED_REFERENCES);
+        FirstVersion.COLOCATION);
   }
 
   @Tag("slow")
