@@ -139,7 +139,14 @@ final class AutocommitRetryLoop {
 
     /// Reads all rows into the buffer, and returns their number.
     private long read(Rows rows, Prepared prepared) {
-      buffer.overflowTo(() -> prepared.mayConflict() ? engine.resultMemory() : null);
+      buffer.overflowTo(() -> {
+        if (prepared.mayConflict()) {
+          return engine.resultMemory();
+        }
+        // A later snapshot could meet another catalog, when the statement cannot be retried.
+        rows.takeSnapshot();
+        return null;
+      });
       long count = 0;
       Batch batch = rows.next();
       buffer.columns(rows.columns());

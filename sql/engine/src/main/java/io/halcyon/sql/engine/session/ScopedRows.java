@@ -60,6 +60,8 @@ record ScopedRows(
   @Override
   public void takeSnapshot() {
     // Any read will do: the first one gives a statement its snapshot.
-    var _ = scope.call(() -> CatalogStore.peekVersion(transaction.storage()));
+    if (transaction.hasSnapshotPerStatement() || transaction.storage().readTimestamp() == 0) {
+      var _ = scope.call(() -> CatalogStore.peekVersion(transaction.storage()));
+    }
   }
 }
