@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Key: `table 1 | index 40 | table (4)`, with an {@link Entry} as JSON. Stateless.
 public final class PendingMoves {
   /// @param job the job that was last started for it; 0 if none was
-  /// @param heldBack why no job is started, or why the one before `job` has failed; else empty
+  /// @param heldBack why no job is started, or why `job` has copied the table and not committed;
+  ///   else empty
   public record Entry(int table, TableMove move, int job, String heldBack) {
     /// Returns its job; null if it has none, or the job's retention has expired.
     public @Nullable Job jobIn(StorageReads transaction) {
@@ -28,12 +29,6 @@ public final class PendingMoves {
       Job.End end = started == null ? null : started.end();
       Job.StoredError problem = end == null ? null : end.problem();
       return problem == null ? null : problem.message();
-    }
-
-    /// A paused job does not count, or one table's owner could stop all moves of the cluster.
-    public boolean isRunning(StorageReads transaction) {
-      Job started = jobIn(transaction);
-      return started != null && started.end() == null && started.state() != Job.State.PAUSED;
     }
   }
 

@@ -3,7 +3,6 @@ package io.halcyon.sql.engine.schemachange;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -11,6 +10,7 @@ import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
+import io.halcyon.sql.catalog.store.MoveSlots;
 import io.halcyon.sql.catalog.store.PendingMoves;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.ReadsAndWrites;
@@ -18,14 +18,12 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,7 +97,8 @@ public final class JobLease implements AutoCloseable {
     return new JobLease(storage, length, held).startRenewing();
   }
 
-  /// Stores the job of an automatic move, and returns its lease; null if another move is running.
+  /// Stores the job of an automatic move, and returns its lease; null if it is not the table's
+  /// turn.
   static @Nullable JobLease ofMove(
       Storage storage,
       Duration length,
@@ -109,17 +108,10 @@ public final class JobLease implements AutoCloseable {
       TableMove move) {
     return storage
         .<Optional<LeasedJob>>transact(transaction -> {
-          List<PendingMoves.Entry> pending = PendingMoves.all(transaction);
-          if (Lists.any(pending, each -> each.isRunning(transaction))) {
+          MoveSlots slots = new MoveSlots(PendingMoves.all(transaction), transaction);
+          if (!slots.tryTake(table.id(), submitter.databaseId())) {
             return Optional.empty();
           }
-          // Operators keep seeing why the last job failed, until one succeeds.
-          String heldBack =
-              pending.stream()
-                  .filter(each -> each.table() == table.id())
-                  .flatMap(each -> Stream.ofNullable(each.problemIn(transaction)))
-                  .findAny()
-                  .orElse("");
           Job job =
               new Job(
                   JobStore.allocateId(transaction),
@@ -134,8 +126,7 @@ public final class JobLease implements AutoCloseable {
                   0,
                   move);
           JobStore.put(transaction, job);
-          PendingMoves.put(
-              transaction, new PendingMoves.Entry(table.id(), move, job.id(), heldBack));
+          PendingMoves.put(transaction, new PendingMoves.Entry(table.id(), move, job.id(), ""));
           return Optional.of(new LeasedJob(job, leased(transaction, job, JobRun.FIRST, length)));
         })
         .map(held -> new JobLease(storage, length, held).startRenewing())

@@ -72,7 +72,8 @@ public record MoveReport(
       PendingMoves.Entry entry, StorageReads snapshot, CatalogSnapshot catalog) {
     if (!(catalog.find(entry.table()) instanceof TableDescriptor table)
         || !table.colocated()
-        || (table.placement().mode() == Placement.Mode.AUTO) != (entry.job() != 0)) {
+        || (table.placement().mode() == Placement.Mode.AUTO)
+            == entry.heldBack().equals(SpreadPolicy.KEPT)) {
       return null;
     }
     Job job = entry.jobIn(snapshot);

@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.catalog.store.Job;
+import io.halcyon.sql.catalog.store.MoveSlots;
 import io.halcyon.sql.catalog.store.PendingMoves;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.schemachange.Jobs;
@@ -20,6 +21,7 @@ import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +42,8 @@ import org.slf4j.LoggerFactory;
 /// One thread runs the checks; any thread may call the other methods.
 public final class Spreader implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Spreader.class);
+
+  private static final String QUEUED = "it waits for its turn after other tables";
 
   /// Every this many checks with SQL in use cover all groups, whose writers may have failed.
   private static final int CHECKS_PER_FULL_CHECK = 40;
@@ -124,7 +128,7 @@ public final class Spreader implements AutoCloseable {
     }
   }
 
-  /// Runs one check. Blocks, but does not wait for the job that it may start.
+  /// Runs one check. Blocks, but does not wait for the jobs that it may start.
   public void check(Supplier<List<GroupLoad>> loads) {
     boolean inUse = used;
     used = false;
@@ -210,42 +214,64 @@ public final class Spreader implements AutoCloseable {
   }
 
   private void apply(List<Decision> decisions) {
-    List<Decision> ready = storage.transact(transaction -> record(transaction, decisions));
-    if (ready.isEmpty()) {
-      return;
-    }
-    // Another router may just have moved the table.
-    TableDescriptor table = known.table(ready.getFirst().table());
-    if (table.equals(catalogs.current().find(table.id()))) {
-      CatalogSnapshot database = known.in(known.databaseOf(table));
-      mayHaveEntries |=
-          jobs.startMove(
-              table,
-              MoveReport.nameOf(table, known),
-              moveOf(ready.getFirst()),
-              Job.Submitter.ofOwner(table, database, clock.wallMillis()));
+    List<Decision> ordered = inFairOrder(decisions);
+    for (Decision decision : storage.transact(transaction -> record(transaction, ordered))) {
+      // Another router may just have moved the table.
+      TableDescriptor table = known.table(decision.table());
+      if (table.equals(catalogs.current().find(table.id()))) {
+        CatalogSnapshot database = known.in(known.databaseOf(table));
+        mayHaveEntries |=
+            jobs.startMove(
+                table,
+                MoveReport.nameOf(table, known),
+                moveOf(decision),
+                Job.Submitter.ofOwner(table, database, clock.wallMillis()));
+      }
     }
   }
 
-  /// Stores the decisions that are held back, removes obsolete entries, and returns the decisions
-  /// for which a job may start now.
+  /// Puts first the database whose last move is oldest. Each keeps the order of its own decisions.
+  private List<Decision> inFairOrder(List<Decision> decisions) {
+    Map<Integer, Long> lastMoves = new HashMap<>();
+    MoveReport.tablesOf(known)
+        .forEach(table -> {
+          TableMove move = table.lastMove();
+          if (move != null) {
+            lastMoves.merge(known.databaseOf(table), move.millis(), Math::max);
+          }
+        });
+    return decisions.stream()
+        .sorted(Comparator.comparing(each -> lastMoves.getOrDefault(databaseOf(each), 0L)))
+        .toList();
+  }
+
+  private int databaseOf(Decision decision) {
+    return known.databaseOf(known.table(decision.table()));
+  }
+
+  /// Stores the decisions that are held back or must wait, removes obsolete entries, and returns
+  /// the decisions for which a job may start now.
   private List<Decision> record(ReadsAndWrites transaction, List<Decision> decisions) {
+    List<PendingMoves.Entry> pending = PendingMoves.all(transaction);
     Map<Integer, PendingMoves.Entry> entries = new HashMap<>();
-    PendingMoves.all(transaction).forEach(entry -> entries.put(entry.table(), entry));
+    pending.forEach(entry -> entries.put(entry.table(), entry));
     mayHaveEntries = !entries.isEmpty() || !decisions.isEmpty();
-    boolean running = Lists.any(entries.values(), entry -> entry.isRunning(transaction));
+    MoveSlots slots = new MoveSlots(pending, transaction);
     List<Decision> ready = new ArrayList<>();
     for (Decision decision : decisions) {
       PendingMoves.Entry entry = entries.remove(decision.table());
       if (entry != null && isRecent(entry, transaction)) {
         continue;
       }
-      if (decision.heldBack().isEmpty()) {
+      String heldBack = decision.heldBack().isEmpty() ? QUEUED : decision.heldBack();
+      if (decision.heldBack().isEmpty() && slots.tryTake(decision.table(), databaseOf(decision))) {
         ready.add(decision);
-      } else if (entry == null || entry.job() != 0 || entry.move().cause() != decision.cause()) {
+      } else if (entry == null
+          || entry.job() != 0
+          || entry.move().cause() != decision.cause()
+          || !entry.heldBack().equals(heldBack)) {
         PendingMoves.put(
-            transaction,
-            new PendingMoves.Entry(decision.table(), moveOf(decision), 0, decision.heldBack()));
+            transaction, new PendingMoves.Entry(decision.table(), moveOf(decision), 0, heldBack));
       }
     }
     for (PendingMoves.Entry entry : entries.values()) {
@@ -256,7 +282,7 @@ public final class Spreader implements AutoCloseable {
         PendingMoves.remove(transaction, entry.table());
       }
     }
-    return running ? List.of() : ready;
+    return ready;
   }
 
   /// Returns whether an entry's job is running, or must not be repeated yet.

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.spread;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.testing.Eventually;
@@ -39,6 +40,10 @@ class SpreaderTest {
   }
 
   private void create(String table, int kibibytes) {
+    create(sql, table, kibibytes);
+  }
+
+  private static void create(SessionRunner sql, String table, int kibibytes) {
     sql.run(
         "create table %s (id int primary key, v text) with (placement = auto)".formatted(table));
     sql.run(
@@ -88,7 +93,7 @@ class SpreaderTest {
   }
 
   @Test
-  void twoRoutersMoveOneTableAtATime() {
+  void twoRoutersCopyOneTableOfADatabaseAtATimeAndNameTheOther() {
     create("a", 70);
     create("b", 80);
     Semaphore copying = new Semaphore(0);
@@ -98,10 +103,45 @@ class SpreaderTest {
     var _ = second.catalog();
     second.spreader().check(List::of);
     assertThat(engine.moves())
-        .extracting(MoveReport::state)
-        .containsExactly(MoveReport.State.RUNNING);
+        .extracting(MoveReport::state, MoveReport::heldBack)
+        .containsExactly(
+            tuple(MoveReport.State.HELD_BACK, "it waits for its turn after other tables"),
+            tuple(MoveReport.State.RUNNING, ""));
     copying.release(1_000);
-    assertThat(awaitMove().table()).endsWith(".b");
+    awaitComplete(1);
+    check();
+    awaitComplete(2);
+  }
+
+  @Test
+  void aDatabaseThatHasHadItsTurnGoesLast() {
+    create("a", 70);
+    check();
+    awaitComplete(1);
+    create("b", 70);
+    for (int i = 1; i <= 4; i++) {
+      sql.run("create database d" + i);
+      create(SessionRunner.inDatabase(storage, "d" + i), "t", 70);
+    }
+    var _ = engine.catalog();
+    Semaphore copying = new Semaphore(0);
+    storage.loading = _ -> copying.acquireUninterruptibly();
+    check();
+    assertThat(tablesIn(MoveReport.State.RUNNING)).hasSize(4);
+    assertThat(tablesIn(MoveReport.State.HELD_BACK)).singleElement().asString().endsWith(".b");
+    copying.release(1_000);
+    awaitComplete(5);
+  }
+
+  private List<String> tablesIn(MoveReport.State state) {
+    return engine.moves().stream()
+        .filter(move -> move.state() == state)
+        .map(MoveReport::table)
+        .toList();
+  }
+
+  private void awaitComplete(int moves) {
+    Eventually.holds("the moves", () -> tablesIn(MoveReport.State.COMPLETE).size() == moves);
   }
 
   @Test
@@ -114,7 +154,7 @@ class SpreaderTest {
     sql.run("do $$ begin execute 'pause job ' || (select max(job_id) from halcyon_jobs); end $$");
     copying.release(1_000);
     check();
-    assertThat(engine.moves()).extracting(MoveReport::table).anyMatch(name -> name.endsWith(".a"));
+    assertThat(tablesIn(MoveReport.State.HELD_BACK)).singleElement().asString().endsWith(".b");
     engine.jobs().close();
   }
 
