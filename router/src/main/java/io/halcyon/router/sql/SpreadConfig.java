@@ -11,7 +11,8 @@ import java.time.Duration;
 /// @param keyRate the single-key requests per second from which a group on a saturated machine is
 ///   hot
 /// @param interval the time between two checks; zero if this router spreads no table
-/// @param pauseMax the longest time for which a move makes transactions wait
+/// @param pauseMax the longest time for which an ordinary attempt to end a move makes transactions
+///   wait
 @Describe("Automatic spreading of colocated tables. Give all routers the same values.")
 public record SpreadConfig(
     @Describe("Size of a colocated table with its indexes from which it spreads.") long tableBytes,
@@ -20,11 +21,14 @@ public record SpreadConfig(
             "Single-key requests per second to a colocation group from which its busiest table "
                 + "spreads, if they saturate the leader's machine and another has spare CPU.")
         int keyRate,
-    @Describe("Time between checks of the tables that have changed; 0s turns spreading off.")
+    @Describe(
+            "Time between checks of the tables that have changed; 0s turns spreading off. A move "
+                + "yields to open transactions for 240 times as long.")
         Duration interval,
     @Describe(
-            "Longest time for which the end of a move makes its database's new transactions "
-                + "wait. Open transactions get three tenths of it to end; otherwise the move tries later.")
+            "Longest time for which an ordinary attempt to end a move makes new transactions wait. "
+                + "Open transactions get three tenths of it to end, and eight times as much in a "
+                + "few later attempts.")
         Duration pauseMax) {
   public static final SpreadConfig DEFAULT =
       new SpreadConfig(

@@ -183,7 +183,8 @@ public final class DistributedSqlEngine implements SqlEngine {
             leases,
             clock,
             config.spread().pauseMax(),
-            config.spread().backoff()),
+            config.spread().backoff(),
+            config.spread().forceAfter()),
         clock,
         lease,
         checkCancelled);

@@ -19,6 +19,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
@@ -70,6 +71,9 @@ public final class InMemoryStorage implements Storage {
 
   /// Called when a lock-holder transaction begins; may block.
   public volatile Runnable keeping = () -> {};
+
+  /// The keys on which no lock-holder transaction gets a lock.
+  public volatile Predicate<byte[]> contended = _ -> false;
 
   /// The number of exclusive lock requests by lock-holder transactions.
   public final AtomicInteger keptExclusively = new AtomicInteger();

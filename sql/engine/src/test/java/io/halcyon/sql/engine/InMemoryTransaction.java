@@ -279,11 +279,24 @@ final class InMemoryTransaction implements StorageTransaction {
         storage.keptExclusively.incrementAndGet();
         exclusive = true;
       }
-      return LockedRows.uncontended(Collections.nCopies(keys.size(), null));
+      return lockUnlessContended(keys, policy);
     }
     // The newest versions are locked, so the snapshot moves up to them.
     advance(0);
     return LockedRows.uncontended(get(keys));
+  }
+
+  private LockedRows lockUnlessContended(List<byte[]> keys, LockWait policy) {
+    boolean[] skipped = new boolean[keys.size()];
+    for (int i = 0; i < skipped.length; i++) {
+      skipped[i] = storage.contended.test(keys.get(i));
+      if (skipped[i] && policy != LockWait.SKIP) {
+        var conflict = new TxnConflict(TxnConflict.Cause.LOCK_TIMEOUT, "", new byte[0], 0, "wait");
+        throw new HalcyonException(new Failure.LockNotAvailable(conflict));
+      }
+    }
+    return new LockedRows(
+        Collections.nCopies(keys.size(), null), skipped, new boolean[keys.size()]);
   }
 
   @Override

@@ -199,7 +199,7 @@ final class ApplySession implements AutoCloseable {
             TableDescriptor table = find(schema, name);
             if (transaction()
                 .dmlLocks()
-                .lockTables(List.of(table.id()), List.of(table.id()), false)) {
+                .lockTables(List.of(table.id()), List.of(table.id()), true, false)) {
               usesPinnedTable |= isPinned(table);
               return table;
             }

@@ -42,11 +42,16 @@ public record LockWaitTimeout(
   /// Starts a wait. The caller runs the result repeatedly; it throws 57014 or 55P03 when the wait
   /// must end.
   public Runnable startWait() {
+    return startWait(() -> false);
+  }
+
+  /// @param exempt called when `lock_timeout` has passed; whether the wait goes on nevertheless
+  Runnable startWait(BooleanSupplier exempt) {
     long since = clock.monotonicNanos();
     return () -> {
       requireUncancelled();
       long waited = Duration.ofNanos(clock.monotonicNanos() - since).toMillis();
-      if (lockTimeoutMillis > 0 && waited >= lockTimeoutMillis) {
+      if (lockTimeoutMillis > 0 && waited >= lockTimeoutMillis && !exempt.getAsBoolean()) {
         throw new SqlError(SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout")
             .withDetail(
                 "DDL and the transactions that use or change the same objects block each other.");

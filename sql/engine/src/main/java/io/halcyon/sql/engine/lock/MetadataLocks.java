@@ -19,7 +19,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /// A set of metadata locks on tables. Separate transactions hold the locks, so they can be released
@@ -29,13 +31,18 @@ import java.util.function.Predicate;
 /// A table has two locks. All its users share the one with the table's id; its writers also share
 /// the {@linkplain #writerLocks writers' lock}. The users of a sequence share only the latter.
 ///
-/// Transactions also share their {@linkplain #databaseLock database's lock}, which only the
-/// automatic move of a table takes exclusively.
+/// A database has two locks, which only the automatic move of a table takes exclusively. All
+/// transactions share the {@linkplain #databaseLock first}, and those that could not follow a move
+/// also the {@linkplain #snapshotLock second}.
 ///
 /// Owned by one thread at a time.
 public final class MetadataLocks implements AutoCloseable {
   /// How often a waiter checks whether to keep waiting.
   static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  /// How often the wait to separate a database's locks polls. It may wait for a move that waits for
+  /// those locks.
+  private static final int SEPARATION_POLLS_MAX = 20;
 
   private final Storage storage;
   private final LockStrength strength;
@@ -58,6 +65,22 @@ public final class MetadataLocks implements AutoCloseable {
     return Integer.MIN_VALUE + database;
   }
 
+  /// Returns the id of a database's snapshot lock. It lies in the range of the databases' locks,
+  /// counted from the other end.
+  public static int snapshotLock(int database) {
+    return TableUses.LOWEST_TABLE_LOCK - 1 - database;
+  }
+
+  /// Returns the locks of its database that a transaction shares.
+  ///
+  /// @param pinned whether it could not follow the move of a table that it has not locked
+  public static List<Integer> databaseLocks(int database, boolean pinned) {
+    return pinned
+        ? List.of(databaseLock(database), snapshotLock(database))
+        : List.of(databaseLock(database));
+  }
+
+  /// Returns whether a lock is one of the two of a database.
   static boolean isDatabaseLock(int lockId) {
     return lockId < TableUses.LOWEST_TABLE_LOCK;
   }
@@ -96,16 +119,22 @@ public final class MetadataLocks implements AutoCloseable {
   }
 
   /// Acquires all locks, waiting for as long as `keepWaiting` returns true. Returns whether all are
-  /// held. The wait for a database's lock is short and no user's doing, so nothing ends it.
+  /// held.
   public boolean acquire(Collection<Integer> tables, BooleanSupplier keepWaiting) {
+    return acquireWhile(tables, _ -> keepWaiting.getAsBoolean());
+  }
+
+  /// Like {@link #acquire}, and tells `keepWaiting` which lock it waits for.
+  boolean acquireWhile(Collection<Integer> tables, IntPredicate keepWaiting) {
     for (int table : toAwait(tables)) {
       // Each wait uses a new transaction that holds no lock, so it is never a deadlock victim.
       StorageTransaction lockHolder = newLockHolder(List.of(table));
       try (WaitTimer timer = storage.waitTimer()) {
         timer.waiting();
         while (!await(lockHolder, LeaseStore.metadataLockKey(table), strength)) {
-          if (!isDatabaseLock(table) && !keepWaiting.getAsBoolean()) {
+          if (!keepWaiting.test(table)) {
             lockHolder.rollback();
+            lockHolders.remove(lockHolder);
             return false;
           }
         }
@@ -117,12 +146,14 @@ public final class MetadataLocks implements AutoCloseable {
 
   /// Acquires what is free, and returns the other locks in the order in which to wait for them. A
   /// writer takes no table's lock before that table's writers' lock: the DDL that holds the latter
-  /// may go on to need the former.
+  /// may go on to need the former. A move likewise goes on from a database's lock to a table's.
   private List<Integer> toAwait(Collection<Integer> tables) {
     List<Integer> wanted = Lists.filter(tables, table -> !held.contains(table));
     List<Integer> blocked = acquireAvailable(wanted);
     if (strength != LockStrength.SHARE
-        || !Lists.any(blocked, id -> isWriterLock(id) && wanted.contains(table(id)))) {
+        || !Lists.any(
+            blocked,
+            id -> isDatabaseLock(id) || (isWriterLock(id) && wanted.contains(table(id))))) {
       return blocked;
     }
     release(wanted::contains);
@@ -161,17 +192,19 @@ public final class MetadataLocks implements AutoCloseable {
     }
   }
 
-  /// Gives the held database lock a holder of its own, so that no other lock's release ends it.
-  void separateDatabaseLock() {
+  /// Gives the database's locks a holder of their own, so that no other lock's release ends them.
+  /// One for which a move keeps waiting stays with its holder.
+  void separateDatabaseLocks() {
     for (var holder : Map.copyOf(lockHolders).entrySet()) {
       List<Integer> own = Lists.filter(holder.getValue(), MetadataLocks::isDatabaseLock);
       if (!own.isEmpty() && holder.getValue().size() > own.size()) {
         try (MetadataLocks again = new MetadataLocks(storage, strength)) {
-          var _ = again.acquire(own, () -> true);
+          AtomicInteger polls = new AtomicInteger();
+          var _ = again.acquire(own, () -> polls.incrementAndGet() < SEPARATION_POLLS_MAX);
+          lockHolders.put(
+              holder.getKey(), Lists.filter(holder.getValue(), id -> !again.held.contains(id)));
           takeOver(again);
         }
-        lockHolders.put(
-            holder.getKey(), Lists.filter(holder.getValue(), id -> !isDatabaseLock(id)));
       }
     }
   }

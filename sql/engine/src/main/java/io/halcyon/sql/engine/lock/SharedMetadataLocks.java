@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,22 +45,68 @@ public final class SharedMetadataLocks implements AutoCloseable {
     return !locks.holds(needed);
   }
 
-  /// Acquires all needed locks.
+  /// Acquires the needed locks. The statement can be cancelled meanwhile. No user has asked for an
+  /// automatic move, so `lock_timeout` does not end the wait for one.
   ///
-  /// @param waiting called periodically during the wait; may throw
-  public synchronized void acquireAll(Runnable waiting) {
+  /// @param waiting called periodically during the wait for a table's lock; may throw
+  public synchronized void acquireAll(int database, LockWaitTimeout timeout, Runnable waiting) {
+    Wait wait = new Wait(MetadataLocks.snapshotLock(database), timeout, waiting);
     try {
-      var _ =
-          locks.acquire(
-              needed,
-              () -> {
-                showWaiting();
-                waiting.run();
-                return true;
-              });
+      if (!locks.acquireWhile(needed, wait)) {
+        var _ = locks.acquireWhile(Lists.filter(needed, id -> id != wait.snapshotLock), wait);
+      }
     } finally {
       tableUses.remove(locks);
       tableUses.record(this, TableUses.Kind.USES, needed);
+    }
+  }
+
+  /// Decides whether to keep waiting for a lock. It gives up only the snapshot lock, if the move
+  /// that holds it may be waiting for this transaction.
+  private final class Wait implements IntPredicate {
+    private final int snapshotLock;
+    private final LockWaitTimeout timeout;
+    private final Runnable waiting;
+    private final Runnable checkTimeout;
+    private int awaited;
+    private boolean sawMove;
+
+    Wait(int snapshotLock, LockWaitTimeout timeout, Runnable waiting) {
+      this.snapshotLock = snapshotLock;
+      this.timeout = timeout;
+      this.waiting = waiting;
+      this.checkTimeout = timeout.startWait(this::isForMove);
+    }
+
+    @Override
+    public boolean test(int lockId) {
+      if (MetadataLocks.isDatabaseLock(lockId)) {
+        timeout.requireUncancelled();
+        return lockId != snapshotLock || !isContended(Lists.filter(needed, this::isHeldOnTable));
+      }
+      awaited = lockId;
+      showWaiting();
+      checkTimeout.run();
+      waiting.run();
+      return true;
+    }
+
+    private boolean isHeldOnTable(int lockId) {
+      return !MetadataLocks.isDatabaseLock(lockId) && locks.holds(List.of(lockId));
+    }
+
+    /// A move takes the snapshot lock before a table's, and may have released both just now.
+    private boolean isForMove() {
+      boolean earlier = sawMove;
+      sawMove = isContended(List.of(snapshotLock));
+      return sawMove || earlier || !isContended(List.of(awaited));
+    }
+
+    /// Returns whether one of the locks is held or requested exclusively.
+    private boolean isContended(List<Integer> lockIds) {
+      try (MetadataLocks probe = new MetadataLocks(storage, LockStrength.SHARE)) {
+        return !probe.acquireAvailable(lockIds).isEmpty();
+      }
     }
   }
 
@@ -94,16 +141,16 @@ public final class SharedMetadataLocks implements AutoCloseable {
       if (!needed.removeIf(selected)) {
         return;
       }
-      locks.separateDatabaseLock();
+      locks.separateDatabaseLocks();
       locks.release(selected);
       tableUses.record(this, TableUses.Kind.USES, needed);
     }
     acquireAvailable();
   }
 
-  /// Gives up all locks but that of the database.
+  /// Gives up all locks but those of the database.
   public synchronized void releaseTables() {
-    locks.separateDatabaseLock();
+    locks.separateDatabaseLocks();
     Predicate<Integer> selected = lockId -> !MetadataLocks.isDatabaseLock(lockId);
     needed.removeIf(selected);
     locks.release(selected);

@@ -26,6 +26,7 @@ import io.halcyon.sql.ddl.expression.ScannedRelations;
 import io.halcyon.sql.engine.lock.TableLockMode;
 import io.halcyon.sql.engine.transaction.StatementStack;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.function.Function;
 import io.halcyon.sql.plan.optimizer.PlanCache;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -61,6 +62,7 @@ public record PreparedStatement(
   private static final StatementProperty WRITES_IN_STEPS = new StatementProperty();
   private static final StatementProperty LOCKS_ROWS = new StatementProperty();
   private static final StatementProperty CALLS_WRITERS = new StatementProperty();
+  private static final StatementProperty HIDES_TABLES = new StatementProperty();
   private static final StatementProperty READS_ITS_WRITES = new StatementProperty();
 
   public PreparedStatement(
@@ -285,6 +287,31 @@ public record PreparedStatement(
             () -> changesViews() || calls(routines::mayWrite) || fires(routines::mayWrite));
   }
 
+  /// Returns whether the statement may depend on tables that {@link #tables} lacks, in its own
+  /// catalog. A volatile function whose caller uses no table runs statements like any others.
+  public boolean hidesTables() {
+    if (!isQuery() && !modifiesRows()) {
+      return true;
+    }
+    return !catalog.routines().isEmpty()
+        && has(
+            HIDES_TABLES,
+            () ->
+                changesViews()
+                    || calls(this::anyPinsCatalog)
+                    || (modifiesRows() && fires(this::anyPinsCatalog)));
+  }
+
+  private boolean anyPinsCatalog(Collection<Integer> functions) {
+    return functions.stream()
+        .map(catalog.routines()::of)
+        .anyMatch(routine ->
+            routine.reach() != Reach.NONE
+                && (!tables.isEmpty()
+                    || modifiesRows()
+                    || routine.descriptor().volatility() != Function.Volatility.VOLATILE));
+  }
+
   private boolean has(StatementProperty property, BooleanSupplier derive) {
     return property.holds(bound, catalog, plans.executorState(), derive);
   }
@@ -335,13 +362,16 @@ public record PreparedStatement(
                 || test.test(CommandVisibility.triggers(catalog, dml)));
   }
 
-  /// Tests the ids of the trigger functions of each table that the statement may access.
+  /// Tests the ids of the trigger functions of each table that the statement may access, and of its
+  /// partitions.
   private boolean fires(Predicate<Collection<Integer>> test) {
     return Lists.any(
         tables,
         id ->
             catalog.find(id) instanceof TableDescriptor table
-                && test.test(Lists.map(table.triggers(), TriggerDescriptor::function)));
+                && Lists.any(
+                    catalog.partitions().withTriggers(table),
+                    each -> test.test(Lists.map(each.triggers(), TriggerDescriptor::function))));
   }
 
   private boolean changesViews() {

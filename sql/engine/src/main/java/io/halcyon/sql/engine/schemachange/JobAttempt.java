@@ -218,7 +218,7 @@ public final class JobAttempt implements AutoCloseable {
     }
   }
 
-  /// A move may be given up often, so its copy does not wait for the shadow id to expire.
+  /// A move that has failed starts again by itself, so its copy does not wait to expire.
   private void finishOrAbandon(DryRun dryRun, OnlineBackfill backfill) {
     try {
       finish(dryRun, backfill);
@@ -254,7 +254,7 @@ public final class JobAttempt implements AutoCloseable {
         }
       }
       if (isMove()) {
-        if (cutover.tryCommit(lease, dryRun.backfill(), backfill, ++conflicts, owner::save)) {
+        if (cutover.tryCommit(lease, dryRun.backfill(), backfill, owner::save)) {
           return;
         }
         continue;

@@ -17,8 +17,8 @@ import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.CatalogLeases;
 import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
-import io.halcyon.sql.engine.lock.DatabasePause;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import io.halcyon.sql.engine.lock.MovePause;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -31,27 +31,51 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Commits the automatic move of a table at a moment when no transaction of its database could
-/// notice, or gives up (docs/internals/colocation.md#the-cutover). Thread-safe.
-///
-/// @param pauseMax the longest time for which an attempt makes new transactions wait
-/// @param backoff the time between the first two attempts, which grows with each further one
-public record MoveCutover(
-    Storage storage,
-    CatalogCache catalogs,
-    CatalogLeases leases,
-    PhysicalClock clock,
-    Duration pauseMax,
-    Duration backoff) {
-  /// The job then ends, so that other tables can move and an erasure need not wait for the copy.
-  private static final int ATTEMPTS_MAX = 12;
+/// Commits the automatic move of a table, in attempts that follow {@link CutoverStep}
+/// (docs/internals/colocation.md#the-cutover). It serves one job, and is owned by that job's
+/// thread.
+public final class MoveCutover {
+  /// The time between two attempts grows to this many times the first.
+  private static final int BACKOFFS_MAX = 60;
 
-  /// How long the commit waits for that of other DDL.
-  private static final long VERSION_LOCK_MILLIS = 50;
+  /// The commit waits for that of other DDL for the pause's limit divided by this.
+  private static final int VERSION_LOCK_PART = 20;
 
   private static final String OPEN_TRANSACTIONS = "transactions in its database stay open too long";
   private static final String OTHER_DDL = "a schema change is in progress";
   private static final String TOO_SLOW = "the cluster is too slow to switch within the pause";
+
+  private final Storage storage;
+  private final CatalogCache catalogs;
+  private final CatalogLeases leases;
+  private final PhysicalClock clock;
+  private final Duration pauseMax;
+  private final Duration backoff;
+  private final Duration forceAfter;
+
+  // Neither counts the attempts that other DDL has prevented.
+  private int failures;
+  private Duration waited = Duration.ZERO;
+
+  /// @param pauseMax the longest time for which a brief attempt makes new transactions wait
+  /// @param backoff the time between the first two attempts, which grows with each further one
+  /// @param forceAfter the time after which the move no longer yields to open transactions
+  public MoveCutover(
+      Storage storage,
+      CatalogCache catalogs,
+      CatalogLeases leases,
+      PhysicalClock clock,
+      Duration pauseMax,
+      Duration backoff,
+      Duration forceAfter) {
+    this.storage = storage;
+    this.catalogs = catalogs;
+    this.leases = leases;
+    this.clock = clock;
+    this.pauseMax = pauseMax;
+    this.backoff = backoff;
+    this.forceAfter = forceAfter;
+  }
 
   /// Returns the plan of a move's job.
   ///
@@ -73,23 +97,35 @@ public record MoveCutover(
 
   /// Makes one attempt, and returns whether the job has succeeded. Otherwise it has backed off.
   ///
-  /// @param attempt counted from 1
   /// @param save stores the job's progress; throws if the job is cancelled or its table has changed
-  /// @throws SqlError 55006 after the last attempt
-  boolean tryCommit(
-      JobLease lease, BackfillPlan plan, OnlineBackfill copy, int attempt, Runnable save) {
-    String obstacle = isUsedByOtherJob(plan) ? OTHER_DDL : commit(lease, plan, copy);
+  boolean tryCommit(JobLease lease, BackfillPlan plan, OnlineBackfill copy, Runnable save) {
+    long since = clock.monotonicNanos();
+    CutoverStep step = CutoverStep.of(failures + 1, waited.compareTo(forceAfter) >= 0);
+    String obstacle = isUsedByOtherJob(plan) ? OTHER_DDL : commit(lease, plan, copy, step);
     if (obstacle == null) {
       return true;
     }
-    if (attempt >= ATTEMPTS_MAX) {
-      throw new SqlError(SqlState.OBJECT_IN_USE, obstacle);
-    }
-    for (int i = 0; i < attempt; i++) {
+    report(lease, plan, obstacle);
+    for (int i = 0; i < Math.min(failures + 1, BACKOFFS_MAX); i++) {
       LockWaitTimeout.sleep(backoff);
       save.run();
     }
+    if (!obstacle.equals(OTHER_DDL)) {
+      failures++;
+      waited = waited.plusNanos(clock.monotonicNanos() - since);
+    }
     return false;
+  }
+
+  /// Tells operators why the move waits, and lets the next table be copied.
+  private void report(JobLease lease, BackfillPlan plan, String obstacle) {
+    storage.update(transaction -> {
+      Job job = lease.readOwnedJob(transaction);
+      PendingMoves.put(
+          transaction,
+          new PendingMoves.Entry(
+              plan.after().id(), Objects.requireNonNull(job.move()), job.id(), obstacle));
+    });
   }
 
   /// The commit would make such a job start again.
@@ -103,18 +139,28 @@ public record MoveCutover(
   }
 
   /// Returns what has prevented the commit; null if nothing has.
-  private @Nullable String commit(JobLease lease, BackfillPlan plan, OnlineBackfill copy) {
+  private @Nullable String commit(
+      JobLease lease, BackfillPlan plan, OnlineBackfill copy, CutoverStep step) {
     copy.catchUp();
     try (SchemaChangeBarrier barrier =
         new SchemaChangeBarrier(storage, leases, clock, () -> false)) {
       barrier.fenceAndAwaitLeases(Duration.ZERO);
       copy.catchUp();
-      Duration limit = Duration.ofNanos(clock.stretch(pauseMax.toNanos()));
-      try (DatabasePause pause = new DatabasePause(storage, limit)) {
-        if (!pause.begin(plan.catalog().database().id())) {
-          return OPEN_TRANSACTIONS;
+      Duration unit = Duration.ofNanos(clock.stretch(pauseMax.toNanos()));
+      try (MovePause pause = MovePause.begin(storage, step.limit(unit))) {
+        for (int lock : step.locks(plan.before().table(), plan.catalog())) {
+          if (!pause.block(lock, step.waitFor(unit)) && step != CutoverStep.FORCE) {
+            return OPEN_TRANSACTIONS;
+          }
+          if (step.isLong()) {
+            copy.catchUp();
+          }
         }
         copy.runLastRound(catalogs.now());
+        if (step.isLong()) {
+          // The commit must precede the expiry that the fence has now.
+          barrier.fenceAndAwaitLeases(Duration.ZERO);
+        }
         return publish(lease, plan, copy, barrier, pause);
       }
     }
@@ -125,12 +171,12 @@ public record MoveCutover(
       BackfillPlan plan,
       OnlineBackfill copy,
       SchemaChangeBarrier barrier,
-      DatabasePause pause) {
+      MovePause pause) {
     // This read keeps the commit above all copied keys, which feeds would otherwise show.
     var _ = catalogs.now();
     StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
     try {
-      transaction.lockTimeout(() -> VERSION_LOCK_MILLIS);
+      transaction.lockTimeout(() -> pause.limit().toMillis() / VERSION_LOCK_PART);
       var _ = CatalogStore.lockVersion(transaction);
       CatalogSnapshot catalog = catalogs.snapshot(transaction).whole();
       Job job = lease.readOwnedJob(transaction);

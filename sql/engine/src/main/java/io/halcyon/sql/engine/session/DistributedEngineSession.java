@@ -131,7 +131,7 @@ public final class DistributedEngineSession implements EngineSession {
     // locks now.
     return current.hasBegun() && current.hasRead()
         ? new CachedStatement(
-            scope.call(() -> binding.bindAndLockTables(prepared, current.getOrBegin(), context)))
+            scope.call(() -> binding.bindToDescribe(prepared, current.getOrBegin(), context)))
         : prepared;
   }
 

@@ -50,9 +50,23 @@ final class StatementBinding {
         (tree, types) -> prepare(tree, types, sessionContext, transaction));
   }
 
+  /// Like {@link #bindAndLockTables}, for a statement that has not begun.
+  PreparedStatement bindToDescribe(
+      CachedStatement cached, EngineTransaction transaction, SessionContext sessionContext) {
+    finishReadsBeforeMove(transaction);
+    return bindAndLockTables(cached, transaction, sessionContext);
+  }
+
+  private void finishReadsBeforeMove(EngineTransaction transaction) {
+    if (transaction.mayFollowMove()) {
+      openStatements.materializeAll();
+      transaction.finishReads();
+    }
+  }
+
   /// Binds a statement and takes its shared metadata locks, rebinding if the catalog changes
   /// meanwhile.
-  PreparedStatement bindAndLockTables(
+  private PreparedStatement bindAndLockTables(
       CachedStatement cached, EngineTransaction transaction, SessionContext sessionContext) {
     endPendingSnapshot(transaction);
     while (true) {
@@ -68,10 +82,15 @@ final class StatementBinding {
   private boolean lockShared(PreparedStatement statement, EngineTransaction transaction) {
     TransactionOptions options = current.options();
     DmlLocks locks = transaction.dmlLocks();
-    if (options.isImplicit() && statement.onlyReads()) {
-      // Such a statement needs no protection from DDL. If more statements may follow, the
-      // transaction still needs its database's lock.
-      return options.isAutocommit() || locks.lockTables(List.of(), List.of(), false);
+    boolean hidesTables = statement.hidesTables();
+    if (options.isAutocommit() && statement.onlyReads()) {
+      // Only a function's new snapshot can show it a move.
+      return !(hidesTables && transaction.hasSnapshotPerStatement())
+          || locks.lockTables(List.of(), List.of(), true, false);
+    }
+    if (options.isImplicit() && statement.onlyReads() && !statement.locksRows()) {
+      // Such a statement needs no protection from DDL, but later ones need the database's locks.
+      return locks.lockTables(List.of(), List.of(), hidesTables, false);
     }
     if (options.isAutocommit()
         && statement.bound() instanceof PreparedStatement.OfDdl
@@ -79,7 +98,8 @@ final class StatementBinding {
       // It needs no table's rows, or becomes a job. If a table's move conflicts, it is retried.
       return true;
     }
-    return locks.lockTables(statement.tables(), statement.written(), statement.nowait());
+    List<Integer> written = statement.locksRows() ? statement.tables() : statement.written();
+    return locks.lockTables(statement.tables(), written, hidesTables, statement.nowait());
   }
 
   /// Binding may read the catalog, which must not count as a read of the previous statement.
@@ -134,6 +154,7 @@ final class StatementBinding {
       if (transaction.hasSnapshotPerStatement()) {
         openStatements.materializeAll();
       }
+      finishReadsBeforeMove(transaction);
       endPendingSnapshot(transaction);
       if (!transaction.catalog().refresh()) {
         throw e;

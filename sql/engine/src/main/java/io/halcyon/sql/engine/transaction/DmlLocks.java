@@ -11,6 +11,7 @@ import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.engine.catalog.ExclusiveMetadataLocks;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
+import io.halcyon.sql.storage.TransactionMode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -39,13 +40,17 @@ public final class DmlLocks {
   /// progress on them; later DDL waits until the transaction ends.
   ///
   /// @param written the subset that the statement may write
+  /// @param hidesTables whether it may use other tables without being able to switch catalogs
   /// @return false if a table has changed, in which case the transaction has switched to a newer
   ///   catalog
   /// @throws io.halcyon.sql.error.SqlError 40001 if it cannot switch
-  public boolean lockTables(Collection<Integer> ids, Collection<Integer> written, boolean nowait) {
+  public boolean lockTables(
+      Collection<Integer> ids, Collection<Integer> written, boolean hidesTables, boolean nowait) {
     CatalogSnapshot seen = transaction.catalog().committed();
     // A transaction whose snapshot is pinned cannot switch catalogs.
-    if (exclusiveLocks.isHeldForRetry() || transaction.statementStack().isSnapshotPinned()) {
+    boolean pinned = transaction.statementStack().isSnapshotPinned();
+    storage.finishedReads().declare(written, hidesTables || pinned);
+    if (exclusiveLocks.isHeldForRetry() || pinned) {
       return true;
     }
     boolean readOnly = transaction.mode().readOnly();
@@ -61,21 +66,28 @@ public final class DmlLocks {
     if (exclusive) {
       wanted.removeIf(lockId -> exclusiveLocks.holds(List.of(lockId)));
     }
-    wanted.add(MetadataLocks.databaseLock(database));
+    boolean repeatable = transaction.mode().isolation() == TransactionMode.Isolation.SNAPSHOT;
+    wanted.addAll(MetadataLocks.databaseLocks(database, hidesTables || repeatable));
     LockWaitTimeout timeout = nowait ? transaction.timeout().noWait() : transaction.timeout();
     if (!storage.lockTablesShared(wanted, timeout, exclusive)) {
       return true;
     }
     CatalogSnapshot newest = catalogs.current();
-    // Later statements may use the moved table, when the snapshot can no longer advance.
-    if (hasMovedTable(seen, newest)) {
+    // A reader finds a moved table's old rows at its snapshot, which it may be unable to advance.
+    boolean keepsSnapshot =
+        !transaction.hasSnapshotPerStatement() && written.isEmpty() && storage.hasOnlyRead();
+    // Functions and later statements may use the moved table, when the snapshot cannot advance.
+    if (!keepsSnapshot
+        && (hidesTables || transaction.isRestartable() || transaction.hasSnapshotPerStatement())
+        && hasMovedTable(seen, newest)) {
       transaction.catalog().advanceSnapshot();
       if (transaction.catalog().switchToLatest()) {
         return false;
       }
     }
     for (int id : shared) {
-      if (!storage.isUsable(id, written.contains(id), seen, newest)) {
+      if (!(keepsSnapshot && FinishedReads.hasMoved(id, seen, newest))
+          && !storage.isUsable(id, written.contains(id), seen, newest)) {
         transaction.catalog().advanceSnapshot();
         if (seen.sameTable(id, storage.latest().snapshot())) {
           throw SchemaConflicts.changedMeanwhile(seen.table(id));
@@ -96,7 +108,8 @@ public final class DmlLocks {
       return false;
     }
     Set<Integer> reached = transaction.snapshot().reachedFrom(table.id());
-    return lockTables(reached, reached, false);
+    // Defaults and triggers may call functions.
+    return lockTables(reached, reached, !transaction.snapshot().routines().isEmpty(), false);
   }
 
   private boolean takeSnapshotBeforeMoves() {

@@ -217,6 +217,7 @@ public final class EngineTransaction implements DdlTransaction {
       if (mode.readOnly() && tableModifier().modifiedTables().isEmpty()) {
         storage.forgetTables();
       }
+      storage.finishReads();
       if (!storage.hasValidLease()) {
         storage.rereadCatalogVersion();
       }
@@ -227,6 +228,19 @@ public final class EngineTransaction implements DdlTransaction {
       storage.rereadCatalogVersion();
     }
     var _ = catalog.switchToLatest();
+  }
+
+  /// Returns whether the next statement may meet a table's move, and can follow it once the earlier
+  /// ones have {@linkplain #finishReads finished reading}.
+  public boolean mayFollowMove() {
+    return hasSnapshotPerStatement()
+        && !storage.hasValidLease()
+        && !statementStack().isSnapshotPinned();
+  }
+
+  /// Records that no statement so far will read from a table again.
+  public void finishReads() {
+    storage.finishReads();
   }
 
   /// Records the roles with whose privileges a statement runs.
@@ -314,6 +328,9 @@ public final class EngineTransaction implements DdlTransaction {
     }
     if (!exclusiveLocks.isHeldForRetry()) {
       exclusiveLocks.close();
+    }
+    if (hasSnapshotPerStatement()) {
+      storage.finishReads(resources.catalogs()::current);
     }
     return storage.commit(notAfter);
   }

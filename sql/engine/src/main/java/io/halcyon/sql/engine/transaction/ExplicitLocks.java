@@ -61,7 +61,7 @@ public final class ExplicitLocks {
       var _ = catalog.switchToLatest();
     }
     // Revocations wait for these locks.
-    var _ = transaction.dmlLocks().lockTables(ids, List.of(), nowait);
+    var _ = transaction.dmlLocks().lockTables(ids, List.of(), true, nowait);
     if (lockMode == TableLockMode.BLOCK_DDL) {
       return;
     }

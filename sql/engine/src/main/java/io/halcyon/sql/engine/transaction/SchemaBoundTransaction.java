@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
@@ -54,8 +55,10 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   private final Set<Integer> used = new HashSet<>();
   // The subset of `used` that the transaction may have written.
   private final Set<Integer> written = new HashSet<>();
+  private Collection<Integer> validatedAtCommit = used;
   private final ReadVersions readVersions;
   private final ScannedTables scannedTables = new ScannedTables();
+  private final FinishedReads finishedReads = new FinishedReads();
   private final ActingRoles roles = new ActingRoles();
   private final @Nullable CatalogLease firstLease;
   private @Nullable CatalogLease lease;
@@ -183,7 +186,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   private void readCatalogVersion() {
     LayoutCache current = catalogs.apply(inner).inDatabase(database);
     if (current.snapshot().version() != latest.snapshot().version()) {
-      for (int table : used) {
+      for (int table : usedExceptMoved(current::snapshot)) {
         requireUsable(table, written.contains(table), latest.snapshot(), current.snapshot());
       }
       requirePrivileges(used, latest.snapshot(), current.snapshot());
@@ -191,6 +194,34 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     latest = current;
     readUntil = inner.readTimestamp();
     onSnapshot();
+  }
+
+  /// Returns the used tables, without those whose move does not concern the transaction.
+  private Collection<Integer> usedExceptMoved(Supplier<CatalogSnapshot> current) {
+    List<Integer> moved = finishedReads.moved(latest.snapshot(), current);
+    return Lists.filter(used, table -> written.contains(table) || !moved.contains(table));
+  }
+
+  FinishedReads finishedReads() {
+    return finishedReads;
+  }
+
+  /// Under READ COMMITTED, records that the statements so far have finished reading.
+  void finishReads() {
+    finishedReads.finish(used);
+  }
+
+  /// Like {@link #finishReads}, before the commit, which then does not validate the moved tables.
+  void finishReads(Supplier<CatalogSnapshot> newest) {
+    if (!hasValidLease() && (hasLocked() || !written.isEmpty())) {
+      finishReads();
+      validatedAtCommit = usedExceptMoved(newest);
+    }
+  }
+
+  /// Returns whether it has read, and has neither written nor locked.
+  boolean hasOnlyRead() {
+    return hasRead && written.isEmpty() && !hasLocked();
   }
 
   private void replaceLeaseByLocks() {
@@ -204,7 +235,8 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001 if the table has changed since
   void registerUse(int table, boolean writes, CatalogSnapshot seen) {
-    if (!(writes ? written : used).contains(table) && isShared(seen, table)) {
+    if ((finishedReads.resume(table) || !(writes ? written : used).contains(table))
+        && isShared(seen, table)) {
       requireUsable(table, writes, seen, latest.snapshot());
       requirePrivileges(List.of(table), seen, latest.snapshot());
       used.add(table);
@@ -285,16 +317,16 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     if (!registerSharedLocks(tables)) {
       return false;
     }
-    Runnable waiting = timeout.startWait();
     DeadlockWatch watch = timeout.watchForDeadlock();
-    sharedLocks.acquireAll(() -> {
-      waiting.run();
-      if (mayDeadlock) {
-        watch.failIfDue();
-      }
-      // Keep the transaction from timing out as idle while it waits.
-      inner.newSnapshot();
-    });
+    acquireSharedLocks(
+        timeout,
+        () -> {
+          if (mayDeadlock) {
+            watch.failIfDue();
+          }
+          // Keep the transaction from timing out as idle while it waits.
+          inner.newSnapshot();
+        });
     return true;
   }
 
@@ -312,8 +344,8 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   }
 
   /// See {@link SharedMetadataLocks#acquireAll}.
-  void acquireSharedLocks(Runnable waiting) {
-    sharedLocks.acquireAll(waiting);
+  void acquireSharedLocks(LockWaitTimeout timeout, Runnable waiting) {
+    sharedLocks.acquireAll(database, timeout, waiting);
   }
 
   /// Returns the shared metadata locks for the next attempt. A rollback no longer releases them.
@@ -333,7 +365,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   void deferMovesUntilSnapshot() {
     if (lease != null && inner.readTimestamp() == 0 && !defersMoves) {
       defersMoves = true;
-      if (registerSharedLocks(List.of(MetadataLocks.databaseLock(database)))) {
+      if (registerSharedLocks(MetadataLocks.databaseLocks(database, true))) {
         rereadCatalogVersion();
       }
     }
@@ -491,7 +523,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     long until = catalogValidUntil();
     boolean outcomeKnown = false;
     try {
-      for (int table : used) {
+      for (int table : validatedAtCommit) {
         byte[] key =
             written.contains(table)
                 ? CatalogStore.objectKey(table)

@@ -65,12 +65,12 @@ final class SequenceLocks {
 
   private void acquire() {
     LockWaitTimeout timeout = transaction.timeout();
-    Runnable checkTimeout = timeout.startWait();
     DeadlockWatch watch = timeout.watchForDeadlock();
-    storage.acquireSharedLocks(() -> {
-      checkTimeout.run();
-      watch.failIfDue();
-      storage.keepAlive();
-    });
+    storage.acquireSharedLocks(
+        timeout,
+        () -> {
+          watch.failIfDue();
+          storage.keepAlive();
+        });
   }
 }

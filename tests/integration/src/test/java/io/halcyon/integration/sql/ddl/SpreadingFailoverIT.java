@@ -35,7 +35,7 @@ class SpreadingFailoverIT {
       run(sql, "create table t (id int primary key, h text unique) with (placement = auto)");
       // The open transaction keeps the job from ending before the node is lost.
       try (Connection open = Jdbc.connect(cluster)) {
-        run(open, "begin", "select count(*) from t where id = 0");
+        run(open, "begin isolation level repeatable read", "select count(*) from t where id = 0");
         run(sql, "insert into t select i, md5(i::text) from generate_series(1, 3000) i");
         Eventually.holds(
             "the table is copied",

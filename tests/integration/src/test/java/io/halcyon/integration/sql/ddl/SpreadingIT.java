@@ -9,6 +9,7 @@ import io.halcyon.client.Feed;
 import io.halcyon.client.FeedBatch;
 import io.halcyon.client.FeedEvent;
 import io.halcyon.client.FeedSpec;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.proto.v1.TableMove;
 import io.halcyon.router.sql.SpreadConfig;
@@ -51,9 +52,8 @@ class SpreadingIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String VERSIONS = "select id, v, xmin, ctid from t order by id";
 
-  /// The pause is long enough for a busy machine.
   private static final SpreadConfig SMALL =
-      new SpreadConfig(64 << 10, 1L << 30, 2_000, Duration.ofMillis(100), Duration.ofSeconds(3));
+      new SpreadConfig(64 << 10, 1L << 30, 2_000, Duration.ofMillis(100), Duration.ofSeconds(1));
 
   private static EmbeddedCluster cluster;
   private static int databases;
@@ -292,20 +292,166 @@ class SpreadingIT {
     return true;
   }
 
+  private void awaitHeldBack() {
+    Eventually.holds("an attempt has failed", PATIENCE, this::isHeldBack);
+  }
+
+  private boolean isHeldBack() {
+    return move("t").filter(move -> move.getHeldBack().contains("stay open")).isPresent();
+  }
+
+  private void assertCopiedOnce() throws SQLException {
+    String jobs = "select count(*) from halcyon_jobs where statement = 'SPREAD %s.public.t'";
+    assertThat(rows(sql, jobs.formatted(database))).containsExactly("1");
+  }
+
+  /// Two sessions of each kind take turns, so that one has a second to go at any moment.
+  @Test
+  void transactionsThatAlwaysOverlapNeitherStopTheMoveNorFail() throws Exception {
+    shrinkAndRelease();
+    fill(5, 10);
+    run(
+        sql,
+        "create table calls (id int primary key, n int)",
+        "insert into calls select i, 0 from generate_series(1, 10) i",
+        "create function bump(i int) returns int language sql as 'update t set v = v + 1 where id = i returning 1'");
+    String update = "update t set v = v + 1 where id = %1$d";
+    String call = "update calls set n = n + bump(id) where id = %1$d";
+    String sleep = "select pg_sleep(2)";
+    List<List<String>> kinds =
+        List.of(
+            List.of("begin isolation level read committed", update, sleep),
+            List.of("begin isolation level serializable", update, sleep),
+            List.of("begin isolation level repeatable read", "table small", sleep, update),
+            List.of("begin isolation level read committed", call, sleep),
+            List.of(
+                "begin isolation level read committed",
+                "select from t where id = %1$d for update",
+                sleep,
+                call));
+    AtomicBoolean writing = new AtomicBoolean(true);
+    AtomicInteger commits = new AtomicInteger();
+    try (Connection idle = connect();
+        Connection reader = connect();
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      String begin = "begin isolation level read committed";
+      run(other, begin, "insert into small values (1)", "declare c cursor for table t", "fetch c");
+      run(reader, begin, "insert into small values (2)", "table t");
+      run(idle, "begin isolation level serializable", "select count(*) from calls");
+      List<Future<?>> writers = new ArrayList<>();
+      try {
+        for (int id = 1; id <= 2 * kinds.size(); id++) {
+          int row = id;
+          List<String> steps = Lists.map(kinds.get((id - 1) / 2), step -> step.formatted(row));
+          writers.add(threads.submit(() -> repeat(steps, row % 2, writing, commits)));
+        }
+        Eventually.holds("the sessions run", PATIENCE, () -> commits.get() > 0);
+        fill(11, 1_000);
+        var _ = await("t", TableMove.State.COMPLETE);
+      } finally {
+        writing.set(false);
+      }
+      for (Future<?> writer : writers) {
+        writer.get();
+      }
+      run(other, "delete from t where id = 1000");
+      assertThat(rows(other, "fetch all c")).hasSize(9);
+      assertThat(rows(other, "select sum(v) from t")).containsExactly(commits.toString());
+      run(other, "commit");
+      run(reader, "commit");
+      assertThat(rows(idle, "select count(*), sum(v) from t", " ")).containsExactly("10 0");
+      run(idle, "commit");
+    }
+    assertThat(rows(sql, "select count(*) from small")).containsExactly("2");
+    assertCopiedOnce();
+  }
+
+  private boolean repeat(
+      List<String> steps, int delaySeconds, AtomicBoolean writing, AtomicInteger commits)
+      throws SQLException {
+    try (Connection own = connect()) {
+      run(own, "set lock_timeout = 1", "select pg_sleep(%d)".formatted(delaySeconds));
+      while (writing.get()) {
+        run(own, steps.toArray(String[]::new));
+        run(own, "commit");
+        commits.incrementAndGet();
+      }
+    }
+    return true;
+  }
+
+  @Test
+  void aWriterThatNeverEndsFailsAtLastAndItsWaitersCanBeCancelled() throws Exception {
+    shrinkAndRelease();
+    run(other, "begin isolation level read committed", "update t set v = 5 where id = 1");
+    fill(5, 1_000);
+    run(sql, "set statement_timeout = '2s'");
+    AtomicInteger commits = new AtomicInteger();
+    Jdbc.failsWith(
+        "57014",
+        () -> {
+          while (move("t").filter(move -> move.getState() == TableMove.State.COMPLETE).isEmpty()) {
+            run(sql, "update t set v = v + 1 where id = 2");
+            commits.incrementAndGet();
+          }
+        });
+    run(sql, "reset statement_timeout");
+    var _ = await("t", TableMove.State.COMPLETE);
+    Jdbc.failsWith("40001", () -> run(other, "commit"));
+    assertThat(rows(sql, "select sum(v) from t")).containsExactly(commits.toString());
+    assertCopiedOnce();
+  }
+
+  @Test
+  void queriesThatHaveSentRowsSurvive() throws Exception {
+    shrinkAndRelease();
+    String rows = "select 0, repeat('x', 100) from generate_series(1, 5000) union all ";
+    String late = "(select count(*)::int from pg_advisory_xact_lock_shared(%d))";
+    run(
+        sql,
+        "create function v_of(i int) returns int language plpgsql as 'begin return (select v from t where id = i); end'",
+        "select pg_advisory_lock(1), pg_advisory_lock(2)");
+    try (Connection second = connect();
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      run(other, "set default_transaction_isolation = 'read committed'");
+      String calling = "select v_of(%s), '' from t where id = 1".formatted(late.formatted(1));
+      String reading = "select %s, '' union all select v, '' from t".formatted(late.formatted(2));
+      Future<List<String>> caller = threads.submit(() -> rows(other, rows + calling));
+      Future<List<String>> reader = threads.submit(() -> rows(second, rows + reading));
+      try {
+        String waiting = "select 1 from pg_locks where locktype = 'advisory' and not granted";
+        Eventually.holds("both wait", PATIENCE, () -> rows(sql, waiting).size() == 2);
+        fill(5, 1_000);
+        awaitHeldBack();
+        run(sql, "select pg_advisory_unlock(1)");
+        var _ = await("t", TableMove.State.COMPLETE);
+      } finally {
+        run(sql, "select pg_advisory_unlock_all()");
+      }
+      assertThat(caller.get()).hasSize(5_001);
+      assertThat(reader.get()).hasSize(5_005);
+    }
+  }
+
   @Test
   void anOpenTransactionHoldsTheMoveBackAndDoctorSaysSo() throws Exception {
     assertThat(await("t", TableMove.State.HELD_BACK).getHeldBack()).contains("set to colocated");
     shrinkAndRelease();
-    run(other, "begin isolation level repeatable read", "select count(*) from small");
+    run(
+        other,
+        "begin isolation level repeatable read",
+        "savepoint s",
+        "set transaction read only",
+        "select count(*) from small");
     fill(5, 1_000);
     run(sql, "set lock_timeout = 1");
     Eventually.holds(
-        "the move has given up",
+        "an attempt has failed",
         PATIENCE,
         () -> {
           // Even a client that refuses to wait gets no error from an attempt.
           run(sql, "begin; select * from t where id = 2 for update nowait; commit");
-          return move("t").filter(move -> move.getHeldBack().contains("stay open")).isPresent();
+          return isHeldBack();
         });
     // A busy machine can add warnings, which change the exit code.
     assertThat(Run.halcyon(List.of("doctor", "--router=" + cluster.routerAddress())).out())
@@ -316,7 +462,7 @@ class SpreadingIT {
           .contains("spread a table", "should spread")
           .doesNotContain(".public.t");
     }
-    run(other, "update t set v = 5 where id = 1", "commit");
+    run(other, "rollback to s", "update t set v = 5 where id = 1", "commit");
     var _ = await("t", TableMove.State.COMPLETE);
     assertThat(rows(sql, "select sum(v) from t")).containsExactly("5");
     assertThat(halcyon("admin", "shard", "decisions"))
@@ -338,25 +484,8 @@ class SpreadingIT {
   }
 
   @Test
-  void aTransactionThatIsReadOnlyInASavepointHoldsTheMoveBack() throws Exception {
-    shrinkAndRelease();
-    run(
-        other,
-        "begin isolation level repeatable read",
-        "savepoint s",
-        "set transaction read only",
-        "select count(*) from small");
-    fill(5, 1_000);
-    Eventually.holds(
-        "the move has given up",
-        PATIENCE,
-        () -> move("t").filter(move -> move.getHeldBack().contains("stay open")).isPresent());
-    run(other, "rollback to s", "update t set v = 5 where id = 1", "commit");
-  }
-
-  @Test
   void theUsersDdlGoesFirstAndAnotherRouterFinishes() throws Exception {
-    run(other, "begin isolation level read committed", "select count(*) from small");
+    run(other, "begin isolation level repeatable read", "select count(*) from small");
     release();
     Eventually.holds(
         "the job runs",
