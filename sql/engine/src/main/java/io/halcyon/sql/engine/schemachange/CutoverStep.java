@@ -25,7 +25,7 @@ enum CutoverStep {
   private static final int FIRST_USERS = 3;
   private static final int FIRST_WRITERS = 7;
 
-  /// Draining is rare, because it stalls others in vain if a transaction stays open.
+  /// Draining is rare, because it stalls others even if a transaction then stays open.
   private static final List<Integer> DRAINS = List.of(8, 40);
 
   // Multiples of the setting `pause-max`.

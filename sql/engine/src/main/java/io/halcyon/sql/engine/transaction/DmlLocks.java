@@ -46,13 +46,20 @@ public final class DmlLocks {
   /// @throws io.halcyon.sql.error.SqlError 40001 if it cannot switch
   public boolean lockTables(
       Collection<Integer> ids, Collection<Integer> written, boolean hidesTables, boolean nowait) {
-    CatalogSnapshot seen = transaction.catalog().committed();
     // A transaction whose snapshot is pinned cannot switch catalogs.
     boolean pinned = transaction.statementStack().isSnapshotPinned();
-    storage.finishedReads().declare(written, hidesTables || pinned);
-    if (exclusiveLocks.isHeldForRetry() || pinned) {
-      return true;
+    boolean proceeds =
+        exclusiveLocks.isHeldForRetry() || pinned || acquire(ids, written, hidesTables, nowait);
+    // Not earlier: a reader may have waited for a table's move in order to write it.
+    if (proceeds) {
+      storage.finishedReads().declare(written, hidesTables || pinned);
     }
+    return proceeds;
+  }
+
+  private boolean acquire(
+      Collection<Integer> ids, Collection<Integer> written, boolean hidesTables, boolean nowait) {
+    CatalogSnapshot seen = transaction.catalog().committed();
     boolean readOnly = transaction.mode().readOnly();
     if (transaction.staysReadOnly() && !transaction.hasSnapshotPerStatement()) {
       return takeSnapshotBeforeMoves();

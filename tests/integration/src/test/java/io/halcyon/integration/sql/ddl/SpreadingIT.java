@@ -309,24 +309,27 @@ class SpreadingIT {
   @Test
   void transactionsThatAlwaysOverlapNeitherStopTheMoveNorFail() throws Exception {
     shrinkAndRelease();
-    fill(5, 10);
+    fill(5, 14);
     run(
         sql,
         "create table calls (id int primary key, n int)",
-        "insert into calls select i, 0 from generate_series(1, 10) i",
+        "insert into calls select i, 0 from generate_series(1, 14) i",
         "create function bump(i int) returns int language sql as 'update t set v = v + 1 where id = i returning 1'");
     String update = "update t set v = v + 1 where id = %1$d";
     String call = "update calls set n = n + bump(id) where id = %1$d";
+    String read = "select v from t where id = %1$d";
     String sleep = "select pg_sleep(2)";
     List<List<String>> kinds =
         List.of(
             List.of("begin isolation level read committed", update, sleep),
             List.of("begin isolation level serializable", update, sleep),
+            List.of("begin isolation level read committed", read, sleep, update),
+            List.of("begin isolation level serializable", read, sleep, update),
             List.of("begin isolation level repeatable read", "table small", sleep, update),
             List.of("begin isolation level read committed", call, sleep),
             List.of(
                 "begin isolation level read committed",
-                "select from t where id = %1$d for update",
+                read + " for update",
                 sleep,
                 call));
     AtomicBoolean writing = new AtomicBoolean(true);
@@ -346,7 +349,7 @@ class SpreadingIT {
           writers.add(threads.submit(() -> repeat(steps, row % 2, writing, commits)));
         }
         Eventually.holds("the sessions run", PATIENCE, () -> commits.get() > 0);
-        fill(11, 1_000);
+        fill(15, 1_000);
         var _ = await("t", TableMove.State.COMPLETE);
       } finally {
         writing.set(false);
@@ -355,11 +358,11 @@ class SpreadingIT {
         writer.get();
       }
       run(other, "delete from t where id = 1000");
-      assertThat(rows(other, "fetch all c")).hasSize(9);
+      assertThat(rows(other, "fetch all c")).hasSize(13);
       assertThat(rows(other, "select sum(v) from t")).containsExactly(commits.toString());
       run(other, "commit");
       run(reader, "commit");
-      assertThat(rows(idle, "select count(*), sum(v) from t", " ")).containsExactly("10 0");
+      assertThat(rows(idle, "select count(*), sum(v) from t", " ")).containsExactly("14 0");
       run(idle, "commit");
     }
     assertThat(rows(sql, "select count(*) from small")).containsExactly("2");
