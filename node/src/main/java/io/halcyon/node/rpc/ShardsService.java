@@ -95,7 +95,10 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
     if (request.getAfterTimestamp() < 0) {
       throw new HalcyonException(new Failure.Invalid("a watch cannot begin before time"));
     }
-    WatchedKeys watched = watched(request).withPurpose(request.getPurpose());
+    WatchedKeys watched =
+        watched(request)
+            .withPurpose(request.getPurpose())
+            .withMessageBytes(request.getMessageBytes());
     if (!request.getRangeEnd().isEmpty()) {
       watched =
           watched.withRange(

@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The send loop runs on one thread at a time. The apply thread only queues changes.
 public final class ShardWatch {
-  // A message ends with the change in which it reaches this size.
-  private static final int MESSAGE_BYTES = 1 << 20;
-
   private final Replica replica;
   private final Lease lease;
   private final FloorKeeper floor;
@@ -252,7 +249,7 @@ public final class ShardWatch {
     List<Change> changes = current.changes();
     WatchResponse.Builder message = WatchResponse.newBuilder();
     int bytes = 0;
-    while (sentChanges < changes.size() && bytes < MESSAGE_BYTES) {
+    while (sentChanges < changes.size() && bytes < watched.messageBytes()) {
       WatchEvent event = event(changes.get(sentChanges++));
       if (event != null) {
         message.addEvents(event);

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// @param replaced whether each change includes the value that it replaced; deletions of absent
 ///   keys are then omitted
 /// @param purpose the bound that the watch counts against
-public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced, Purpose purpose) {
+/// @param messageBytes a message ends with the change in which it reaches this size
+public record WatchedKeys(
+    List<Range> ranges, long epoch, boolean replaced, Purpose purpose, int messageBytes) {
   /// The order in which changes are sent.
   static final Comparator<Change> ORDER =
       Comparator.comparingLong(Change::timestamp)
@@ -31,6 +33,8 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced, Purp
   /// The size limit of a page from the store. A page exceeds it only to complete its last
   /// timestamp.
   static final long PAGE_BYTES = 8 << 20;
+
+  private static final int MESSAGE_BYTES_MAX = 1 << 20;
 
   // The number of changes per page. Each page costs a scan of the ranges.
   private static final int PAGE = 10_000;
@@ -54,7 +58,8 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced, Purp
         List.of(new Range(key, Arrays.copyOf(key, key.length + 1))),
         epoch,
         false,
-        Purpose.CLIENT_WATCH);
+        Purpose.CLIENT_WATCH,
+        MESSAGE_BYTES_MAX);
   }
 
   /// Returns a watch of all stored keys that begin with one of the prefixes.
@@ -63,15 +68,22 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced, Purp
         prefixes.stream().map(prefix -> new Range(prefix, StoredKey.prefixEnd(prefix))).toList(),
         epoch,
         replaced,
-        Purpose.CLIENT_WATCH);
+        Purpose.CLIENT_WATCH,
+        MESSAGE_BYTES_MAX);
   }
 
   public WatchedKeys withRange(Range only) {
-    return new WatchedKeys(List.of(only), epoch, replaced, purpose);
+    return new WatchedKeys(List.of(only), epoch, replaced, purpose, messageBytes);
   }
 
   public WatchedKeys withPurpose(Purpose other) {
-    return new WatchedKeys(ranges, epoch, replaced, other);
+    return new WatchedKeys(ranges, epoch, replaced, other, messageBytes);
+  }
+
+  /// @param bytes unsigned; 0, or more than the largest size, stands for the largest
+  public WatchedKeys withMessageBytes(int bytes) {
+    int size = bytes <= 0 ? MESSAGE_BYTES_MAX : Math.min(bytes, MESSAGE_BYTES_MAX);
+    return new WatchedKeys(ranges, epoch, replaced, purpose, size);
   }
 
   List<Span> spans() {
@@ -122,12 +134,16 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced, Purp
   }
 
   /// Returns the timestamp at which the changes fill a page.
-  private static long fitting(List<Change> inOrder) {
+  private long fitting(List<Change> inOrder) {
+    // A page is held until its last message is sent, so small messages get small pages. Smaller
+    // ones than of live changes would cost too many scans.
+    long pageBytes =
+        Math.max(LiveChanges.PAGE_BYTES, PAGE_BYTES * messageBytes / MESSAGE_BYTES_MAX);
     long bytes = 0;
     int count = 0;
     for (Change change : inOrder) {
       bytes += LiveChange.size(change);
-      if (bytes >= PAGE_BYTES || ++count > PAGE) {
+      if (bytes >= pageBytes || ++count > PAGE) {
         return change.timestamp();
       }
     }

@@ -103,6 +103,12 @@ class LargeChangesTest extends WatchFixture {
 
       assertThat(received.events.size()).isEqualTo(expected.size());
       assertThat(received.events.equals(expected)).isTrue();
+      assertThat(received.mostEventsInAMessage).isEqualTo(2);
+
+      Received small = watch(shard, before, ALL.withMessageBytes(16 << 10));
+      tick(shard);
+      assertThat(small.events.equals(expected)).isTrue();
+      assertThat(small.mostEventsInAMessage).isEqualTo(1);
     }
   }
 }

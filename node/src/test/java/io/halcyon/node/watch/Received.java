@@ -15,6 +15,7 @@ final class Received implements WatchSink {
   final List<WatchEvent> told = new ArrayList<>();
   long resolved;
   int messages;
+  int mostEventsInAMessage;
   int messagesMax = Integer.MAX_VALUE;
   boolean ready = true;
   @Nullable Failure failure;
@@ -44,6 +45,7 @@ final class Received implements WatchSink {
     assertThat(message.getResolvedTimestamp()).isGreaterThanOrEqualTo(last - 1);
     resolved = message.getResolvedTimestamp();
     messages++;
+    mostEventsInAMessage = Math.max(mostEventsInAMessage, message.getEventsCount());
   }
 
   @Override

@@ -33,21 +33,20 @@ abstract class WatchFixture {
   }
 
   Received watch(TestShard shard, long after) {
+    return watch(shard, after, ALL);
+  }
+
+  Received watch(TestShard shard, long after, WatchedKeys watched) {
     Received received = new Received();
     received.resolved = after;
     TestNode node = shard.node(1);
-    var _ = watches.watch(node.replica(), node.lease(), node.floor(), ALL, after, received);
+    var _ = watches.watch(node.replica(), node.lease(), node.floor(), watched, after, received);
     return received;
   }
 
   Received feed(TestShard shard, long after, String... prefixes) {
-    Received received = new Received();
-    received.resolved = after;
-    TestNode node = shard.node(1);
     List<byte[]> stored = Stream.of(prefixes).map(Requests::key).toList();
-    WatchedKeys watched = WatchedKeys.prefixes(stored, 1, true);
-    var _ = watches.watch(node.replica(), node.lease(), node.floor(), watched, after, received);
-    return received;
+    return watch(shard, after, WatchedKeys.prefixes(stored, 1, true));
   }
 
   void drive(TestShard shard) {

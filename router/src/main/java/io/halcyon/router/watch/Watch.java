@@ -30,6 +30,12 @@ import org.jspecify.annotations.Nullable;
 public final class Watch {
   private static final int WINDOW_MAX = 4;
 
+  /// Nothing can be emitted before each shard has sent a message, so the lanes share this size.
+  private static final int ALL_MESSAGES_BYTES = 16 << 20;
+
+  private static final int MESSAGE_BYTES_MIN = 16 << 10;
+  private static final int MESSAGE_BYTES_MAX = 1 << 20;
+
   private static final Duration STALLED = Duration.ofSeconds(10);
   private static final long TICK_MILLIS_MAX = 1_000;
 
@@ -58,9 +64,6 @@ public final class Watch {
     /// Whether more events are likely: the lane has sent no message yet, or its last message had
     /// events.
     boolean busy = true;
-
-    /// Whether its last message was [shortened][MessageShare], so that it reads on by reopening.
-    boolean shortened;
 
     /// When its resolved timestamp last advanced, or its old intents were last pushed.
     long lastAdvanceNanos;
@@ -213,7 +216,6 @@ public final class Watch {
     int attempt = ++lane.attempt;
     lane.lastMessageNanos = dispatcher.nowNanos();
     lane.withheld = 0;
-    lane.shortened = false;
     lane.targetNode = lane.route.candidate(attempt);
     String address = dispatcher.view().current().address(lane.targetNode);
     if (address == null) {
@@ -222,6 +224,8 @@ public final class Watch {
     }
     int shardProgress =
         lanes.size() == 1 ? progressMillis : Math.min(progressMillis, SHARD_PROGRESS_MILLIS_MAX);
+    int messageBytes =
+        Math.clamp(ALL_MESSAGES_BYTES / lanes.size(), MESSAGE_BYTES_MIN, MESSAGE_BYTES_MAX);
     WatchShardRequest open =
         (seekingStart || sink.wantsOnlyProgress()
                 ? WatchTarget.progressRequest()
@@ -231,6 +235,7 @@ public final class Watch {
             .setPurpose(sink.purpose())
             .setAfterTimestamp(merge.reopen(lane.index))
             .setProgressMillis(shardProgress)
+            .setMessageBytes(messageBytes)
             .build();
     ShardStream stream =
         streams.open(
@@ -250,7 +255,7 @@ public final class Watch {
     lane.stream = stream;
     // Prefetched messages must fit into the free half of the buffer, but each lane gets at least
     // one.
-    long fitting = config.bufferBytesMax() / 2 / MessageShare.SHARD_MESSAGE_BYTES / lanes.size();
+    long fitting = config.bufferBytesMax() / 2 / messageBytes / lanes.size();
     stream.request(Math.clamp(fitting, 1, WINDOW_MAX));
   }
 
@@ -261,12 +266,10 @@ public final class Watch {
         || lanes.get(lane.index) != lane;
   }
 
-  private void received(Lane lane, int attempt, WatchResponse whole) {
+  private void received(Lane lane, int attempt, WatchResponse message) {
     if (stale(lane, attempt)) {
       return;
     }
-    boolean full = merge.bufferedBytes() > config.bufferBytesMax();
-    WatchResponse message = full ? MessageShare.of(whole, lanes.size()) : whole;
     lane.lastMessageNanos = dispatcher.nowNanos();
     lane.reachedNanos = lane.lastMessageNanos;
     if (message.getResolvedTimestamp() > lane.resolved) {
@@ -286,11 +289,6 @@ public final class Watch {
     if (!merge.add(lane.index, message)) {
       laneEnded(lane, attempt, new Failure.Internal("changes out of order"));
       return;
-    }
-    if (message.getEventsCount() < whole.getEventsCount()) {
-      lane.shortened = true;
-      lane.attempt++;
-      cancelStream(lane);
     }
     if (!memory.tryReserve(merge.bufferedBytes(), lane.lastMessageNanos)) {
       suspend();
@@ -426,7 +424,7 @@ public final class Watch {
     if (filling && !sink.ready()) {
       return;
     }
-    // Reopening a lane may close them all.
+    // A restart closes the lanes before it replaces their merge.
     while (!lanes.isEmpty()) {
       int index = merge.nextToRead(filling);
       if (index < 0) {
@@ -434,9 +432,7 @@ public final class Watch {
       }
       Lane lane = lanes.get(index);
       ShardStream stream = lane.stream;
-      if (lane.shortened) {
-        openLane(lane);
-      } else if (stream != null) {
+      if (stream != null) {
         int count = lane.withheld;
         lane.withheld = 0;
         stream.request(count);

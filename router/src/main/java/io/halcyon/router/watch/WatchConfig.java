@@ -20,8 +20,9 @@ public record WatchConfig(
         int watchesMax,
     @Describe("Maximum concurrent change feeds.") int feedsMax,
     @Describe(
-            "Bytes of events that one watch may buffer for a slow shard or client, plus about "
-                + "16 MiB of the shards' messages. A larger transaction ends a watch, but not a feed.")
+            "Bytes of events that one watch may buffer for a slow shard or client, plus one "
+                + "message per shard, together about 16 MiB at most. "
+                + "A larger transaction ends a watch, but not a feed.")
         int bufferBytesMax,
     @Describe(
             "Target size of a message to the client; the events of one timestamp are never "

@@ -372,26 +372,36 @@ class WatchTest {
     assertThat(sink.end).isNull();
   }
 
-  /// Shards whose backlog is one full message each. Change `i` is at shard `1 + i % MANY`.
+  /// Shards with a backlog of 1 MiB each. Change `i` is at shard `1 + i % MANY`.
   private static final class Backlog implements ShardStreams {
     static final int MANY = 1_024;
-    static final int EVENTS = 32 * MANY;
+    static final int EVENTS = 128 * MANY;
     static final long FIRST = 10;
     private static final ByteString KEY = ByteString.copyFrom(Harness.key("k"));
-    private static final ByteString VALUE = ByteString.copyFrom(new byte[32 << 10]);
+    private static final ByteString VALUE = ByteString.copyFrom(new byte[8 << 10]);
+
+    final AtomicLong opened = new AtomicLong();
 
     @Override
     public ShardStream open(String address, WatchShardRequest request, Listener listener) {
-      WatchResponse.Builder message = WatchResponse.newBuilder();
-      for (long at = FIRST + request.getShard() - 1; at < FIRST + EVENTS; at += MANY) {
-        if (at > request.getAfterTimestamp()) {
-          message.addEventsBuilder().setTimestamp(at).setKey(KEY).setValue(VALUE);
-        }
-      }
-      listener.message(message.setResolvedTimestamp(FIRST + EVENTS).build());
+      opened.incrementAndGet();
+      long from = Math.max(FIRST, request.getAfterTimestamp() + 1);
+      long first = from + Math.floorMod(FIRST + request.getShard() - 1 - from, MANY);
+      int messageBytes = request.getMessageBytes() == 0 ? 1 << 20 : request.getMessageBytes();
       return new ShardStream() {
+        private long next = first;
+
         @Override
-        public void request(int count) {}
+        public void request(int count) {
+          for (int i = 0; i < count && next < FIRST + EVENTS; i++) {
+            WatchResponse.Builder message = WatchResponse.newBuilder();
+            for (int bytes = 0; bytes < messageBytes && next < FIRST + EVENTS; next += MANY) {
+              message.addEventsBuilder().setTimestamp(next).setKey(KEY).setValue(VALUE);
+              bytes += VALUE.size();
+            }
+            listener.message(message.setResolvedTimestamp(next - 1).build());
+          }
+        }
 
         @Override
         public void cancel() {}
@@ -400,6 +410,7 @@ class WatchTest {
   }
 
   @Test
+  @Timeout(WAIT_SECONDS)
   void theBacklogsOfManyShardsShareTheBuffer() throws Exception {
     MessageMemoryPool pool = new MessageMemoryPool(1L << 40, SystemClock.INSTANCE, harness.loop);
     ClusterView view = new ClusterView();
@@ -413,25 +424,26 @@ class WatchTest {
             SystemClock.INSTANCE,
             Harness.RETRY,
             DispatchEvents.NONE);
+    Backlog backlog = new Backlog();
     AtomicLong peakBytes = new AtomicLong();
     Sink sink = new Sink();
     sink.onSend = () -> peakBytes.accumulateAndGet(pool.bytes(), Math::max);
     open(
-        new Watches(
-            dispatcher, new Backlog(), () -> harness.loop, Harness.RETRY, WatchConfig.DEFAULT),
+        new Watches(dispatcher, backlog, () -> harness.loop, Harness.RETRY, WatchConfig.DEFAULT),
         everything(1),
         sink);
 
     Follower follower = new Follower();
-    while (follower.events.size() < 3 * Backlog.MANY) {
+    while (follower.events.size() < 16 * Backlog.MANY) {
       follower.take(sink.take());
     }
 
     assertThat(follower.events.stream().map(WatchEvent::getTimestamp).toList())
         .isEqualTo(
             LongStream.range(0, follower.events.size()).mapToObj(i -> Backlog.FIRST + i).toList());
-    // The buffer, and one event of each shard because that exceeds its share.
-    assertThat(peakBytes).hasValueBetween(16 << 20, 52 << 20);
+    // Half of the buffer, and a message of each shard.
+    assertThat(peakBytes).hasValueBetween(8 << 20, 25 << 20);
+    assertThat(backlog.opened).hasValue(Backlog.MANY);
   }
 
   @Test
