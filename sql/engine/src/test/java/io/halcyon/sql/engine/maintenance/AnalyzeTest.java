@@ -7,6 +7,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.error.SqlError;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,6 +93,49 @@ class AnalyzeTest {
     assertThat(sql.maintenance().analyzeChanged()).isZero();
 
     assertThat(sql.statistics().all()).isEmpty();
+  }
+
+  @Test
+  void uncommittedAndTemporaryTablesHaveNoStatisticsToLose() {
+    sql.run("analyze events");
+    Set<Long> stored = sql.statistics().all().keySet();
+    Runnable review =
+        () -> {
+          sql.statistics().read();
+          assertThat(sql.statistics().all()).containsOnlyKeys(stored);
+          assertThat(sql.maintenance().analyzeChanged()).isZero();
+          assertThat(sql.statistics().all()).containsOnlyKeys(stored);
+        };
+
+    sql.run("create temp table scratch as select generate_series(1, 100) n");
+    sql.block("analyze scratch", "analyze");
+    review.run();
+    sql.block(
+        review,
+        "create table made as select 1 n",
+        "analyze made",
+        "savepoint",
+        "drop table events",
+        "meanwhile",
+        "rollback to");
+
+    assertThat(sql.maintenance().analyzeChanged()).isEqualTo(1);
+    assertThat(rows("select * from made")).isEqualTo(1);
+    assertThat(rows("select * from events")).isEqualTo(2000);
+  }
+
+  @Test
+  void aTableThatIsNewToARouterIsNotTakenForADroppedOne() {
+    EngineRunner other = sql.oneOfRouters(2, Randomness.seeded(1));
+    assertThat(other.maintenance().analyzeChanged()).isZero();
+    sql.run("create database elsewhere");
+    EngineRunner elsewhere = sql.in("elsewhere");
+    elsewhere.run("create table made as select 1 n");
+    elsewhere.run("analyze made");
+
+    assertThat(other.maintenance().analyzeChanged()).isZero();
+
+    assertThat(other.statistics().all()).hasSize(1);
   }
 
   @Test
