@@ -13,7 +13,8 @@ import io.halcyon.router.watch.ShardStreams;
 import io.halcyon.rpc.Failures;
 import org.jspecify.annotations.Nullable;
 
-/// Opens `WatchShard` calls. The receiver's `request` calls drive gRPC's flow control. Thread-safe.
+/// Opens `WatchShard` calls. The receiver's `request` calls drive gRPC's flow control, whose window
+/// is at most one message of the requested size. Thread-safe.
 final class GrpcShardStreams implements ShardStreams {
   private final NodeChannels channels;
 
@@ -25,7 +26,10 @@ final class GrpcShardStreams implements ShardStreams {
   public ShardStream open(String address, WatchShardRequest request, Listener listener) {
     ClientCall<WatchShardRequest, WatchResponse> call;
     try {
-      call = channels.to(address).newCall(ShardsGrpc.getWatchShardMethod(), CallOptions.DEFAULT);
+      call =
+          channels
+              .to(address, request.getMessageBytes())
+              .newCall(ShardsGrpc.getWatchShardMethod(), CallOptions.DEFAULT);
     } catch (IllegalArgumentException malformed) {
       listener.ended(new Failure.Unavailable("malformed address " + address));
       return new Call(null);

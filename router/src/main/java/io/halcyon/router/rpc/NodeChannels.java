@@ -9,11 +9,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /// The gRPC channels for traffic outside the batching streams: cluster state, watches and
-/// administration. There is one per address in use, so the number of nodes bounds them.
-/// Thread-safe.
+/// administration. There is one per address and flow-control window in use, so the number of nodes
+/// bounds them. Thread-safe.
 final class NodeChannels implements AutoCloseable {
+  private static final int WINDOW_BYTES_MIN = 16 << 10;
+
+  /// Each window is this many times the next smaller one, so that there are few of them.
+  private static final int WINDOW_STEP = 4;
+
+  private record Target(String address, int windowBytes) {}
+
   private final EventLoops loops;
-  private final ConcurrentMap<String, ManagedChannel> byAddress = new ConcurrentHashMap<>();
+  private final ConcurrentMap<Target, ManagedChannel> byTarget = new ConcurrentHashMap<>();
 
   NodeChannels(EventLoops loops) {
     this.loops = loops;
@@ -23,14 +30,34 @@ final class NodeChannels implements AutoCloseable {
   ///
   /// @throws IllegalArgumentException if the address is malformed
   ManagedChannel to(String address) {
-    return byAddress.computeIfAbsent(
-        address, wanted -> Channels.open(wanted, ChannelConfig.NARROW, loops));
+    return to(address, ChannelConfig.NARROW.windowBytes());
+  }
+
+  /// Like {@link #to(String)}, for a stream that should buffer at most `unreadBytesMax` before it
+  /// is read. gRPC has one window size for all streams of a channel.
+  ManagedChannel to(String address, int unreadBytesMax) {
+    int window = ChannelConfig.NARROW.windowBytes();
+    while (window > Math.max(unreadBytesMax, WINDOW_BYTES_MIN)) {
+      window /= WINDOW_STEP;
+    }
+    return byTarget.computeIfAbsent(new Target(address, window), this::open);
+  }
+
+  private ManagedChannel open(Target target) {
+    ChannelConfig narrow = ChannelConfig.NARROW;
+    ChannelConfig config =
+        new ChannelConfig(
+            narrow.messageBytesMax(),
+            narrow.keepAlive(),
+            narrow.keepAliveTimeout(),
+            target.windowBytes());
+    return Channels.open(target.address(), config, loops);
   }
 
   /// Closes the channels to all other addresses once their calls have ended.
   void retain(Collection<String> addresses) {
-    byAddress.forEach((address, channel) -> {
-      if (!addresses.contains(address) && byAddress.remove(address, channel)) {
+    byTarget.forEach((target, channel) -> {
+      if (!addresses.contains(target.address()) && byTarget.remove(target, channel)) {
         channel.shutdown();
       }
     });
@@ -38,7 +65,7 @@ final class NodeChannels implements AutoCloseable {
 
   @Override
   public void close() {
-    byAddress.values().forEach(ManagedChannel::shutdownNow);
-    byAddress.clear();
+    byTarget.values().forEach(ManagedChannel::shutdownNow);
+    byTarget.clear();
   }
 }
