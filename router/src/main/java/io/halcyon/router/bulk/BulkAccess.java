@@ -54,6 +54,7 @@ public final class BulkAccess {
   /// Limits the prefetched pages of all scans to a sixteenth of the heap.
   private final MemoryPool prefetchMemory = MemoryPool.ofHeap(16);
 
+  private final MemoryPool backfillMemory;
   private final MemoryPool loadMemory;
   private final BlockingShardClient calls;
   private final PhysicalClock clock;
@@ -62,6 +63,13 @@ public final class BulkAccess {
 
   /// @param ingestBytesMax the memory limit for the batches of all loads
   public BulkAccess(Dispatcher dispatcher, PhysicalClock clock, long ingestBytesMax) {
+    this(dispatcher, clock, ingestBytesMax, MemoryPool.ofHeap(8));
+  }
+
+  /// @param backfillMemory the pool for the pages that all backfills hold
+  BulkAccess(
+      Dispatcher dispatcher, PhysicalClock clock, long ingestBytesMax, MemoryPool backfillMemory) {
+    this.backfillMemory = backfillMemory;
     this.loadMemory = MemoryPool.ofHeap(8, ingestBytesMax);
     this.calls = new BlockingShardClient(dispatcher, CALL_TIMEOUT);
     this.clock = clock;
@@ -190,6 +198,7 @@ public final class BulkAccess {
         writes,
         meter,
         prefetchMemory,
+        backfillMemory,
         reservations,
         isBulk,
         pusher);

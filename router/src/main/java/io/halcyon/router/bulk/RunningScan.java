@@ -85,6 +85,7 @@ public final class RunningScan implements ShardScan {
   private final TrafficMeter meter;
   private final BlockingQueue<ShardResponse> responses = new LinkedBlockingQueue<>();
   private final MemoryReservation prefetched;
+  private final MemoryReservation heldMemory;
   private final BooleanSupplier isBulk;
   private final Consumer<List<byte[]>> pusher;
   private final Supplier<@Nullable MessageReservation> reservations;
@@ -159,6 +160,7 @@ public final class RunningScan implements ShardScan {
       List<Write> writes,
       TrafficMeter meter,
       MemoryPool prefetchMemory,
+      MemoryPool backfillMemory,
       Supplier<@Nullable MessageReservation> reservations,
       BooleanSupplier isBulk,
       Consumer<List<byte[]>> pusher) {
@@ -166,6 +168,7 @@ public final class RunningScan implements ShardScan {
     this.pusher = pusher;
     this.reservations = reservations;
     this.prefetched = prefetchMemory.newReservation();
+    this.heldMemory = backfillMemory.newReservation();
     this.meter = meter;
     this.calls = calls;
     this.end = ByteString.copyFrom(range.end());
@@ -191,9 +194,7 @@ public final class RunningScan implements ShardScan {
 
   @Override
   public void sharePages(int pageRows, IntFunction<byte[]> fragments) {
-    if (PageSizer.isNeeded(shardCount)) {
-      sizer = new PageSizer(shardCount, pageRows, fragments);
-    }
+    sizer = PageSizer.reserve(heldMemory, shardCount, pageRows, fragments);
   }
 
   private IntFunction<List<FragmentWrite>> writesByShard(ShardMap map) {
@@ -305,6 +306,11 @@ public final class RunningScan implements ShardScan {
         return page.response.getOutput().toByteArray();
       }
     }
+  }
+
+  /// Returns the size of the pages that have arrived for {@link #nextLowest}.
+  long heldBytes() {
+    return heldBytes;
   }
 
   /// Returns whether no page that is still to arrive can end below those that are held.
@@ -521,5 +527,6 @@ public final class RunningScan implements ShardScan {
     held.clear();
     uncontinued.clear();
     prefetched.releaseAll();
+    heldMemory.releaseAll();
   }
 }

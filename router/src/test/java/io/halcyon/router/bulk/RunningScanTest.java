@@ -7,6 +7,8 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.memory.MemoryPool;
+import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
@@ -152,6 +154,31 @@ class RunningScanTest {
   /// are too large.
   @Test
   void thePagesOfManyShardsShareTheirMemory() {
+    // 24 MiB of any pages, and twice its share of 16 MiB for each shard.
+    readWidePages(new MemoryPool(64 << 20), 56 << 20, 16);
+  }
+
+  @Test
+  void aBackfillHoldsOnlyWhatOthersLeaveOfThePool() {
+    MemoryPool pool = new MemoryPool(72 << 20);
+    pool.forceReserve(56 << 20);
+    readWidePages(pool, 14 << 20, 32);
+  }
+
+  @Test
+  void backfillsGetSmallerSharesAsThePoolFillsButNeverNone() {
+    MemoryPool pool = new MemoryPool(64 << 20);
+    List<Long> kibibytes = new ArrayList<>();
+    for (int shards : new int[] {4, MANY, 32, MANY, 1}) {
+      MemoryReservation memory = pool.newReservation();
+      var _ = PageSizer.reserve(memory, shards, 100, RunningScanTest::limit);
+      kibibytes.add(memory.bytes() >> 10);
+    }
+    assertThat(kibibytes).containsExactly(2_048L, 57_344L, 3_584L, 3_584L, 512L);
+  }
+
+  private void readWidePages(MemoryPool pool, long heldBytesMax, int pagesPerShardMax) {
+    long others = pool.bytes();
     int narrow = 400 * MANY;
     IntUnaryOperator width = row -> row < narrow ? 40 : 4_000;
     try (Harness harness = new Harness(3, MANY)) {
@@ -175,7 +202,7 @@ class RunningScanTest {
       int rows = 0;
       byte[] end = null;
       try (RunningScan scan =
-          new BulkAccess(harness.dispatcher, SystemClock.INSTANCE, 0)
+          new BulkAccess(harness.dispatcher, SystemClock.INSTANCE, 0, pool)
               .scan(
                   new BulkAccess.Range(
                       wideKey(0), wideKey(2 * narrow), null, harness.cluster.now(), false),
@@ -186,7 +213,9 @@ class RunningScanTest {
                   () -> false,
                   _ -> {})) {
         scan.sharePages(Integer.MAX_VALUE, RunningScanTest::limit);
+        assertThat(pool.bytes() - others).isEqualTo(heldBytesMax);
         for (byte[] page = scan.nextLowest(); page != null; page = scan.nextLowest()) {
+          assertThat(scan.heldBytes() + page.length).isLessThanOrEqualTo(heldBytesMax);
           ByteBuffer header = ByteBuffer.wrap(page);
           int count = header.getInt();
           int first = header.getInt();
@@ -198,9 +227,10 @@ class RunningScanTest {
           }
         }
       }
-      // 24 MiB of any pages, and twice its share of 16 MiB for each shard.
+      assertThat(pool.bytes()).isEqualTo(others);
+      // This includes the pages in flight, which count in the pool for prefetching.
       assertThat(peakBytes).hasValueLessThan(56 << 20);
-      assertThat(evaluated).as("pages").hasValueLessThan(16 * MANY);
+      assertThat(evaluated).as("pages").hasValueLessThan(pagesPerShardMax * MANY);
       assertThat(end).isEqualTo(wideKey(rows));
       assertThat(read.nextClearBit(0)).isEqualTo(rows);
     }

@@ -14,7 +14,7 @@ public interface ShardScan extends AutoCloseable {
   byte @Nullable [] next();
 
   /// Lets the scan shrink its pages, so that those that {@link #nextLowest} holds do not grow with
-  /// the number of shards. Call it before reading.
+  /// the number of shards or of such scans. Call it before reading.
   ///
   /// @param pageRows the row limit of the scan's fragment, which must have no predicates
   /// @param fragments encodes that fragment with another row limit
