@@ -100,8 +100,13 @@ public final class MoveCutover {
   /// @param save stores the job's progress; throws if the job is cancelled or its table has changed
   boolean tryCommit(JobLease lease, BackfillPlan plan, OnlineBackfill copy, Runnable save) {
     long since = clock.monotonicNanos();
-    CutoverStep step = CutoverStep.of(failures + 1, waited.compareTo(forceAfter) >= 0);
-    String obstacle = isUsedByOtherJob(plan) ? OTHER_DDL : commit(lease, plan, copy, step);
+    String obstacle = OTHER_DDL;
+    if (!isUsedByOtherJob(plan)) {
+      CutoverStep step = CutoverStep.of(failures + 1, waited.compareTo(forceAfter) >= 0);
+      // Writers that outrun the copy would do so again during a brief attempt.
+      boolean outrun = catchUp(lease, plan, copy, save);
+      obstacle = commit(lease, plan, copy, outrun && !step.isLong() ? CutoverStep.DRAIN : step);
+    }
     if (obstacle == null) {
       return true;
     }
@@ -115,6 +120,31 @@ public final class MoveCutover {
       waited = waited.plusNanos(clock.monotonicNanos() - since);
     }
     return false;
+  }
+
+  /// Brings the copy close to the present, and returns whether the writers had to be slowed.
+  private boolean catchUp(JobLease lease, BackfillPlan plan, OnlineBackfill copy, Runnable save) {
+    List<Integer> locks = CutoverStep.WRITERS.locks(plan.before().table(), plan.catalog());
+    try (WriterThrottle throttle = new WriterThrottle(storage, this::newBarrier, locks, pauseMax)) {
+      copy.catchUpWithin(
+          stretchedPause().multipliedBy(2),
+          gained -> {
+            save.run();
+            if (!gained) {
+              throttle.start();
+            }
+            return lease.job().state() != Job.State.PAUSED;
+          });
+      return throttle.isStarted() && lease.job().state() != Job.State.PAUSED;
+    }
+  }
+
+  private SchemaChangeBarrier newBarrier() {
+    return new SchemaChangeBarrier(storage, leases, clock, () -> false);
+  }
+
+  private Duration stretchedPause() {
+    return Duration.ofNanos(clock.stretch(pauseMax.toNanos()));
   }
 
   /// Tells operators why the move waits, and lets the next table be copied.
@@ -141,12 +171,12 @@ public final class MoveCutover {
   /// Returns what has prevented the commit; null if nothing has.
   private @Nullable String commit(
       JobLease lease, BackfillPlan plan, OnlineBackfill copy, CutoverStep step) {
-    copy.catchUp();
-    try (SchemaChangeBarrier barrier =
-        new SchemaChangeBarrier(storage, leases, clock, () -> false)) {
+    try (SchemaChangeBarrier barrier = newBarrier()) {
       barrier.fenceAndAwaitLeases(Duration.ZERO);
-      copy.catchUp();
-      Duration unit = Duration.ofNanos(clock.stretch(pauseMax.toNanos()));
+      if (!step.isLong()) {
+        copy.catchUp();
+      }
+      Duration unit = stretchedPause();
       try (MovePause pause = MovePause.begin(storage, step.limit(unit))) {
         for (int lock : step.locks(plan.before().table(), plan.catalog())) {
           if (!pause.block(lock, step.waitFor(unit)) && step != CutoverStep.FORCE) {

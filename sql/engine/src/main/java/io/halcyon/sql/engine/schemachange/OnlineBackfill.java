@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Backfills a shadow table or index while other transactions continue to write to the table
@@ -251,32 +252,55 @@ final class OnlineBackfill implements AutoCloseable {
     }
   }
 
+  /// Runs catch-up rounds until one is small, or ends within `lagMax` of the present. That may
+  /// never happen unless the caller slows the writers.
+  ///
+  /// @param goOn told after each other round whether it has cut the lag by a quarter; ends the
+  ///   rounds by returning false
+  void catchUpWithin(Duration lagMax, Predicate<Boolean> goOn) {
+    for (long now = present.getAsLong(); at < now; ) {
+      long lagBefore = now - at;
+      boolean small = runRound(now) <= ROWS_OF_LAST_ROUND;
+      now = present.getAsLong();
+      if (small
+          || now - at <= HlcTimestamp.packMillis(lagMax.toMillis())
+          || !goOn.test(now - at <= lagBefore / 4 * 3)) {
+        return;
+      }
+    }
+  }
+
   /// Brings the shadow data to a timestamp or a later one. Returns the number of changed rows.
   private long catchUpTo(long timestamp) {
     return catchUpTo(timestamp, () -> {});
   }
 
   private long catchUpTo(long timestamp, Runnable afterRound) {
-    KeyRange all = shadow.source();
-    KeyRange done = next == null ? all : new KeyRange(all.start(), next, null);
     long moved = 0;
     while (at < timestamp) {
-      consistent = false;
-      // The open snapshot protects the history that the watch reads.
-      KeyWatch.Round round =
-          storage.readSnapshotAt(
-              at,
-              before -> {
-                KeyWatch.Round changes = changedKeys.next(timestamp, checkCancelled);
-                shadow.catchUp(done, changes.keys(), before, changes.upTo());
-                return changes;
-              });
-      at = round.upTo();
-      consistent = true;
-      moved += round.keys().size();
+      moved += runRound(timestamp);
       afterRound.run();
     }
     return moved;
+  }
+
+  /// Runs one round towards a timestamp, and returns the number of changed rows.
+  private int runRound(long timestamp) {
+    KeyRange all = shadow.source();
+    KeyRange done = next == null ? all : new KeyRange(all.start(), next, null);
+    consistent = false;
+    // The open snapshot protects the history that the watch reads.
+    KeyWatch.Round round =
+        storage.readSnapshotAt(
+            at,
+            before -> {
+              KeyWatch.Round changes = changedKeys.next(timestamp, checkCancelled);
+              shadow.catchUp(done, changes.keys(), before, changes.upTo());
+              return changes;
+            });
+    at = round.upTo();
+    consistent = true;
+    return round.keys().size();
   }
 
   /// Returns a checkpoint from which another process can resume.
