@@ -12,6 +12,9 @@ public final class NodeCapacities {
 
   private static final int REPLICAS_PER_STEP = 4;
 
+  /// A store that may keep fewer files open reads slowly.
+  private static final int FILES_PER_REPLICA = 128;
+
   /// What the smallest supported heap holds.
   private static final int REPLICAS_MIN = 32;
 
@@ -31,9 +34,14 @@ public final class NodeCapacities {
 
   /// Returns the capacity of a node with so much heap, whose disk placement should ignore.
   public static NodeCapacity ofHeap(long heapBytes) {
-    long replicas = REPLICAS_PER_STEP * Math.ceilDiv(heapBytes, HEAP_BYTES_PER_STEP);
     return NodeCapacity.newBuilder()
-        .setReplicasMax(Math.clamp(replicas, REPLICAS_MIN, REPLICAS_MAX))
+        .setReplicasMax(replicasMax(heapBytes, Machine.current().openFilesMax()))
         .build();
+  }
+
+  static int replicasMax(long heapBytes, long openFilesMax) {
+    long byHeap = REPLICAS_PER_STEP * Math.ceilDiv(heapBytes, HEAP_BYTES_PER_STEP);
+    return Math.clamp(
+        Math.min(byHeap, openFilesMax / FILES_PER_REPLICA), REPLICAS_MIN, REPLICAS_MAX);
   }
 }

@@ -51,9 +51,15 @@ class PlacementLimitsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"256, 32", "247, 32", "64, 32", "1024, 128", "32768, 512"})
-  void theReplicaLimitFollowsTheHeap(long heapMebibytes, int replicas) {
-    assertThat(NodeCapacities.ofHeap(heapMebibytes << 20).getReplicasMax()).isEqualTo(replicas);
+  @CsvSource({
+    "247, 99999, 32",
+    "64, 1024, 32",
+    "1024, 99999, 128",
+    "1024, 8192, 64",
+    "32768, 99999, 512"
+  })
+  void theReplicaLimitFollowsTheHeapAndTheFiles(long heapMebibytes, long files, int replicas) {
+    assertThat(NodeCapacities.replicasMax(heapMebibytes << 20, files)).isEqualTo(replicas);
   }
 
   @ParameterizedTest

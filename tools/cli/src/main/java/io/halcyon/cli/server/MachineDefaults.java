@@ -16,9 +16,6 @@ final class MachineDefaults {
   /// Streams and compactions need buffers, so a small pod on a large host counts fewer cores.
   private static final long HEAP_BYTES_PER_CORE = 128 * MIB;
 
-  /// The file descriptor limit is divided among this many stores.
-  private static final int STORES = 64;
-
   private static final StorageConfig SMALL = StorageConfig.DEFAULT;
 
   private MachineDefaults() {}
@@ -30,7 +27,7 @@ final class MachineDefaults {
     nativeMemory(loader, machine);
     loader.derive(
         "node.storage.open-files-max",
-        Math.clamp(machine.openFilesMax() / STORES, SMALL.openFilesMax(), 16_384));
+        Math.clamp(machine.openFilesMax() / 2, SMALL.openFilesMax(), 16_384));
     return loader;
   }
 

@@ -327,11 +327,7 @@ class SpreadingIT {
             List.of("begin isolation level serializable", read, sleep, update),
             List.of("begin isolation level repeatable read", "table small", sleep, update),
             List.of("begin isolation level read committed", call, sleep),
-            List.of(
-                "begin isolation level read committed",
-                read + " for update",
-                sleep,
-                call));
+            List.of("begin isolation level read committed", read + " for update", sleep, call));
     AtomicBoolean writing = new AtomicBoolean(true);
     AtomicInteger commits = new AtomicInteger();
     try (Connection idle = connect();
