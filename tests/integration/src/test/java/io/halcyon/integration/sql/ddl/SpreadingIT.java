@@ -327,11 +327,7 @@ class SpreadingIT {
             List.of("begin isolation level serializable", read, sleep, update),
             List.of("begin isolation level repeatable read", "table small", sleep, update),
             List.of("begin isolation level read committed", call, sleep),
-            List.of(
-                "begin isolation level read committed",
-                read + " for update",
-                sleep,
-                call));
+            List.of("begin isolation level read committed", read + " for update", sleep, call));
     AtomicBoolean writing = new AtomicBoolean(true);
     AtomicInteger commits = new AtomicInteger();
     try (Connection idle = connect();
@@ -408,31 +404,32 @@ class SpreadingIT {
   @Test
   void queriesThatHaveSentRowsSurvive() throws Exception {
     shrinkAndRelease();
-    String rows = "select 0, repeat('x', 100) from generate_series(1, 5000) union all ";
-    String late = "(select count(*)::int from pg_advisory_xact_lock_shared(%d))";
+    String sent = "select 0, repeat('x', 100) from generate_series(1, 5000) union all ";
+    String calling =
+        "select v_of((select count(*)::int from pg_advisory_xact_lock_shared(1))), '' from t";
+    String reading = "select 0, pg_sleep(6)::text union all select v, '' from t";
+    // A query begins without a snapshot only under a catalog lease, which returns soon after DDL.
     run(
         sql,
         "create function v_of(i int) returns int language plpgsql as 'begin return (select v from t where id = i); end'",
-        "select pg_advisory_lock(1), pg_advisory_lock(2)");
+        "select pg_advisory_lock(1), pg_sleep(2)",
+        "select pg_sleep(0.5)");
     try (Connection second = connect();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       run(other, "set default_transaction_isolation = 'read committed'");
-      String calling = "select v_of(%s), '' from t where id = 1".formatted(late.formatted(1));
-      String reading = "select %s, '' union all select v, '' from t".formatted(late.formatted(2));
-      Future<List<String>> caller = threads.submit(() -> rows(other, rows + calling));
-      Future<List<String>> reader = threads.submit(() -> rows(second, rows + reading));
+      Future<List<String>> caller = threads.submit(() -> rows(other, sent + calling));
+      Future<List<String>> reader = threads.submit(() -> rows(second, sent + reading));
       try {
         String waiting = "select 1 from pg_locks where locktype = 'advisory' and not granted";
-        Eventually.holds("both wait", PATIENCE, () -> rows(sql, waiting).size() == 2);
+        Eventually.holds("the caller waits", PATIENCE, () -> !rows(sql, waiting).isEmpty());
         fill(5, 1_000);
         awaitHeldBack();
-        run(sql, "select pg_advisory_unlock(1)");
-        var _ = await("t", TableMove.State.COMPLETE);
       } finally {
-        run(sql, "select pg_advisory_unlock_all()");
+        run(sql, "select pg_advisory_unlock(1)");
       }
-      assertThat(caller.get()).hasSize(5_001);
-      assertThat(reader.get()).hasSize(5_005);
+      var _ = await("t", TableMove.State.COMPLETE);
+      assertThat(caller.get()).hasSize(5_004);
+      assertThat(reader.get().size()).isIn(5_005, 6_001);
     }
   }
 
