@@ -16,6 +16,7 @@ import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,9 @@ class GrpcShardStreamsIT {
   void aStreamThatIsNotReadBuffersAboutOneMessage() throws IOException {
     try (EventLoops loops = EventLoops.start(1);
         RpcServer server =
-            RpcServer.builder(RpcServerConfig.at(new InetSocketAddress("127.0.0.1", 0)), loops)
+            RpcServer.builder(
+                    RpcServerConfig.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+                    loops)
                 .service(new EndlessBacklog().bindService())
                 .start();
         NodeChannels channels = new NodeChannels(loops)) {

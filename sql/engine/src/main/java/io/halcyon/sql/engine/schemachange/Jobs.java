@@ -198,7 +198,7 @@ public final class Jobs implements AutoCloseable {
   }
 
   /// Stores a job that spreads a table, and runs it on a new thread. Returns false, without effect,
-  /// if the cluster is already spreading a table.
+  /// if it is not the table's turn.
   ///
   /// @param name the table's qualified name
   public boolean startMove(

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -377,6 +378,25 @@ class SpreadingIT {
       }
     }
     return true;
+  }
+
+  @Tag("release")
+  @Test
+  void aLoaderThatOutrunsTheCopyIsSlowedUntilTheTableHasSpread() throws Exception {
+    String batch = "insert into t select i, 0, repeat('x', 100) from generate_series(%d, %d) i";
+    run(sql, "create index on t (v, id)", "create index on t (pad, id)");
+    int rows = 1_000;
+    for (boolean moved = false; !moved; rows += 20_000) {
+      assertThat(rows).as("rows without a move").isLessThan(4_000_000);
+      run(sql, batch.formatted(rows + 1, rows + 20_000));
+      if (rows == 201_000) {
+        release();
+      }
+      moved = move("t").filter(move -> move.getState() == TableMove.State.COMPLETE).isPresent();
+    }
+
+    assertThat(rows(sql, "select count(*) from t where v = 0")).containsExactly("" + rows);
+    assertCopiedOnce();
   }
 
   @Test
