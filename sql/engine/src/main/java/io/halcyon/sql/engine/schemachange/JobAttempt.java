@@ -242,6 +242,11 @@ public final class JobAttempt implements AutoCloseable {
           public boolean isPaused() {
             return JobAttempt.this.isPaused();
           }
+
+          @Override
+          public boolean catchesUpAtEnd() {
+            return isMove();
+          }
         };
     for (int conflicts = 0; ; ) {
       while (backfill.hasMoreRuns() || isPaused()) {

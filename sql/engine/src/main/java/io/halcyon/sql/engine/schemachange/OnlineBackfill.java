@@ -67,6 +67,11 @@ final class OnlineBackfill implements AutoCloseable {
     void save();
 
     boolean isPaused();
+
+    /// Returns whether the owner runs the rounds after the last run, under its own control.
+    default boolean catchesUpAtEnd() {
+      return false;
+    }
   }
 
   private final Storage storage;
@@ -167,7 +172,9 @@ final class OnlineBackfill implements AutoCloseable {
     consistent = true;
     // Another owner repeats a run only if no catch-up has followed it.
     owner.save();
-    var _ = catchUpTo(present.getAsLong() - LAG, () -> reportIfDue(owner));
+    if (hasMoreRuns() || !owner.catchesUpAtEnd()) {
+      var _ = catchUpTo(present.getAsLong() - LAG, () -> reportIfDue(owner));
+    }
     if (hasMoreRuns()) {
       sleep(throttle.pauseAfter(taken, Duration.ofNanos(clock.monotonicNanos() - since)));
     }

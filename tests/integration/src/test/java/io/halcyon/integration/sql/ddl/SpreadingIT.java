@@ -386,10 +386,10 @@ class SpreadingIT {
     String batch = "insert into t select i, 0, repeat('x', 100) from generate_series(%d, %d) i";
     run(sql, "create index on t (v, id)", "create index on t (pad, id)");
     int rows = 1_000;
-    for (boolean moved = false; !moved; rows += 20_000) {
-      assertThat(rows).as("rows without a move").isLessThan(4_000_000);
-      run(sql, batch.formatted(rows + 1, rows + 20_000));
-      if (rows == 201_000) {
+    for (boolean moved = false; !moved; rows += 5_000) {
+      assertThat(rows).as("rows without a move").isLessThan(1_000_000);
+      run(sql, batch.formatted(rows + 1, rows + 5_000));
+      if (rows == 21_000) {
         release();
       }
       moved = move("t").filter(move -> move.getState() == TableMove.State.COMPLETE).isPresent();
