@@ -10,6 +10,7 @@ import io.halcyon.core.testing.Eventually;
 import io.halcyon.integration.Pages;
 import io.halcyon.node.Node;
 import io.halcyon.node.cluster.ClusterView;
+import io.halcyon.node.placement.NodeCapacities;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
@@ -173,7 +174,8 @@ class FaultsIT {
   @Test
   void meaninglessPartitionsAreRefused() {
     EmbeddedNode node = cluster.node(1);
-    var stranger = new EmbeddedNode(1, node.config(), new ClusterNetwork());
+    var stranger =
+        new EmbeddedNode(1, node.config(), new ClusterNetwork(), NodeCapacities.ofHeap(0));
 
     assertThatThrownBy(() -> network.partition(List.of(node), cluster.nodes()))
         .hasMessageContaining("[1] and [1, 2, 3]");
