@@ -3,23 +3,24 @@ package io.halcyon.node.placement;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.NodeCapacity;
-import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 
 /// The nodes' disks and the shards' sizes in one poll. {@link Headroom} adds the moves that have
 /// begun since, so an old poll does not overfill a disk.
 ///
 /// @param volumes by node id; a node that reports none has room for anything
-/// @param silent the nodes that did not respond, which have room for nothing
+/// @param responded tests a node id; a node that did not respond, or has joined since, has room for
+///   nothing
 /// @param shardBytes the size of each shard's largest replica
-public record Disks(Map<Long, Volume> volumes, Set<Long> silent, Map<Integer, Long> shardBytes) {
+public record Disks(
+    Map<Long, Volume> volumes, Predicate<Long> responded, Map<Integer, Long> shardBytes) {
   /// For decisions that disks do not affect.
-  public static final Disks UNLIMITED = new Disks(Map.of(), Set.of(), Map.of());
+  public static final Disks UNLIMITED = new Disks(Map.of(), _ -> true, Map.of());
 
   /// @param replicaBytes the replicas that `usedBytes` includes completely, by shard id
   public record Volume(long bytes, long usedBytes, Map<Integer, Long> replicaBytes) {}
@@ -48,12 +49,7 @@ public record Disks(Map<Long, Volume> volumes, Set<Long> silent, Map<Integer, Lo
         }
       }
     });
-    Set<Long> silent =
-        state.getNodesList().stream()
-            .map(NodeRecord::getId)
-            .filter(node -> !reports.containsKey(node))
-            .collect(Collectors.toSet());
-    return new Disks(volumes, silent, shardBytes);
+    return new Disks(volumes, Set.copyOf(reports.keySet())::contains, shardBytes);
   }
 
   /// Returns a shard's size; 0 if no replica has reported it.
@@ -65,7 +61,7 @@ public record Disks(Map<Long, Volume> volumes, Set<Long> silent, Map<Integer, Lo
   public boolean staysWithin(long node, long moreBytes, double fraction) {
     Volume volume = volumes.get(node);
     return volume == null
-        ? !silent.contains(node)
+        ? responded.test(node)
         : (double) (volume.usedBytes() + moreBytes) <= fraction * (double) volume.bytes();
   }
 }

@@ -179,11 +179,14 @@ class PlacementLimitsTest {
   }
 
   @Test
-  void aNodeThatDidNotRespondGetsNothing() {
-    cluster.addNodes("aaaa", ROOMY);
+  void aNodeGetsNothingBeforeItHasResponded() {
+    cluster.addNodes("aaa", ROOMY);
     cluster.addShards(8, 1, 1, 2, 3);
+    Disks before = cluster.poll();
+    cluster.addNodes("a", ROOMY);
 
-    assertThat(cluster.begin(new Disks(Map.of(), Set.of(4L), Map.of()))).isEmpty();
+    assertThat(cluster.begin(before)).isEmpty();
+    assertThat(cluster.begin(cluster.poll())).isNotEmpty();
   }
 
   @Test

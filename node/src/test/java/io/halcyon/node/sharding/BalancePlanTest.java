@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -126,7 +125,7 @@ class BalancePlanTest {
     assertThat(better(RING)).isPresent();
 
     var full = new Disks.Volume(100, 81, Map.of());
-    disks = new Disks(Map.of(2L, full, 3L, full), Set.of(), Map.of());
+    disks = new Disks(Map.of(2L, full, 3L, full), _ -> true, Map.of());
     assertThat(better(RING)).isEmpty();
   }
 }
