@@ -302,8 +302,12 @@ class SpreadingIT {
   }
 
   private void assertCopiedOnce() throws SQLException {
-    String jobs = "select count(*) from halcyon_jobs where statement = 'SPREAD %s.public.t'";
-    assertThat(rows(sql, jobs.formatted(database))).containsExactly("1");
+    assertThat(
+            rows(
+                sql,
+                "select count(*) from halcyon_jobs where statement = 'SPREAD %s.public.t'"
+                    .formatted(database)))
+        .containsExactly("1");
   }
 
   /// Two sessions of each kind take turns, so that one has a second to go at any moment.
@@ -383,12 +387,14 @@ class SpreadingIT {
   @Tag("release")
   @Test
   void aLoaderThatOutrunsTheCopyIsSlowedUntilTheTableHasSpread() throws Exception {
-    String batch = "insert into t select i, 0, repeat('x', 100) from generate_series(%d, %d) i";
     run(sql, "create index on t (v, id)", "create index on t (pad, id)");
     int rows = 1_000;
     for (boolean moved = false; !moved; rows += 5_000) {
       assertThat(rows).as("rows without a move").isLessThan(1_000_000);
-      run(sql, batch.formatted(rows + 1, rows + 5_000));
+      run(
+          sql,
+          "insert into t select i, 0, repeat('x', 100) from generate_series(%d, %d) i"
+              .formatted(rows + 1, rows + 5_000));
       if (rows == 21_000) {
         release();
       }
