@@ -104,7 +104,7 @@ class PlacementLimitsTest {
 
     assertThatThrownBy(() ->
             change(ChangePlacementRequest.newBuilder().setDefine(rule.putLabels("zone", "b"))))
-        .hasMessageContaining("nodes of placement group 1 holds 8 shards, and there are 10");
+        .hasMessageContaining("nodes with zone=b holds 8 shards, and there are 10");
   }
 
   @SeededTest(runs = 40)
@@ -307,5 +307,25 @@ class PlacementLimitsTest {
           .hasSize(shard.getId() == 0 ? 5 : 3)
           .noneMatch(NodeRecord::getDecommissioning);
     }
+  }
+
+  @Test
+  void routersCanCheckTheRoomForRulesBeforeTheyChangeAnything() {
+    cluster.addNodes("aaa", 8);
+    cluster.addNodes("bbb", 4);
+    cluster.addShards(1, 0, 1, 2, 3);
+    Map<String, String> small = Map.of("zone", "b");
+    var rule = PlacementRule.newBuilder().setName("r").putLabels("zone", "a");
+
+    assertThat(ShardCapacity.refusalOfNewGroups(cluster.state, Collections.nCopies(4, small))).isEmpty();
+    assertThat(
+            ShardCapacity.refusalOfNewGroups(cluster.state, Collections.nCopies(5, small))
+                .orElseThrow())
+        .contains("with zone=b holds 4 shards, and there are 5");
+
+    change(ChangePlacementRequest.newBuilder().setDefine(rule));
+    assertThat(ShardCapacity.refusalOfLabels(cluster.state, 1, small)).isEmpty();
+    IntStream.range(0, 4).forEach(_ -> cluster.state = RingPlans.withNewShard(cluster.state, 1));
+    assertThat(ShardCapacity.refusalOfLabels(cluster.state, 1, small)).isPresent();
   }
 }

@@ -12,10 +12,12 @@ import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.state.Placements;
+import io.halcyon.rpc.state.ShardCapacity;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -47,6 +49,23 @@ public final class PlacementRules {
         PlacementRule.newBuilder().putAllLabels(labels).setLeaderZone(leaderZone).build();
     Placements.validate(rule);
     Placements.requireNodes(view.current().state(), rule);
+  }
+
+  /// Refuses new rules with these labels unless the first shards of all fit; changes nothing.
+  public void checkRoomForNew(List<Map<String, String>> labels) {
+    refuse("the tablespaces do", ShardCapacity.refusalOfNewGroups(view.current().state(), labels));
+  }
+
+  /// Refuses other labels for a group unless its shards fit on their nodes; changes nothing.
+  public void checkRoomFor(int group, Map<String, String> labels) {
+    refuse("its shards do", ShardCapacity.refusalOfLabels(view.current().state(), group, labels));
+  }
+
+  private static void refuse(String subject, Optional<String> refusal) {
+    if (refusal.isPresent()) {
+      throw new HalcyonException(
+          new Failure.Invalid(subject + " not fit: afterwards " + refusal.get()));
+    }
   }
 
   /// Creates or changes the named rule, and returns its placement group once this router can route

@@ -3,6 +3,7 @@ package io.halcyon.router.admin;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.PlacementOptions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.ClusterPlacement;
@@ -35,8 +36,22 @@ public record SqlPlacement(PlacementRules cluster) implements ClusterPlacement {
 
   @Override
   public void check(PlacementOptions options) {
+    translating(() -> cluster.check(options.labels(), options.leaderZone()));
+  }
+
+  @Override
+  public void checkRoomForNew(List<PlacementOptions> rules) {
+    translating(() -> cluster.checkRoomForNew(Lists.map(rules, PlacementOptions::labels)));
+  }
+
+  @Override
+  public void checkRoomFor(int group, PlacementOptions options) {
+    translating(() -> cluster.checkRoomFor(group, options.labels()));
+  }
+
+  private static void translating(Runnable check) {
     try {
-      cluster.check(options.labels(), options.leaderZone());
+      check.run();
     } catch (HalcyonException e) {
       throw translated(e);
     }

@@ -7,6 +7,7 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ShardRecord;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -153,6 +154,35 @@ public record ShardCapacity(
         .map(capacity -> capacity.describe(capacity.shardsMaxWithoutReserve));
   }
 
+  /// Returns why new placement groups with these labels would not all get their first shard; empty
+  /// if they would.
+  public static Optional<String> refusalOfNewGroups(
+      ClusterState state, List<Map<String, String>> labels) {
+    ClusterState.Builder after = state.toBuilder();
+    for (int i = 0; i < labels.size(); i++) {
+      // No real group has this number.
+      int group = PlacementGroups.MAX + 1 + i;
+      after.getPlacementBuilder().addRulesBuilder().setGroup(group).putAllLabels(labels.get(i));
+      after.addShardsBuilder().setId(Integer.MAX_VALUE - i).setGroup(group);
+    }
+    return of(after.build()).stream()
+        .filter(capacity -> Collections.max(capacity.groups) > PlacementGroups.MAX)
+        .filter(capacity -> capacity.shards > capacity.shardsMax)
+        .findFirst()
+        .map(capacity -> capacity.describe(capacity.shardsMax));
+  }
+
+  /// Returns why a group's shards would not fit on the nodes with other labels; empty if they
+  /// would.
+  public static Optional<String> refusalOfLabels(
+      ClusterState state, int group, Map<String, String> labels) {
+    ClusterState.Builder after = state.toBuilder();
+    after.getPlacementBuilder().getRulesBuilderList().stream()
+        .filter(rule -> rule.getGroup() == group)
+        .forEach(rule -> rule.clearLabels().putAllLabels(labels));
+    return refusal(state, after.build());
+  }
+
   /// Returns the fraction of the capacity that is used; 0 without nodes, which is another problem.
   public double ratio() {
     return shardsMax == 0 ? 0 : (double) shards / shardsMax;
@@ -165,7 +195,7 @@ public record ShardCapacity(
   private String describe(int most) {
     return "the memory of the nodes%s holds %d shards%s, and there are %d; add nodes, or give them more memory"
         .formatted(
-            rule.getLabelsCount() == 0 ? "" : " of placement group " + rule.getGroup(),
+            rule.getLabelsCount() == 0 ? "" : " with " + Placements.text(rule.getLabelsMap()),
             most,
             most < shardsMaxWithoutReserve ? " with room to rebuild a lost node" : "",
             shards);

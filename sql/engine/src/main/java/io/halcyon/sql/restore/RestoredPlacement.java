@@ -47,6 +47,8 @@ record RestoredPlacement(
     List<TablespaceDescriptor> restored =
         Lists.filter(backup.tablespaces().all(), objects::contains);
     restored.forEach(tablespace -> check(storage, tablespace));
+    // The groups of a restore that fails take room for many minutes.
+    storage.placement().checkRoomForNew(Lists.map(restored, TablespaceDescriptor::options));
     Map<Integer, Integer> storageIds = new TreeMap<>();
     for (TablespaceDescriptor old : restored) {
       TablespaceDescriptor created =

@@ -26,6 +26,12 @@ public interface ClusterPlacement {
   /// @throws io.halcyon.sql.error.SqlError 22023 if the cluster's nodes cannot meet a rule
   void check(PlacementOptions options);
 
+  /// @throws io.halcyon.sql.error.SqlError 22023 if the nodes have no room for all these new rules
+  void checkRoomForNew(List<PlacementOptions> rules);
+
+  /// @throws io.halcyon.sql.error.SqlError 22023 if a group's shards would not fit under a rule
+  void checkRoomFor(int group, PlacementOptions options);
+
   /// Creates a group or changes its rule, and returns its number once its shards serve requests.
   ///
   /// @param group 0 for a new group

@@ -47,6 +47,12 @@ public final class InMemoryPlacement implements ClusterPlacement {
   }
 
   @Override
+  public void checkRoomForNew(List<PlacementOptions> rules) {}
+
+  @Override
+  public void checkRoomFor(int group, PlacementOptions options) {}
+
+  @Override
   public void check(PlacementOptions options) {
     String region = options.labels().get("region");
     if (region != null && !regions.contains(region)) {

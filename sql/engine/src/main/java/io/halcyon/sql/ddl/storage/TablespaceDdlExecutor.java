@@ -76,6 +76,7 @@ public record TablespaceDdlExecutor(CatalogEditor editor) {
           "must be superuser to change the labels of a tablespace");
     }
     editor.storage().placement().check(options);
+    editor.storage().placement().checkRoomFor(old.group(), options);
     editor.put(old.with(options));
     return "ALTER TABLESPACE";
   }
