@@ -139,7 +139,9 @@ public final class ClusterDiagnostics {
               Severity.NOTICE,
               name,
               holds ? "its replicas are being moved away" : "decommissioned, and empty",
-              holds ? "stop it when it has no replicas left" : "it can be removed permanently");
+              holds
+                  ? "stop it when it has no replicas left; they move only to nodes with room in memory and on disk"
+                  : "it can be removed permanently");
         } else if (node.getDraining()) {
           add(
               Severity.NOTICE,
@@ -319,6 +321,21 @@ public final class ClusterDiagnostics {
           String.join(", ", fewer),
           "fewer than %d replicas".formatted(wanted),
           "add nodes: missing replicas are created automatically");
+    }
+    long active =
+        Placements.members(state).stream()
+            .filter(node -> node.getLiveness() == NodeRecord.Liveness.ACTIVE && !node.getDraining())
+            .count();
+    int system = Placements.systemReplicas(wanted, (int) active);
+    if (system > wanted
+        && state.getShardsList().stream()
+            .anyMatch(shard ->
+                shard.getId() == 0 && !shard.hasMove() && shard.getReplicasCount() < system)) {
+      add(
+          Severity.NOTICE,
+          "s0",
+          "the system shard has fewer than %d replicas".formatted(system),
+          "if this persists, give the other nodes room in memory and on disk");
     }
     if (state.getShardsList().stream().allMatch(shard -> shard.getReplicasCount() == 1)) {
       add(

@@ -246,4 +246,14 @@ class ClusterDiagnosticsTest {
                 "n1, n2, n3",
                 "has 7 replicas, and its memory holds 7: it gets no more, not even in a repair"));
   }
+
+  @Test
+  void aSystemShardThatHasNotGrownIsNamed() {
+    state.addNodesBuilder().setId(4).setLiveness(NodeRecord.Liveness.ACTIVE);
+    state.addNodesBuilder().setId(5).setLiveness(NodeRecord.Liveness.ACTIVE);
+
+    assertThat(findings())
+        .extracting(Finding::what)
+        .containsExactly("the system shard has fewer than 5 replicas");
+  }
 }

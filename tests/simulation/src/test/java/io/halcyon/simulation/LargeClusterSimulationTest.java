@@ -59,6 +59,7 @@ import org.junit.jupiter.api.Tag;
 class LargeClusterSimulationTest {
   private static final int NODES = 100;
   private static final int ZONES = 3;
+  private static final int SYSTEM_REPLICAS = 5;
   private static final int SHARDS = 5_000;
   private static final int SPLITS = 50;
 
@@ -133,12 +134,12 @@ class LargeClusterSimulationTest {
         ClusterState.newBuilder()
             .setClusterId("large")
             .setVersion(1)
-            .setLevel(FirstVersion.SPLITS)
+            .setLevel(FirstVersion.PLACEMENT)
             .putSettings(ClusterSettings.REPLICATION, "3");
     IntStream.range(1, NODES).forEach(id -> state.addNodes(node(id)));
     var system = state.addShardsBuilder();
-    for (int zone = 0; zone < ZONES; zone++) {
-      system.addReplicasBuilder().setNode(zone + 1L).setGeneration(1);
+    for (int node = 1; node <= SYSTEM_REPLICAS; node++) {
+      system.addReplicasBuilder().setNode(node).setGeneration(1);
     }
     List<Integer> copysets = dealt(shards, NODES / ZONES, random);
     for (int i = 0; i < shards; i++) {
@@ -230,7 +231,8 @@ class LargeClusterSimulationTest {
                   .map(replica -> replica.getNode() % ZONES)
                   .sorted()
                   .toList())
-          .isEqualTo(List.of(0L, 1L, 2L));
+          .hasSize(shard.getId() == 0 ? SYSTEM_REPLICAS : ZONES)
+          .contains(0L, 1L, 2L);
       shard
           .getReplicasList()
           .forEach(replica -> replicas.merge(replica.getNode(), 1, Integer::sum));
