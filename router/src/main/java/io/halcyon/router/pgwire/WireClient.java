@@ -162,6 +162,8 @@ final class WireClient implements Client {
   @Override
   public void notice(String severity, SqlError notice) {
     report('N', severity, notice, "");
+    // It may report the progress of a long procedure.
+    writer.flush();
   }
 
   /// Sends an error.
