@@ -119,7 +119,7 @@ final class CursorStatements implements RoutineCursors {
         new NamedCursor(
             declare.name(),
             Printer.print(declare),
-            transaction.statementMicros(),
+            transaction.times().arrivalMicros(),
             declare.hold(),
             scrolls);
     add(named, rows, SizeEstimator.of(parameters));
@@ -138,7 +138,7 @@ final class CursorStatements implements RoutineCursors {
       throw e;
     }
     add(
-        new NamedCursor(name, query, transaction.statementMicros(), false, scrolls),
+        new NamedCursor(name, query, transaction.times().arrivalMicros(), false, scrolls),
         opened.rows(),
         opened.bytes());
   }

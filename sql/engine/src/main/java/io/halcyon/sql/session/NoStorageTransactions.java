@@ -1,6 +1,7 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.retry.Restart;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TransactionControl;
 import io.halcyon.sql.storage.TransactionOptions;
@@ -23,6 +24,11 @@ enum NoStorageTransactions implements TransactionControl {
   public void change(TransactionOptions options) {}
 
   @Override
+  public long useStartTime(long micros, boolean ofLaterStatement) {
+    return micros;
+  }
+
+  @Override
   public void detach(Rows rows) {}
 
   @Override
@@ -35,7 +41,7 @@ enum NoStorageTransactions implements TransactionControl {
   public void abort() {}
 
   @Override
-  public boolean restart() {
+  public boolean restart(Restart restart) {
     throw new IllegalStateException("a transaction without storage has no conflicts");
   }
 

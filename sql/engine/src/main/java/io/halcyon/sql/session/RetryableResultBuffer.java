@@ -102,9 +102,4 @@ final class RetryableResultBuffer implements AutoCloseable {
       budget.close();
     }
   }
-
-  /// Returns whether buffering has stopped, so that the client may have received rows.
-  boolean isStreaming() {
-    return streaming;
-  }
 }

@@ -90,7 +90,7 @@ public final class RoutineSession implements RoutineHost {
     this.executor = new SessionExecutor(engine, transaction, this::context, statementTimeout);
     this.transactional =
         new TransactionalStatements(settings, transaction, executor, commitActions);
-    this.named = new NamedStatements(executor, transaction::statementMicros, memory, inputs);
+    this.named = new NamedStatements(executor, transaction.times()::arrivalMicros, memory, inputs);
     this.cursors = new CursorStatements(executor, transaction, memory, inputs);
   }
 
@@ -127,8 +127,7 @@ public final class RoutineSession implements RoutineHost {
     ParsedSettings parsed = settings.parsed();
     return new SessionContext(
         parsed.zone(),
-        transaction.transactionMicros(),
-        transaction.statementMicros(),
+        transaction.times().current(),
         parsed.dateOrder(),
         parsed.extraFloatDigits(),
         parsed.securityContext().user(),

@@ -5,6 +5,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.TransactionId;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.plpgsql.Step;
+import io.halcyon.sql.retry.Restart;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TransactionControl;
@@ -37,7 +38,7 @@ final class SessionTransaction {
   private final Notices notices;
   private final Supplier<SessionContext> contexts;
   private final Supplier<Timeouts.Watch> statementTimeout;
-  private final LongSupplier nowMicros;
+  private final SessionTimes times;
   private final Listener listener;
   private final TransactionId id = new TransactionId();
   private SessionState state = SessionState.IDLE;
@@ -49,10 +50,6 @@ final class SessionTransaction {
   private @Nullable SqlError abandonedFor;
   private Runnable beforeCommit = () -> {};
   private long endedCount;
-  private long transactionMicros;
-  private long statementMicros;
-  // The first attempt's start time of the statement that the current replay has last renewed.
-  private long renewedMicros;
 
   /// @param contexts supplies the context in which deferred constraints are checked
   /// @param nowMicros the time, in microseconds since 2000-01-01 UTC
@@ -69,7 +66,7 @@ final class SessionTransaction {
     this.notices = notices;
     this.contexts = contexts;
     this.statementTimeout = statementTimeout;
-    this.nowMicros = nowMicros;
+    this.times = new SessionTimes(engine, nowMicros);
     this.listener = listener;
   }
 
@@ -100,36 +97,16 @@ final class SessionTransaction {
     beforeCommit = check;
   }
 
-  /// Returns when the transaction began, in microseconds since 2000-01-01 UTC.
-  long transactionMicros() {
-    return transactionMicros;
-  }
-
-  /// Returns when the last statement arrived, in microseconds since 2000-01-01 UTC.
-  long statementMicros() {
-    return statementMicros;
+  SessionTimes times() {
+    return times;
   }
 
   /// Records the statement's start time, which is also the transaction's if none is in progress.
   void beginStatement() {
-    statementMicros = nowMicros.getAsLong();
+    times.beginStatement(state == SessionState.IDLE);
     if (state == SessionState.IDLE) {
-      transactionMicros = statementMicros;
       id.onTransactionEnd();
     }
-  }
-
-  /// Sets the start time of a statement that is replayed. Only the message that has begun the
-  /// transaction keeps its time, which precedes the snapshot in PostgreSQL too.
-  ///
-  /// @param firstMicros the time of its first attempt, which the statements of a message share
-  void renewStatement(long firstMicros) {
-    if (firstMicros <= transactionMicros) {
-      statementMicros = firstMicros;
-    } else if (firstMicros != renewedMicros) {
-      statementMicros = nowMicros.getAsLong();
-    }
-    renewedMicros = firstMicros;
   }
 
   /// Returns whether a failed replay has left the transaction unable to run statements.
@@ -193,8 +170,6 @@ final class SessionTransaction {
   }
 
   private void begin(TransactionMode wanted, SessionState next) {
-    // The transaction before it may have ended in the same message.
-    transactionMicros = Math.max(transactionMicros, statementMicros);
     engine.begin(new TransactionOptions(wanted, next.scope(), retry));
     settings.begin(wanted, this::changeAtEngine);
     state = next;
@@ -253,6 +228,7 @@ final class SessionTransaction {
     commitFailed = false;
     abandonedFor = null;
     endedCount++;
+    times.onTransactionEnd();
     id.onTransactionEnd();
     listener.onEnd(committed);
     settings.end(committed);
@@ -298,31 +274,25 @@ final class SessionTransaction {
     state = state.rollBackToSavepoint();
   }
 
-  /// Rolls back an autocommit statement that is about to be retried.
-  void rollBackForRetry() {
-    notices.clear();
-    if (state != SessionState.IDLE) {
-      var _ = engine.restart();
-      onTransactionEnd(false);
-    }
-    retry = true;
-    transactionMicros = nowMicros.getAsLong();
-  }
-
   Position position() {
     return new Position(mode(), endsWithError());
   }
 
-  /// Returns the session to where it was before the transaction began, for a replay. The start time
-  /// stays. The caller must then run the steps again, or call {@link #abandon}.
+  /// Returns the session to where it was before the transaction began. The caller must then run the
+  /// steps again, or call {@link #abandon}.
   ///
   /// @return as {@link TransactionControl#restart}
-  boolean restart() {
+  boolean restart(Restart restart) {
     notices.clear();
-    boolean locksKept = engine.restart();
+    boolean locksKept = engine.restart(restart);
     retry = true;
-    id.onReplay();
-    renewedMicros = 0;
+    if (restart.hasSentResults()) {
+      id.onReplay();
+      times.onReplay();
+    } else {
+      id.onTransactionEnd();
+      times.beginStatement(true);
+    }
     commitFailed = false;
     if (state != SessionState.IDLE) {
       listener.onEnd(false);
@@ -360,7 +330,7 @@ final class SessionTransaction {
     } else {
       rollback();
     }
-    transactionMicros = nowMicros.getAsLong();
+    times.beginInRoutine();
     begin(end.chain() ? was : defaultMode(), state.beginImplicit());
   }
 }

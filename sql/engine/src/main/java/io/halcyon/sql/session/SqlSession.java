@@ -36,9 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// The SQL session of one connection. Runs statements one after another, with PostgreSQL's
 /// transaction semantics (see {@link SessionState}).
 ///
-/// An autocommit statement is retried after a serialization failure or deadlock, as long as none of
-/// its results have been sent. A longer transaction is replayed ({@link TransactionReplay}). Owned
-/// by the connection's thread, except {@link #cancel}.
+/// {@link TransactionReplay} runs a transaction again after a conflict. Owned by the connection's
+/// thread, except {@link #cancel}.
 public final class SqlSession implements AutoCloseable {
 
   private static final String NO_PARAMETER = "there is no parameter $1";
@@ -55,7 +54,7 @@ public final class SqlSession implements AutoCloseable {
   private final Notices notices;
   private final SessionStatistics statistics;
   private final SessionStatements sessionStatements;
-  private final AutocommitRetryLoop retryLoop;
+  private final StatementRunner runner;
   private final RecordedInputs inputs;
   private final TransactionReplay replay;
 
@@ -107,10 +106,9 @@ public final class SqlSession implements AutoCloseable {
             cursors,
             notices,
             statistics);
-    RetryPolicy policy = new RetryPolicy(engine.retries(), statistics, timeouts, inputs);
-    this.retryLoop =
-        new AutocommitRetryLoop(
-            engine.retries(), transaction, executor, routines, notices, statistics, policy);
+    this.runner =
+        new StatementRunner(
+            engine.retries(), transaction, executor, routines, notices, statistics, inputs);
     this.replay =
         new TransactionReplay(
             log,
@@ -119,7 +117,7 @@ public final class SqlSession implements AutoCloseable {
             engine.retries(),
             executor::context,
             statistics,
-            policy,
+            timeouts,
             cancellation::hasTimedOut);
   }
 
@@ -193,7 +191,7 @@ public final class SqlSession implements AutoCloseable {
 
   /// Returns when the last statement arrived, in microseconds since 2000-01-01 UTC.
   public long statementMicros() {
-    return transaction.statementMicros();
+    return transaction.times().arrivalMicros();
   }
 
   private ParsedSettings parsed() {
@@ -341,11 +339,7 @@ public final class SqlSession implements AutoCloseable {
           new TransactionStatements(transaction, executor, settings, notices, client).run(control);
       case Statement _ when NamedStatements.executes(statement) -> {
         requireNotAborted();
-        retryLoop.execute(
-            () -> named.invocationOf(statement),
-            client,
-            onlyStatement && state() == SessionState.IDLE,
-            last);
+        execute(() -> named.invocationOf(statement), client, onlyStatement, last);
       }
       case SessionStatement ofSession -> {
         requireNotAborted();
@@ -364,12 +358,26 @@ public final class SqlSession implements AutoCloseable {
       }
       default -> {
         requireNotAborted();
-        retryLoop.execute(
-            () -> withoutParameters(statement),
-            client,
-            onlyStatement && state() == SessionState.IDLE,
-            last);
+        execute(() -> withoutParameters(statement), client, onlyStatement, last);
       }
+    }
+  }
+
+  private void execute(
+      Supplier<Invocation> statement, Client client, boolean onlyStatement, boolean last) {
+    if (onlyStatement && state() == SessionState.IDLE) {
+      runAutocommit(client, () -> runner.execute(statement, client, true, last));
+    } else {
+      runner.execute(statement, client, false, last);
+    }
+  }
+
+  private void runAutocommit(Client client, Runnable statement) {
+    try {
+      replay.runAutocommit(statement);
+    } catch (SqlError e) {
+      notices.sendTo(client);
+      throw e;
     }
   }
 
@@ -381,8 +389,12 @@ public final class SqlSession implements AutoCloseable {
       boolean onlyStatement,
       boolean last) {
     requireNotAborted();
-    retryLoop.executeRoutine(
-        routine, parameters, client, onlyStatement && state() == SessionState.IDLE, last);
+    Runnable call = () -> runner.executeRoutine(routine, parameters, client, last);
+    if (onlyStatement && state() == SessionState.IDLE) {
+      runAutocommit(client, call);
+    } else {
+      call.run();
+    }
   }
 
   /// Runs one statement as a complete message. No implicit transaction is in progress afterwards.
@@ -395,14 +407,14 @@ public final class SqlSession implements AutoCloseable {
     try (var _ = startStatementTimeout()) {
       requireNotAborted();
       if (state() == SessionState.IDLE) {
-        retryLoop.execute(statement, client, true, true);
+        execute(statement, client, true, true);
       } else {
         replay.run(
             TransactionReplay.Kind.STATEMENT,
             text,
             bytes,
             client,
-            to -> retryLoop.execute(statement, to, false, true));
+            to -> runner.execute(statement, to, false, true));
       }
     } catch (SqlError e) {
       onStatementFailed();

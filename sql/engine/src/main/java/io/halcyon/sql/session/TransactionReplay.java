@@ -12,7 +12,10 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.StatementText;
-import io.halcyon.sql.session.RetryPolicy.Cause;
+import io.halcyon.sql.retry.Restart;
+import io.halcyon.sql.retry.RetryPolicy;
+import io.halcyon.sql.retry.RetryPolicy.Cause;
+import io.halcyon.sql.retry.RetryPolicy.Unit;
 import io.halcyon.sql.statement.RetryControl;
 import io.halcyon.sql.storage.TransactionMode;
 import java.util.Collections;
@@ -24,10 +27,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a serializable transaction of several statements survive a conflict. The session runs each
-/// of its *steps* through this class, which records it. After a conflict, this class runs all steps
-/// again at a new snapshot. If their results equal those that the client has received, the failed
-/// step continues there (docs/internals/replay.md). Owned by the session's thread.
+/// Runs a transaction again after a conflict, as {@link RetryPolicy} decides. The session runs each
+/// *step* of a transaction through this class, which records it. After a conflict, this class runs
+/// all steps again at a new snapshot. If their results equal those that the client has received,
+/// the failed step continues there (docs/internals/replay.md). An autocommit statement is the case
+/// without earlier steps and without a result that the client has received. Owned by the session's
+/// thread.
 final class TransactionReplay {
   /// What a step means for a later attempt.
   enum Kind {
@@ -58,7 +63,7 @@ final class TransactionReplay {
   }
 
   /// @param text null if the step is no statement of the client
-  /// @param micros the value of `statement_timestamp()` in the first attempt
+  /// @param micros when it arrived
   record Step(
       @Nullable StatementText text,
       Consumer<Client> action,
@@ -79,7 +84,7 @@ final class TransactionReplay {
   private final RetryControl engine;
   private final Supplier<SessionContext> contexts;
   private final SessionStatistics statistics;
-  private final RetryPolicy policy;
+  private final Timeouts timeouts;
   private final BooleanSupplier timedOut;
   // The texts and queries for which the log is charged.
   private @Nullable Set<Object> retained;
@@ -90,8 +95,7 @@ final class TransactionReplay {
   // step has begun it.
   private long logOwner;
   private boolean begunByStep;
-  private int replays;
-  private long repeatedSteps;
+  private RetryPolicy policy;
 
   /// @param inputs charges the same log
   /// @param timedOut whether `statement_timeout` has cancelled the current request
@@ -102,7 +106,7 @@ final class TransactionReplay {
       RetryControl engine,
       Supplier<SessionContext> contexts,
       SessionStatistics statistics,
-      RetryPolicy policy,
+      Timeouts timeouts,
       BooleanSupplier timedOut) {
     this.log = log;
     this.inputs = inputs;
@@ -110,9 +114,29 @@ final class TransactionReplay {
     this.engine = engine;
     this.contexts = contexts;
     this.statistics = statistics;
-    this.policy = policy;
+    this.timeouts = timeouts;
+    this.policy = new RetryPolicy(Unit.TRANSACTION, inputs);
     this.timedOut = timedOut;
     transaction.checkBeforeCommit(this::requireVerified);
+  }
+
+  /// Runs an autocommit statement.
+  ///
+  /// @param action begins and commits the transaction. It sends no result before the commit, unless
+  ///   it has called {@link RecordedInputs#preventRetry}.
+  void runAutocommit(Runnable action) {
+    reset(Unit.AUTOCOMMIT);
+    try {
+      SqlError error = errorOf(action);
+      for (int attempt = 0; error != null; attempt++) {
+        if (!restart(error, attempt)) {
+          throw error;
+        }
+        error = errorOf(action);
+      }
+    } finally {
+      reset();
+    }
   }
 
   /// Runs a step that sends nothing to the client.
@@ -127,7 +151,7 @@ final class TransactionReplay {
   ///   replay, after the actions before it.
   void run(
       Kind kind, @Nullable StatementText text, long bytes, Client client, Consumer<Client> action) {
-    if (running != null) {
+    if (running != null || policy.unit() == Unit.AUTOCOMMIT) {
       action.accept(client);
       return;
     }
@@ -162,13 +186,13 @@ final class TransactionReplay {
         action,
         new ReplayClient(client, contexts, log),
         new RecordedInputs.Recording(),
-        transaction.statementMicros());
+        transaction.times().arrivalMicros());
   }
 
   private boolean isReplayable() {
     TransactionMode mode =
         transaction.state() == SessionState.IDLE ? transaction.defaultMode() : transaction.mode();
-    return RetryPolicy.isReplayable(mode, transaction.state());
+    return RetryPolicy.isReplayable(mode, transaction.state().isInTransactionBlock());
   }
 
   /// Returns the size of a statement's trees and plans, unless an earlier step has retained them.
@@ -187,10 +211,13 @@ final class TransactionReplay {
 
   /// Releases the log. The transaction must have ended.
   void reset() {
+    reset(Unit.TRANSACTION);
+  }
+
+  private void reset(Unit unit) {
     log.clear();
     retained = null;
-    replays = 0;
-    repeatedSteps = 0;
+    policy = new RetryPolicy(unit, inputs);
     begunByStep = false;
     logOwner = transaction.endedCount();
   }
@@ -229,7 +256,7 @@ final class TransactionReplay {
     boolean recorded = false;
     try {
       error = attempt(step);
-      if (error != null && causeOf(error) == Cause.CONFLICT) {
+      if (error != null && causeOf(error).isConflict()) {
         error = resolveConflict(step, error);
       }
       record(kind, step, error);
@@ -264,7 +291,7 @@ final class TransactionReplay {
         if (error != null && isTimeout(error)) {
           throw error;
         }
-        if (error == null || causeOf(error) != Cause.CONFLICT) {
+        if (error == null || !causeOf(error).isConflict()) {
           resolved = true;
           return error;
         }
@@ -290,17 +317,9 @@ final class TransactionReplay {
   /// @param lockWaitMillis how long that step may wait for a lock
   private @Nullable SqlError replayAndResume(
       Step step, SqlError conflict, int attempt, long lockWaitMillis) {
-    if (!RetryPolicy.allowsReplay(log.size(), replays, repeatedSteps)) {
-      log.discard("it has been replayed " + replays + " times");
-    }
-    if (log.obstacle() == null && !transaction.restart()) {
-      log.discard("it could not keep its locks");
-    }
-    if (log.obstacle() != null) {
+    if (log.obstacle() != null || !restart(conflict, attempt)) {
       throw notReplayed(conflict);
     }
-    replays++;
-    policy.beforeReplay(conflict, attempt);
     try {
       SqlError error = engine.withLockWait(lockWaitMillis, () -> repeatSteps(conflict));
       if (error != null) {
@@ -308,7 +327,7 @@ final class TransactionReplay {
       }
       replaying = null;
       statistics.discardRowCount();
-      transaction.renewStatement(step.micros());
+      transaction.times().renewStatement(step.micros());
       error = attempt(step);
       if (error == null || causeOf(error) == Cause.RESULT) {
         step.client().requireCaughtUp();
@@ -319,12 +338,46 @@ final class TransactionReplay {
     }
   }
 
+  /// Rolls back an attempt that has failed, and waits until the next may begin. Returns false if
+  /// there is to be none; the log's obstacle then says why.
+  ///
+  /// @param attempt the number of earlier restarts for the same step
+  private boolean restart(SqlError error, int attempt) {
+    if (transaction.endedCount() != logOwner) {
+      return false;
+    }
+    Restart restart = policy.decide(causeOf(error), engine.contention(), log.size());
+    if (restart == null) {
+      log.discard("it has been replayed " + policy.retries() + " times");
+      return false;
+    }
+    if (!engine.revertAdvisoryLocks()) {
+      log.discard("it has released an advisory lock, or deadlocked on one");
+      return false;
+    }
+    if (!transaction.restart(restart) && restart.hasSentResults()) {
+      log.discard("it could not keep its locks");
+      return false;
+    }
+    if (restart.hasSentResults()) {
+      statistics.replayed(error);
+    } else {
+      statistics.retried(error);
+    }
+    timeouts.backOff(attempt);
+    return true;
+  }
+
   /// Runs a step once, and returns its error.
   private @Nullable SqlError attempt(Step step) {
     step.client().begin();
     inputs.begin(step.inputs());
+    return errorOf(() -> step.action().accept(step.client()));
+  }
+
+  private static @Nullable SqlError errorOf(Runnable action) {
     try {
-      step.action().accept(step.client());
+      action.run();
       return null;
     } catch (SqlError e) {
       return e;
@@ -332,7 +385,7 @@ final class TransactionReplay {
   }
 
   private Cause causeOf(SqlError error) {
-    return RetryPolicy.causeOf(error, replays > 0 || transaction.hasFailedToCommit());
+    return policy.causeOf(error, engine.contention(), transaction.hasFailedToCommit());
   }
 
   private boolean isTimeout(SqlError error) {
@@ -368,10 +421,10 @@ final class TransactionReplay {
     ReplayLog.Replay<Step> replay = log.replay();
     for (Step step = replay.pending(); step != null; step = replay.pending()) {
       replaying = step;
-      repeatedSteps++;
-      transaction.renewStatement(step.micros());
+      policy.onRepeatedStep();
+      transaction.times().renewStatement(step.micros());
       SqlError error = attempt(step);
-      if (error != null && causeOf(error) == Cause.CONFLICT) {
+      if (error != null && causeOf(error).isConflict()) {
         return error;
       }
       if (error != null && causeOf(error) == Cause.INTERRUPTION) {

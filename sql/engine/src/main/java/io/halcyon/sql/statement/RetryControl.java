@@ -1,6 +1,7 @@
 package io.halcyon.sql.statement;
 
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.retry.Contention;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -9,10 +10,8 @@ public interface RetryControl {
   /// Runs several statements as one unit without client interaction, such as a `DO`.
   <T> T runAsUnit(Supplier<T> work);
 
-  /// Returns whether the last attempt failed because of another transaction's reads, writes or
-  /// locks. Retries overcome that; they may not overcome other serialization failures, such as one
-  /// that a function raises.
-  boolean hasLostToContention();
+  /// Returns what the current transaction's attempts have lost to other transactions.
+  Contention contention();
 
   /// Returns how long the current statement may wait for a row lock: 0 without a limit, and 1 if it
   /// has asked not to wait.

@@ -1,6 +1,7 @@
 package io.halcyon.sql.statement;
 
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.retry.Restart;
 import io.halcyon.sql.storage.TransactionOptions;
 import java.util.function.Supplier;
 
@@ -19,6 +20,13 @@ public interface TransactionControl {
   /// Returns whether the current transaction's snapshot is already fixed.
   boolean hasRead();
 
+  /// Records that a result of the current attempt depends on a start time. Returns the time to use,
+  /// which is later if the attempt has read a row that may be as new.
+  ///
+  /// @param micros since 2000-01-01 UTC
+  /// @param ofLaterStatement whether it is not the start of the transaction
+  long useStartTime(long micros, boolean ofLaterStatement);
+
   /// Materializes the remaining rows of {@link StatementExecutor#execute}, so that they outlast the
   /// transaction however it ends.
   void detach(Rows rows);
@@ -32,12 +40,11 @@ public interface TransactionControl {
   void rollback();
 
   /// Rolls back an attempt that has failed for a conflict. The next {@link #begin} starts another
-  /// attempt of the same transaction. That one keeps the advisory locks and, where possible, the
-  /// row locks and the place in their queues.
+  /// attempt of the same transaction. That one keeps the advisory locks.
   ///
   /// @return false if the transaction has given up locks that its statements asked for explicitly,
   ///   before the client asked for the commit
-  boolean restart();
+  boolean restart(Restart restart);
 
   void savepoint(String name);
 

@@ -10,6 +10,7 @@ import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionSettings;
+import io.halcyon.sql.context.StartTimes;
 import io.halcyon.sql.engine.maintenance.BackgroundMaintenance;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.memory.ProcessMemory;
@@ -36,8 +37,7 @@ public final class EngineRunner {
   public static final SessionContext CONTEXT =
       new SessionContext(
           ZoneOffset.UTC,
-          0,
-          0,
+          new StartTimes.Fixed(0, 0),
           SessionContext.DateOrder.MDY,
           1,
           "test",
@@ -124,8 +124,7 @@ public final class EngineRunner {
         storage,
         new SessionContext(
             ZoneOffset.UTC,
-            0,
-            0,
+            new StartTimes.Fixed(0, 0),
             SessionContext.DateOrder.MDY,
             1,
             context.user(),
@@ -147,8 +146,7 @@ public final class EngineRunner {
         storage,
         new SessionContext(
             ZoneOffset.UTC,
-            0,
-            0,
+            new StartTimes.Fixed(0, 0),
             SessionContext.DateOrder.MDY,
             1,
             user,
@@ -164,8 +162,7 @@ public final class EngineRunner {
         storage,
         new SessionContext(
             ZoneOffset.UTC,
-            0,
-            0,
+            new StartTimes.Fixed(0, 0),
             SessionContext.DateOrder.MDY,
             1,
             context.user(),

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What a session's statements take from outside their transaction, such as sequence values and
 /// random numbers. A statement that is replayed receives the values of its earlier attempts while
-/// they are usable, and then new ones (docs/internals/replay.md#inputs). Owned by the session's
-/// thread.
+/// they are usable, and then new ones (docs/internals/replay.md#what-an-attempt-keeps). Owned by
+/// the session's thread.
 public final class RecordedInputs {
   /// The inputs of code that is never replayed. Thread-safe.
   public static final RecordedInputs NONE = new RecordedInputs(null);

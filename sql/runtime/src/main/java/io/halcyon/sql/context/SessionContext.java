@@ -10,17 +10,13 @@ import java.util.random.RandomGenerator;
 /// only the session's thread may use.
 ///
 /// @param zone the setting `TimeZone`
-/// @param transactionMicros when the transaction began: `now()`, in microseconds since 2000-01-01
-///   UTC
-/// @param statementMicros when the statement was received, likewise
 /// @param dateOrder the field order for parsing all-numeric dates
 /// @param extraFloatDigits the setting: above 0, floats are printed in their shortest exact form
 /// @param random the generator of `random()`
 /// @param services the session operations that functions call
 public record SessionContext(
     ZoneId zone,
-    long transactionMicros,
-    long statementMicros,
+    StartTimes times,
     DateOrder dateOrder,
     int extraFloatDigits,
     String user,
@@ -69,8 +65,7 @@ public record SessionContext(
       RandomGenerator random) {
     this(
         zone,
-        transactionMicros,
-        statementMicros,
+        new StartTimes.Fixed(transactionMicros, statementMicros),
         dateOrder,
         extraFloatDigits,
         user,
@@ -80,18 +75,17 @@ public record SessionContext(
         SessionServices.NONE);
   }
 
+  public long transactionMicros() {
+    return times.transactionMicros();
+  }
+
+  public long statementMicros() {
+    return times.statementMicros();
+  }
+
   /// Returns a copy with other services.
   public SessionContext with(SessionServices others) {
     return new SessionContext(
-        zone,
-        transactionMicros,
-        statementMicros,
-        dateOrder,
-        extraFloatDigits,
-        user,
-        database,
-        searchPath,
-        random,
-        others);
+        zone, times, dateOrder, extraFloatDigits, user, database, searchPath, random, others);
   }
 }

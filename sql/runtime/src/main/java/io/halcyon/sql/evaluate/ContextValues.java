@@ -20,22 +20,27 @@ final class ContextValues {
   }
 
   private static Object of(ContextValue value, SessionContext session) {
-    long now = rounded(session.transactionMicros(), value.precision());
-    long local = Calendar.toLocal(now, session.zone());
     return switch (value.kind()) {
-      case DATE -> Calendar.day(local);
+      case DATE -> Calendar.day(local(value, session));
       case TIME ->
-          new TimeWithZone(Calendar.timeOfDay(local), -Calendar.offsetSeconds(now, session.zone()));
-      case TIMESTAMP -> now;
-      case LOCAL_TIME -> Calendar.timeOfDay(local);
-      case LOCAL_TIMESTAMP -> local;
+          new TimeWithZone(
+              Calendar.timeOfDay(local(value, session)),
+              -Calendar.offsetSeconds(now(value, session), session.zone()));
+      case TIMESTAMP -> now(value, session);
+      case LOCAL_TIME -> Calendar.timeOfDay(local(value, session));
+      case LOCAL_TIMESTAMP -> local(value, session);
       case USER -> session.user();
       case SESSION_USER -> SecurityContext.of(session).sessionUser();
       case DATABASE -> session.database();
     };
   }
 
-  private static long rounded(long micros, int precision) {
-    return precision < 0 ? micros : IntervalCut.rounded(micros, precision);
+  private static long local(ContextValue value, SessionContext session) {
+    return Calendar.toLocal(now(value, session), session.zone());
+  }
+
+  private static long now(ContextValue value, SessionContext session) {
+    long micros = session.transactionMicros();
+    return value.precision() < 0 ? micros : IntervalCut.rounded(micros, value.precision());
   }
 }

@@ -14,6 +14,7 @@ import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionlessServices;
+import io.halcyon.sql.context.StartTimes;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.settings.ReadOnlySettings;
@@ -146,8 +147,7 @@ public record Job(
               ClusterVersionCheck.ALREADY_CHECKED);
       return new SessionContext(
           PosixZone.ofId(zone),
-          micros,
-          micros,
+          new StartTimes.Fixed(micros, micros),
           dateOrder,
           extraFloatDigits,
           user,

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.sequence;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
@@ -41,12 +42,13 @@ public final class SessionSequences {
 
   /// @param readOnly whether the current transaction is read-only
   /// @param waiting called periodically while waiting for values; may throw
-  public SessionSequences(Sequences store, BooleanSupplier readOnly, Runnable waiting) {
+  public SessionSequences(
+      Sequences store, BooleanSupplier readOnly, Runnable waiting, PhysicalClock clock) {
     this.store = store;
     this.readOnly = readOnly;
     this.waiting = waiting;
     this.reservations = new SequenceReservations(store);
-    this.order = new InputOrder(sequence -> store.position(sequence).last());
+    this.order = new InputOrder(sequence -> store.position(sequence).last(), clock);
   }
 
   public InputOrder order() {

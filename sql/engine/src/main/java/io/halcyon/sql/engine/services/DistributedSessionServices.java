@@ -99,7 +99,8 @@ public final class DistributedSessionServices implements SessionServices {
         new SessionSequences(
             sequenceStore,
             () -> "on".equals(statement.session().settings().find("transaction_read_only")),
-            statement::requireNotCancelled);
+            statement::requireNotCancelled,
+            physicalClock);
     this.locks = new AdvisoryLocks(storage, database, physicalClock);
     this.notifications = notifications;
 

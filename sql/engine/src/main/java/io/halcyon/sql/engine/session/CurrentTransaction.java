@@ -5,9 +5,9 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.services.DistributedSessionServices;
 import io.halcyon.sql.engine.transaction.Attempts;
+import io.halcyon.sql.engine.transaction.ContendedTables;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.InputOrder;
-import io.halcyon.sql.engine.transaction.RetryEscalation;
 import io.halcyon.sql.engine.transaction.TemporaryTables;
 import io.halcyon.sql.engine.transaction.TransactionFactory;
 import io.halcyon.sql.error.SqlError;
@@ -31,7 +31,7 @@ final class CurrentTransaction {
   private final InputOrder inputOrder;
   private final @Nullable DatabaseCounters counters;
   private final AtomicBoolean cancelled;
-  private final RetryEscalation escalation;
+  private final ContendedTables contended;
   private final Attempts attempts = new Attempts();
   // Outside a transaction, those of the previous one. They apply to the statements of a function
   // that is called while a statement is bound.
@@ -56,7 +56,7 @@ final class CurrentTransaction {
     this.inputOrder = services.sequenceState().order();
     this.counters = counters;
     this.cancelled = cancelled;
-    this.escalation = new RetryEscalation(clock);
+    this.contended = new ContendedTables(clock);
   }
 
   TransactionOptions options() {
@@ -77,8 +77,8 @@ final class CurrentTransaction {
     return attempts;
   }
 
-  RetryEscalation escalation() {
-    return escalation;
+  ContendedTables contended() {
+    return contended;
   }
 
   /// See {@link io.halcyon.sql.statement.TransactionControl#begin}.
@@ -137,9 +137,20 @@ final class CurrentTransaction {
     if (current == null) {
       current = attempts.begin(transactions, database, ifNew, temporary, services::timeout);
       install(current);
-      current.storage().lockTimeout(() -> services.timeout().lockTimeoutMillis());
+      current
+          .storage()
+          .lockTimeout(() -> refusesToWait() ? 1 : services.timeout().lockTimeoutMillis());
     }
     return current;
+  }
+
+  /// Returns whether the attempt is a patch that depends on a start time. It does not see the row,
+  /// and so cannot tell whether a writer that it has waited for has stored a later time.
+  boolean refusesToWait() {
+    EngineTransaction current = attempt;
+    return current != null
+        && inputOrder.usesStartTime()
+        && current.tableModifier().blindWrites().assumesRowExists();
   }
 
   /// Returns whether an autocommit statement that only reads may still use {@link #beginQuery}.
@@ -192,7 +203,7 @@ final class CurrentTransaction {
   }
 
   private EngineTransaction install(EngineTransaction next) {
-    escalation.onBegin(options.retry());
+    contended.onBegin(options.retry());
     next.tables().counts().countIn(counters);
     attempt = next;
     inputOrder.follow(
@@ -236,7 +247,7 @@ final class CurrentTransaction {
 
   /// Returns whether the transaction may block a table's writers, which it may only if it will not
   /// wait for its client meanwhile.
-  boolean mayEscalate() {
+  boolean mayBlockWriters() {
     return options.isImplicit() || attempts.isCommitting();
   }
 

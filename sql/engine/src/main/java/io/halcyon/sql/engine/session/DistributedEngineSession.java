@@ -283,9 +283,9 @@ public final class DistributedEngineSession implements EngineSession {
       ddl.lockTablesUpFront(change, transaction, context);
     } else if (!nested
         && current.options().retry()
-        && current.mayEscalate()
+        && current.mayBlockWriters()
         && !given.isTableless()) {
-      current.escalation().escalateIfDue(transaction, context);
+      current.contended().blockWritersIfDue(transaction, context);
     }
   }
 
@@ -298,9 +298,6 @@ public final class DistributedEngineSession implements EngineSession {
     SessionContext context = scope.withServices(request.context(), transaction);
     statement.requireParameters(request.parameters());
     boolean blind = blindWrites.admits(statement, options);
-    if (options.isAutocommit()) {
-      services.sequenceState().order().setMayReadRows(() -> statement.mayWriteWhatItReads(blind));
-    }
     audit(request, statement);
     boolean usesTables = !statement.isTableless();
     if (usesTables) {

@@ -4,6 +4,7 @@ import io.halcyon.sql.engine.services.DistributedSessionServices;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.retry.Contention;
 import io.halcyon.sql.statement.RetryControl;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,8 @@ record DistributedRetryControl(
   }
 
   @Override
-  public boolean hasLostToContention() {
-    return current.escalation().hasLostToContention();
+  public Contention contention() {
+    return current.contended().contention(!current.mayBlockWriters());
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.halcyon.sql.engine.transaction.ModificationCounts;
 import io.halcyon.sql.engine.transaction.TemporaryTables;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.notify.SessionNotifications;
+import io.halcyon.sql.retry.Restart;
 import io.halcyon.sql.statement.CommitActions;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TransactionControl;
@@ -48,6 +49,11 @@ record DistributedTransactionControl(
   @Override
   public boolean hasRead() {
     return current.hasRead();
+  }
+
+  @Override
+  public long useStartTime(long micros, boolean ofLaterStatement) {
+    return services.sequenceState().order().useStartTime(micros, ofLaterStatement);
   }
 
   @Override
@@ -121,15 +127,14 @@ record DistributedTransactionControl(
   }
 
   @Override
-  public boolean restart() {
+  public boolean restart(Restart restart) {
     return scope.call(() -> {
       services.sequenceState().onRestart();
-      services.sequenceState().order().onRestart();
-      current.escalation().onRestart();
+      services.sequenceState().order().onRestart(restart.hasSentResults());
+      current.contended().onRestart(restart);
       // No deadlock detector sees a wait for an advisory lock by the holder of row locks.
-      boolean keepLocks = services.locks().onRestart();
-      boolean escalates = current.mayEscalate() && current.escalation().isDue();
-      return current.attempts().restart(leaveAttempt(), keepLocks && !escalates);
+      boolean keepLocks = services.locks().onRestart() && restart.locks() == Restart.Locks.KEPT;
+      return current.attempts().restart(leaveAttempt(), keepLocks);
     });
   }
 

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.session;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.engine.dml.BlindWritePlanner;
 import io.halcyon.sql.engine.services.DistributedSessionServices;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
@@ -37,11 +38,15 @@ record FailureHandler(
     if (current.isCancelled() && !(failure.failure() instanceof Failure.Ambiguous)) {
       return SqlError.cancelled();
     }
+    if (failure.failure() instanceof Failure.LockNotAvailable && current.refusesToWait()) {
+      // Its retry reads the row, and waits.
+      return new SqlError(SqlState.SERIALIZATION_FAILURE, "a blind write has met a locked row");
+    }
     SqlError error = SqlFailureTranslator.toSqlError(failure, services::describeKey);
     EngineTransaction transaction = current.attempt();
     if (transaction != null) {
       boolean timed = current.options().isImplicit() || current.attempts().isReplayingCommit();
-      error = current.escalation().recordFailure(error, failure, transaction, timed);
+      error = current.contended().recordFailure(error, failure, transaction, timed);
     }
     return toReport(error);
   }

@@ -136,7 +136,14 @@ record StatementDispatcher(
     Reach allowed = statement.allowedAccess();
     boolean usesTables = !statement.tables().isEmpty() || !statement.isQuery();
     StatementFrame frame =
-        new StatementFrame(usesTables, allowed, sessionContext, new HalloweenProtection(budget));
+        new StatementFrame(
+            usesTables,
+            allowed,
+            sessionContext,
+            new HalloweenProtection(budget),
+            () ->
+                !execution.options().isAutocommit()
+                    || statement.mayWriteWhatItReads(execution.mayWriteBlindly()));
     frame.targets(statement::targets);
     frame.setUpdate(statement.isUpdate());
     transaction

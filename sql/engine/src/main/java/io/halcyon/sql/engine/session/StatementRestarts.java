@@ -1,13 +1,13 @@
 package io.halcyon.sql.engine.session;
 
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
-import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.retry.Contention;
+import io.halcyon.sql.retry.RetryPolicy;
 import io.halcyon.sql.statement.Rows;
-import io.halcyon.sql.table.scan.MovedRows;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
 import java.util.function.Supplier;
@@ -17,15 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// primary key. That is possible until the statement has written or returned a row. It keeps its
 /// locks, so the rows that it has reached cannot move again. Owned by the session's thread.
 final class StatementRestarts {
-  private static final int RESTARTS_MAX = 100;
-
   private final StatementScope scope;
   private final EngineTransaction transaction;
   private final Supplier<Rows> start;
-  private final RecordedInputs inputs;
+  private final RetryPolicy policy;
   private final long rowsWritten;
-  private final long effects;
-  private int restarts;
 
   private StatementRestarts(
       StatementScope scope,
@@ -35,8 +31,7 @@ final class StatementRestarts {
     this.scope = scope;
     this.transaction = transaction;
     this.start = start;
-    this.inputs = inputs;
-    this.effects = inputs.unrepeatableEffects();
+    this.policy = new RetryPolicy(RetryPolicy.Unit.STATEMENT, inputs);
     this.rowsWritten = transaction.tableModifier().rowsWritten();
   }
 
@@ -66,10 +61,9 @@ final class StatementRestarts {
   }
 
   private void restartOrThrow(SqlError error) {
-    if (!(MovedRows.isCauseOf(error) || SchemaConflicts.isCachedTableChange(error))
-        || transaction.tableModifier().rowsWritten() != rowsWritten
-        || inputs.unrepeatableEffects() != effects
-        || ++restarts > RESTARTS_MAX) {
+    RetryPolicy.Cause cause = policy.causeOf(error, Contention.NONE, false);
+    if (transaction.tableModifier().rowsWritten() != rowsWritten
+        || policy.decide(cause, Contention.NONE, 0) == null) {
       throw error;
     }
     transaction.storage().newSnapshot();

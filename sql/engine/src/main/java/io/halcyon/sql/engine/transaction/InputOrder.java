@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.transaction;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
@@ -12,18 +13,19 @@ import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.ReadObserver;
+import io.halcyon.sql.storage.StorageReads.ScanPage;
+import io.halcyon.sql.storage.StorageReads.ScanRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a transaction from using a sequence value or a clock reading that is older than a row that
-/// it reads (docs/internals/replay.md#order-of-inputs).
+/// it reads (docs/internals/replay.md#order-of-sequence-values).
 ///
 /// In PostgreSQL that follows from one snapshot, taken before the first draw. Here the snapshot
 /// moves when a lock finds a newer row, and in a replay. A read that would break the order is a
@@ -31,19 +33,22 @@ import org.jspecify.annotations.Nullable;
 public final class InputOrder implements ReadObserver {
   private static final String CLOCK_IS_OLDER = "this one read the clock before that write";
 
+  private static final int PAGE_ROWS = 1_000;
+
   private final ToLongFunction<SequenceDescriptor> positions;
+  private final StartTimeOrder startTimes;
   private final List<DrawnValues> sequences = new ArrayList<>();
   // By the storage id and index number that keys begin with; empty for keys outside shared tables.
   private final Map<Long, Optional<DrawnColumns>> indexes = new HashMap<>();
   // Null between attempts, and at READ COMMITTED, where PostgreSQL keeps no such order either.
   private @Nullable EngineTransaction transaction;
-  private BooleanSupplier mayReadRows = () -> true;
   // The snapshot at the attempt's first reading of the clock; 0 if there is none.
   private long clockSnapshot;
 
   /// @param positions returns the last value that a sequence has given to anyone
-  public InputOrder(ToLongFunction<SequenceDescriptor> positions) {
+  public InputOrder(ToLongFunction<SequenceDescriptor> positions, PhysicalClock clock) {
     this.positions = positions;
+    this.startTimes = new StartTimeOrder(clock);
   }
 
   /// Follows the session's current attempt.
@@ -51,27 +56,45 @@ public final class InputOrder implements ReadObserver {
   /// @param current null if there is none, or it has no fixed snapshot
   public void follow(@Nullable EngineTransaction current) {
     transaction = current;
-    mayReadRows = () -> true;
     indexes.clear();
-    if (current != null && !sequences.isEmpty()) {
+    if (current != null) {
+      startTimes.onAttemptBegun();
       current.storage().observeReads(this);
     }
   }
 
-  /// Sets whether what the transaction writes may depend on rows that it has yet to read. If not, a
-  /// draw need not wait for a snapshot.
-  public void setMayReadRows(BooleanSupplier test) {
-    mayReadRows = test;
-  }
-
-  public void onRestart() {
+  /// @param hasSentResults as in {@link io.halcyon.sql.retry.Restart}
+  public void onRestart(boolean hasSentResults) {
+    startTimes.onRestart(hasSentResults);
     clockSnapshot = 0;
     sequences.forEach(DrawnValues::onRestart);
   }
 
   public void onTransactionEnd() {
+    startTimes.onTransactionEnd();
     clockSnapshot = 0;
     sequences.clear();
+  }
+
+  /// See {@link io.halcyon.sql.statement.TransactionControl#useStartTime}.
+  public long useStartTime(long micros, boolean ofLaterStatement) {
+    EngineTransaction current = transaction;
+    if (current == null) {
+      return startTimes.use(micros, 0);
+    }
+    if (ofLaterStatement) {
+      // The time may be much later than the snapshot, at which the transaction could commit.
+      current.storage().commitAfterPresent();
+    }
+    long snapshot =
+        startTimes.isOutdated() ? takeSnapshot(current) : current.storage().readTimestamp();
+    // The next statement would replace the snapshot of an attempt that has used no table.
+    return startTimes.use(micros, current.isRestartable() ? 0 : snapshot);
+  }
+
+  /// Returns whether the attempt has used a start time that must follow the rows that it meets.
+  public boolean usesStartTime() {
+    return transaction != null && startTimes.isInUse();
   }
 
   /// Must be called before the clock is read.
@@ -82,7 +105,6 @@ public final class InputOrder implements ReadObserver {
     }
     if (clockSnapshot == 0) {
       clockSnapshot = takeSnapshot(current);
-      current.storage().observeReads(this);
     }
     current.storage().commitAfterPresent();
   }
@@ -136,7 +158,6 @@ public final class InputOrder implements ReadObserver {
       drawn = new DrawnValues(sequence, positions);
       sequences.add(drawn);
       indexes.clear();
-      current.storage().observeReads(this);
     }
     // Transaction ids are recognized by their columns, however they were drawn.
     boolean anywhere = explicit && !sequence.equals(SequenceDescriptor.TRANSACTION_IDS);
@@ -172,7 +193,7 @@ public final class InputOrder implements ReadObserver {
   private long takeSnapshot(EngineTransaction current) {
     boolean taken = current.storage().readTimestamp() != 0;
     // Without a catalog lease there is a snapshot already, which the next statement would replace.
-    if ((!taken || current.isRestartable()) && mayReadRows.getAsBoolean()) {
+    if ((!taken || current.isRestartable()) && current.statementStack().mayWriteWhatItReads()) {
       current.markUsed();
       if (!taken) {
         var _ = CatalogStore.peekVersion(current.storage());
@@ -187,6 +208,10 @@ public final class InputOrder implements ReadObserver {
     if (current == null) {
       return;
     }
+    checkStartTimes(current, entries);
+    if (clockSnapshot == 0 && sequences.isEmpty()) {
+      return;
+    }
     sequences.forEach(DrawnValues::onRead);
     for (Entry entry : entries) {
       DrawnColumns index = indexOf(current, entry.key());
@@ -194,6 +219,46 @@ public final class InputOrder implements ReadObserver {
         check(current, index, entry);
       }
     }
+  }
+
+  private void checkStartTimes(EngineTransaction current, List<Entry> entries) {
+    if (current.isRestartable()) {
+      return;
+    }
+    long snapshot = current.storage().readTimestamp();
+    startTimes.onSnapshot(snapshot, current.schemaBound().hasLocked());
+    for (Entry entry : entries) {
+      if (entry.version() <= snapshot
+          && startTimes.onRead(entry.version())
+          && (startTimes.isInUse() || !startTimes.isOutdated())
+          && indexOf(current, entry.key()) != null
+          && !current.storage().hasWritten(entry.key())) {
+        startTimes.onNewerRow();
+        if (startTimes.isInUse()) {
+          throw conflict(entry.key(), CLOCK_IS_OLDER);
+        }
+      }
+    }
+  }
+
+  /// The rows that shards evaluate may be as new as the snapshot. That is reason enough to change a
+  /// start time that nobody knows; otherwise it takes a row that is newer.
+  private void checkStartTimes(EngineTransaction current, KeyRange range) {
+    long snapshot = current.storage().readTimestamp();
+    startTimes.onSnapshot(snapshot, current.schemaBound().hasLocked());
+    if (!startTimes.onRead(snapshot) || indexOf(current, range.start()) == null) {
+      return;
+    }
+    if (!startTimes.isInUse() && !startTimes.mayBeKnown()) {
+      startTimes.onNewerRow();
+      return;
+    }
+    KeyRange rest = range;
+    ScanPage page;
+    do {
+      page = current.storage().scan(new ScanRequest(rest, PAGE_ROWS, false, null, 0));
+      rest = page.keys().isEmpty() ? rest : rest.behind(page.keys().getLast(), false);
+    } while (page.more() && !startTimes.isOutdated());
   }
 
   private void check(EngineTransaction current, DrawnColumns index, Entry entry) {
@@ -228,7 +293,7 @@ public final class InputOrder implements ReadObserver {
 
   @Override
   public boolean allowsScanAtShards(KeyRange range) {
-    EngineTransaction current = transaction;
+    EngineTransaction current = clockSnapshot == 0 && sequences.isEmpty() ? null : transaction;
     DrawnColumns index = current == null ? null : indexOf(current, range.start());
     sequences.forEach(DrawnValues::onRead);
     return current == null
@@ -240,8 +305,12 @@ public final class InputOrder implements ReadObserver {
   @Override
   public void onScanAtShards(KeyRange range) {
     EngineTransaction current = transaction;
-    DrawnColumns index = current == null ? null : indexOf(current, range.start());
-    if (current == null || index == null) {
+    if (current == null) {
+      return;
+    }
+    checkStartTimes(current, range);
+    DrawnColumns index = indexOf(current, range.start());
+    if (index == null) {
       return;
     }
     if (hasPassedClock(current)) {

@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
@@ -38,6 +39,7 @@ public final class StatementStack {
     private final Reach allowed;
     private final SessionContext context;
     private final HalloweenProtection halloweenProtection;
+    private final BooleanSupplier mayWriteWhatItReads;
     private IntPredicate targets = _ -> false;
     private Set<Integer> deferredTables = Set.of();
     private boolean isUpdate;
@@ -55,6 +57,17 @@ public final class StatementStack {
         Reach allowed,
         SessionContext context,
         HalloweenProtection halloweenProtection) {
+      this(usesTables, allowed, context, halloweenProtection, () -> true);
+    }
+
+    /// @param mayWriteWhatItReads see {@link StatementStack#mayWriteWhatItReads}
+    public StatementFrame(
+        boolean usesTables,
+        Reach allowed,
+        SessionContext context,
+        HalloweenProtection halloweenProtection,
+        BooleanSupplier mayWriteWhatItReads) {
+      this.mayWriteWhatItReads = mayWriteWhatItReads;
       this.usesTables = usesTables;
       this.allowed = allowed;
       this.context = context;
@@ -107,6 +120,12 @@ public final class StatementStack {
     } finally {
       running.pop();
     }
+  }
+
+  /// Returns whether what the transaction writes may depend on rows that it has yet to read. Only
+  /// an autocommit statement can rule that out.
+  boolean mayWriteWhatItReads() {
+    return running.isEmpty() || running.getLast().mayWriteWhatItReads.getAsBoolean();
   }
 
   /// Returns whether a statement that started now would be inside a function.

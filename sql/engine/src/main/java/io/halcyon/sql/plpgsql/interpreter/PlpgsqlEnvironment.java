@@ -30,7 +30,6 @@ public final class PlpgsqlEnvironment {
   // savepoint.
   private int atomic;
   private int guarded;
-  private boolean ended;
 
   private PlpgsqlEnvironment(
       RoutineHost session,
@@ -122,11 +121,5 @@ public final class PlpgsqlEnvironment {
               .formatted(end.commit() ? "commit" : "roll back"));
     }
     boundary.endAndBegin(end, loops);
-    ended = true;
-  }
-
-  /// Returns whether the body has ended a transaction, so that it cannot be retried.
-  public boolean hasEndedTransaction() {
-    return ended;
   }
 }

@@ -9,30 +9,17 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.retry.Contention;
+import io.halcyon.sql.retry.Restart;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Tracks the serialization failures of a statement or a replayed transaction, and escalates its
-/// retries to metadata locks (docs/internals/two-phase-commit.md#contention).
-///
-/// Row locks do not help an attempt that has scanned a table, or has read rows that it does not
-/// write: writers can abort it for as long as there are any. The retry therefore takes the table's
-/// writers' lock. That delays all other writers, so it happens only after the failed attempts have
-/// cost more.
-///
-/// Owned by the session's thread.
-public final class RetryEscalation {
-  /// Escalate after this many conflicts on scanned tables, if the failed attempts took at least the
-  /// time below.
-  private static final int SCAN_CONFLICTS_MIN = 2;
-
-  private static final Duration WASTED_TIME_MIN = Duration.ofSeconds(1);
-
-  /// Escalate after this many conflicts of any kind, however short the attempts were.
-  private static final int CONFLICTS_MAX = 7;
-
+/// Records at which tables the attempts of a transaction have lost to other transactions, and
+/// blocks the writers of those tables for a later attempt
+/// (docs/internals/two-phase-commit.md#contention). Owned by the session's thread.
+public final class ContendedTables {
   /// The locks are released if an attempt takes this much longer than expected.
   private static final Duration RUN_MAX = Duration.ofSeconds(5);
 
@@ -42,6 +29,7 @@ public final class RetryEscalation {
   private final PhysicalClock clock;
   private final Set<Integer> tables = new LinkedHashSet<>();
   private boolean lostToContention;
+  private boolean blocksWriters;
 
   private int conflicts;
   private int scanConflicts;
@@ -53,18 +41,20 @@ public final class RetryEscalation {
   private long pausedNanos;
   private long begunNanos;
 
-  public RetryEscalation(PhysicalClock clock) {
+  public ContendedTables(PhysicalClock clock) {
     this.clock = clock;
   }
 
   /// Records that an attempt has ended, and another follows.
-  public void onRestart() {
+  public void onRestart(Restart restart) {
+    blocksWriters = restart.locks() == Restart.Locks.WRITERS;
     lostToContention = false;
   }
 
   /// Records the start of a transaction, and resets the state unless it is a retry.
   public void onBegin(boolean isRetry) {
     if (!isRetry) {
+      blocksWriters = false;
       tables.clear();
       conflicts = 0;
       scanConflicts = 0;
@@ -77,9 +67,11 @@ public final class RetryEscalation {
     begunNanos = clock.monotonicNanos();
   }
 
-  /// See {@link io.halcyon.sql.statement.RetryControl#hasLostToContention}.
-  public boolean hasLostToContention() {
-    return lostToContention;
+  /// @param waitsForClient whether the next attempt may do so
+  public Contention contention(boolean waitsForClient) {
+    boolean paused = !pause.isZero() && since(pausedNanos).compareTo(pause) < 0;
+    return new Contention(
+        lostToContention, conflicts, scanConflicts, wastedTime, !waitsForClient && !paused);
   }
 
   /// Records a failure of the current transaction, and returns its error, with a hint if a scan
@@ -128,19 +120,10 @@ public final class RetryEscalation {
     };
   }
 
-  /// Returns whether the next attempt may lock tables. It must then hold no row locks, because the
-  /// writers that it waits for may be waiting for those.
-  public boolean isDue() {
-    boolean costly =
-        scanConflicts >= SCAN_CONFLICTS_MIN && wastedTime.compareTo(WASTED_TIME_MIN) >= 0;
-    return (costly || conflicts >= CONFLICTS_MAX)
-        && (pause.isZero() || since(pausedNanos).compareTo(pause) >= 0);
-  }
-
-  /// Before a statement of a retry, unless the attempt has taken locks, blocks the writers of the
-  /// contended tables if escalation is due.
-  public void escalateIfDue(EngineTransaction transaction, SessionContext context) {
-    if (!isDue() || transaction.mayHoldLocks()) {
+  /// Before a statement, blocks the writers of the contended tables if the restart has asked for
+  /// that, and the attempt has no locks yet.
+  public void blockWritersIfDue(EngineTransaction transaction, SessionContext context) {
+    if (!blocksWriters || transaction.mayHoldLocks()) {
       return;
     }
 
@@ -158,6 +141,7 @@ public final class RetryEscalation {
     }
     long startNanos = clock.monotonicNanos();
     if (!transaction.ddlLocks().tryLockForRetry(lockable, longestAttempt.plus(RUN_MAX))) {
+      blocksWriters = false;
       pause = since(startNanos).multipliedBy(PAUSE_FACTOR);
       pausedNanos = clock.monotonicNanos();
     }

@@ -1,0 +1,153 @@
+package io.halcyon.sql.engine.transaction;
+
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.text.scalar.Calendar;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/// Keeps a transaction's start times, `now()` and `statement_timestamp()`, later than the times in
+/// the rows that it reads (docs/internals/replay.md#order-of-clock-readings). {@link InputOrder}
+/// tells it of the reads. Owned by the session's thread.
+///
+/// The times are valid for one snapshot, initially the first. A *newer* row is one that this
+/// snapshot lacks.
+final class StartTimeOrder {
+  /// A row may hold a time this much later than its version: clocks differ, and a transaction can
+  /// commit at its snapshot, of which its router has learned later.
+  private static final long VERSION_LAG_MILLIS = 1_000;
+
+  /// Only a row this young may hold the very millisecond in which it is read.
+  private static final long TIE_MILLIS = 5;
+
+  /// The longest wait for this router's clock to pass a timestamp. Timestamps are further ahead
+  /// only after all wall clocks were set back, and times then have no order anyway.
+  private static final long WAIT_MILLIS_MAX = 1_500;
+
+  private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
+
+  private final PhysicalClock clock;
+  // 0 until the transaction has read.
+  private long validAt;
+  // The newest version that the transaction had read before it first used a start time.
+  private long newestRead;
+  // Times must be later than this, in milliseconds since 1970.
+  private long passedMillis;
+  // Whether a newer row was read, so that the next use needs a time after the snapshot.
+  private boolean outdated;
+  private boolean usedByAnyAttempt;
+  private boolean inUse;
+  // When the transaction first used a time; before that, when its latest attempt began.
+  private long begunMillis;
+  // The latest snapshot, and when this router learned of it.
+  private long seenSnapshot;
+  private long seenMillis;
+
+  StartTimeOrder(PhysicalClock clock) {
+    this.clock = clock;
+  }
+
+  /// Returns whether the next use needs the snapshot at which the transaction will read.
+  boolean isOutdated() {
+    return outdated;
+  }
+
+  /// Returns whether a result of this attempt depends on a start time.
+  boolean isInUse() {
+    return inUse;
+  }
+
+  /// Returns whether the client may know a start time, so that only a row that is known to be newer
+  /// may change it.
+  boolean mayBeKnown() {
+    return usedByAnyAttempt && !outdated;
+  }
+
+  /// Returns the time to use for a reading of the clock: the same, or a later one.
+  ///
+  /// @param snapshot 0 if there is none yet
+  long use(long micros, long snapshot) {
+    long now = clock.wallMillis();
+    long seen = snapshot != 0 && snapshot == seenSnapshot ? Math.min(seenMillis, now) : now;
+    long newest = HlcTimestamp.millisOf(newestRead);
+    if (outdated) {
+      // The snapshot is later than that if this router's clock is behind.
+      passedMillis = Math.clamp(HlcTimestamp.millisOf(snapshot), seen, now + WAIT_MILLIS_MAX);
+      validAt = snapshot;
+      outdated = false;
+    } else if (!usedByAnyAttempt
+        && newest != 0
+        && micros <= Calendar.ofUnixMillis(newest + VERSION_LAG_MILLIS)) {
+      passedMillis = seen - newest > TIE_MILLIS ? seen - 1 : seen;
+    }
+    validAt = validAt == 0 ? snapshot : validAt;
+    usedByAnyAttempt = true;
+    inUse = true;
+    if (passedMillis == 0 || micros > Calendar.ofUnixMillis(passedMillis)) {
+      return micros;
+    }
+    awaitPassed(now);
+    return Calendar.ofUnixMillis(passedMillis + 1);
+  }
+
+  /// Waits, so that no later transaction gets an earlier time.
+  private void awaitPassed(long now) {
+    long deadline = clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(passedMillis + 1 - now);
+    while (clock.wallMillis() <= passedMillis && clock.monotonicNanos() - deadline < 0) {
+      LockSupport.parkNanos(PAUSE_NANOS);
+    }
+  }
+
+  void onAttemptBegun() {
+    begunMillis = inUse ? begunMillis : clock.wallMillis();
+  }
+
+  /// Records the snapshot of a read.
+  ///
+  /// @param locked whether the attempt has locked rows, and so may have waited for their writers
+  void onSnapshot(long snapshot, boolean locked) {
+    if (snapshot != seenSnapshot) {
+      seenSnapshot = snapshot;
+      seenMillis = clock.wallMillis();
+    }
+    if (validAt == 0 && locked) {
+      // The snapshot may be from the end of a wait, so go back to the start. Timestamps and this
+      // clock may disagree on when that was, and only what is later by both counts.
+      long waited = seenMillis - begunMillis;
+      long begun = Math.max(begunMillis, HlcTimestamp.millisOf(snapshot) - waited);
+      validAt = Math.min(snapshot, HlcTimestamp.packMillis(begun + 1) - 1);
+    } else if (validAt == 0) {
+      validAt = snapshot;
+    }
+  }
+
+  /// Records the version of a row, and returns whether it is newer.
+  boolean onRead(long version) {
+    newestRead = Math.max(newestRead, version);
+    return version > validAt;
+  }
+
+  void onNewerRow() {
+    outdated = true;
+  }
+
+  /// @param hasSentResults if not, the next attempt has read the clock again
+  void onRestart(boolean hasSentResults) {
+    if (!hasSentResults) {
+      boolean mayRepeat = usedByAnyAttempt && validAt != 0;
+      onTransactionEnd();
+      // With a time after its snapshot, it cannot fail for the same reason.
+      outdated = mayRepeat;
+    }
+    inUse = false;
+  }
+
+  void onTransactionEnd() {
+    validAt = 0;
+    newestRead = 0;
+    passedMillis = 0;
+    outdated = false;
+    usedByAnyAttempt = false;
+    inUse = false;
+  }
+}
