@@ -7,6 +7,8 @@ import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Random transactions that draw sequence values and read the clock, and meet in a ledger and in
 /// two accounts. A statement draws at most once, and stores the value in a new row with its own
@@ -18,6 +20,7 @@ final class DrawingStatements {
           CREATE TABLE ledger (id bigserial PRIMARY KEY, step int, balance int);
           CREATE SEQUENCE ticket;
           CREATE TABLE stamp (step int PRIMARY KEY, ticket bigint, at timestamptz);
+          CREATE TABLE entry (step int PRIMARY KEY, began timestamptz DEFAULT now(), arrived timestamptz);
           CREATE TABLE account (id int PRIMARY KEY, mail text UNIQUE, n int, step int);
           CREATE FUNCTION book() RETURNS trigger LANGUAGE plpgsql AS
             'BEGIN INSERT INTO ledger (step, balance) VALUES (new.step, new.n); RETURN NULL; END';
@@ -26,21 +29,23 @@ final class DrawingStatements {
             'BEGIN IF (SELECT n FROM account WHERE id = who) = 0 THEN RAISE USING errcode = state; END IF; RETURN 1; END';
           """,
           """
-          DELETE FROM ledger; DELETE FROM stamp; DELETE FROM account;
+          DELETE FROM ledger; DELETE FROM stamp; DELETE FROM entry; DELETE FROM account;
           PERFORM setval('ledger_id_seq', 1);
           INSERT INTO ledger VALUES (1, 0, 0);
           INSERT INTO account VALUES (1, 'm1', 0, 0), (2, 'm2', 0, 0)
           """,
           """
           SELECT 'ledger' || x::text FROM ledger x UNION ALL SELECT 'stamp' || x::text FROM stamp x
-          UNION ALL SELECT 'account' || x::text FROM account x
+          UNION ALL SELECT 'account' || x::text FROM account x UNION ALL SELECT 'entry' || x::text FROM entry x
           """);
 
   /// Where values come from, and where they are stored.
   enum Source {
     SERIAL("ledger", "id"),
     NEXTVAL("stamp", "ticket"),
-    CLOCK("stamp", "(extract(epoch FROM at) * 1000000)::bigint");
+    CLOCK("stamp", "(extract(epoch FROM at) * 1000000)::bigint"),
+    TRANSACTION_START("entry", "(extract(epoch FROM began) * 1000000)::bigint"),
+    STATEMENT_START("entry", "(extract(epoch FROM arrived) * 1000000)::bigint");
 
     private final String table;
     private final String value;
@@ -69,8 +74,12 @@ final class DrawingStatements {
           "INSERT INTO ledger (step, balance) VALUES ($, 0)",
           "INSERT INTO stamp VALUES ($, nextval('ticket'), NULL)",
           "INSERT INTO stamp SELECT $, nextval('ticket'), NULL FROM stamp HAVING count(*) >= 0",
-          "INSERT INTO stamp VALUES ($, NULL, clock_timestamp())",
-          "INSERT INTO stamp SELECT $, NULL, clock_timestamp() FROM stamp HAVING count(*) >= 0",
+          "INSERT INTO stamp VALUES ($, NULL, <clock>)",
+          "INSERT INTO stamp SELECT $, NULL, <clock> FROM stamp HAVING count(*) >= 0",
+          "INSERT INTO entry VALUES ($, DEFAULT, NULL)",
+          "INSERT INTO entry VALUES ($, <now>, NULL)",
+          "INSERT INTO entry SELECT $, <now>, NULL FROM entry HAVING count(*) >= 0",
+          "INSERT INTO entry SELECT $, NULL, statement_timestamp() FROM entry HAVING count(*) >= 0",
           "UPDATE account SET n = n + 1, step = $ WHERE id = #");
 
   private static final List<String> OTHERS =
@@ -78,11 +87,23 @@ final class DrawingStatements {
           "SELECT count(*) > 0 FROM ledger",
           "SELECT max(id) FROM ledger",
           "SELECT count(*) >= 0 FROM stamp",
+          "SELECT count(*) >= 0 FROM entry",
           "SELECT n FROM account WHERE id = #",
           "SELECT id FROM account WHERE id = # FOR UPDATE",
           "SELECT id FROM account WHERE mail = 'm#' FOR SHARE",
           "UPDATE account SET n = n + 1 WHERE id = #",
           "INSERT INTO account VALUES (9, 'm#', 0, 0) ON CONFLICT (mail) DO UPDATE SET n = account.n + 1");
+
+  private static final List<String> CLOCKS =
+      List.of("clock_timestamp()", "timeofday()::timestamptz");
+  private static final List<String> NOWS =
+      List.of("now()", "current_timestamp", "transaction_timestamp()", "localtimestamp");
+  private static final Pattern READING =
+      Pattern.compile(
+          Stream.of(CLOCKS, NOWS, List.of("statement_timestamp()", "DEFAULT"))
+              .flatMap(List::stream)
+              .map(Pattern::quote)
+              .collect(Collectors.joining("|")));
 
   private static final String RAISING = "SELECT refuse_zero(#, '?')";
   private static final List<String> STATES =
@@ -106,6 +127,8 @@ final class DrawingStatements {
       String sql =
           form.replace("$", "/*step*/ " + (10 * session + i + 1))
               .replace("#", Integer.toString(random.nextInt(1, 3)))
+              .replace("<clock>", oneOf(CLOCKS, random))
+              .replace("<now>", oneOf(NOWS, random))
               .replace("?", oneOf(STATES, random));
       if (undone) {
         steps.add(new Step(session, "SAVEPOINT here"));
@@ -133,12 +156,11 @@ final class DrawingStatements {
     return "SELECT setval('ledger_id_seq', %d, false) > 0".formatted(value);
   }
 
-  /// Replaces a statement's call of `nextval` or `clock_timestamp` by its result.
+  /// Replaces a statement's call of `nextval` or of a clock function by its result.
   static String withValue(String sql, long value) {
-    return sql.replace("nextval('ticket')", Long.toString(value))
-        .replace(
-            "clock_timestamp()",
-            "timestamptz 'epoch' + interval '%d microseconds'".formatted(value));
+    return READING
+        .matcher(sql.replace("nextval('ticket')", Long.toString(value)))
+        .replaceAll("timestamptz 'epoch' + interval '%d microseconds'".formatted(value));
   }
 
   private static String oneOf(List<String> all, RandomGenerator random) {

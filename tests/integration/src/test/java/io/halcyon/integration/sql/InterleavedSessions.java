@@ -20,7 +20,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /// Sessions of Halcyon or of PostgreSQL that take turns over a few tables. As in PostgreSQL's
-/// `isolationtester`, a step is taken when each session is idle or waits for another one.
+/// `isolationtester`, a step is taken when each session is idle or waits for another one. The
+/// sessions end their statements as different drivers do, and each has a temporary table `scratch`.
 final class InterleavedSessions implements AutoCloseable {
   private final Tables tables;
   private final Connection observer;
@@ -61,6 +62,13 @@ final class InterleavedSessions implements AutoCloseable {
   record Outcome(List<Answered> steps, String rows) {
     List<Answered> of(int session) {
       return steps.stream().filter(each -> each.step().session() == session).toList();
+    }
+
+    /// Returns the autocommit statements that have lost to other transactions, as none may.
+    List<Answered> lostInAutocommit() {
+      return steps.stream()
+          .filter(each -> each.answer().startsWith("! 40") && of(each.step().session()).size() == 1)
+          .toList();
     }
 
     Outcome bySession() {
@@ -117,8 +125,10 @@ final class InterleavedSessions implements AutoCloseable {
     this.tables = tables;
     observer = DriverManager.getConnection(url);
     run(observer, tables.schema());
+    SyncPrefixSockets.Prefix[] prefixes = SyncPrefixSockets.Prefix.values();
     for (int i = 0; i < count; i++) {
-      sessions.add(new Session(url));
+      sessions.add(new Session(url + prefixes[i % prefixes.length].options()));
+      run(sessions.getLast().connection, "CREATE TEMP TABLE scratch (n int)");
     }
   }
 
@@ -127,6 +137,7 @@ final class InterleavedSessions implements AutoCloseable {
     reset();
     for (Session session : sessions) {
       session.failed = false;
+      run(session.connection, "DELETE FROM scratch");
       run(session.connection, "SET default_transaction_isolation = '" + isolation + "'");
     }
     List<Future<String>> answers = new ArrayList<>();

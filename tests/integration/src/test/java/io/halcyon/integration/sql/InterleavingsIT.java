@@ -125,6 +125,7 @@ class InterleavingsIT {
   private static Outcome soundOutcome(String isolation, int seed) throws Exception {
     Outcome outcome = halcyon.play(isolation, shuffled(seed));
     String told = "seed %d, %s%s".formatted(seed, isolation, outcome);
+    assertThat(outcome.lostInAutocommit()).as(told).isEmpty();
     assertThat(halcyon.query(ConflictingStatements.VIOLATIONS)).as(told).isEmpty();
     assertThat(outcome.steps().stream().filter(Answered::failed).map(Answered::answer))
         .as(told)

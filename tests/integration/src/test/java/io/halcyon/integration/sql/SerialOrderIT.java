@@ -26,7 +26,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Interleaves two to four random serializable transactions of {@link DrawingStatements}. Some
 /// serial order of those that commit must give what their clients saw and what was stored, from the
 /// same sequence values and clock readings. In that order, no transaction that has read a table may
-/// have kept a value that is older than one in that table.
+/// have kept a value that is older than one in that table. As in PostgreSQL, a start time may be
+/// older than those that others took before the transaction's first statement.
 @Timeout(120)
 class SerialOrderIT {
   private static final String SERIALIZABLE = "serializable";
@@ -42,7 +43,32 @@ class SerialOrderIT {
   /// @param drawn by the number of the step
   private record Run(Outcome outcome, Map<Integer, Drawn> drawn) {
     Stream<Long> values(int session, DrawingStatements.Source source) {
-      return outcome.of(session).stream()
+      return values(outcome.of(session).stream(), source);
+    }
+
+    /// Returns the values of another session that a session's own must not precede.
+    Stream<Long> earlierValues(int other, int session, DrawingStatements.Source source) {
+      List<Answered> own = outcome.of(session);
+      int first =
+          own.stream()
+              .filter(each -> !each.step().sql().matches("BEGIN|SAVEPOINT.*"))
+              .mapToInt(outcome.steps()::indexOf)
+              .findFirst()
+              .orElseThrow();
+      List<Answered> theirs = outcome.of(other);
+      return values(
+          theirs.stream()
+              .filter(each ->
+                  switch (source) {
+                    case TRANSACTION_START -> outcome.steps().indexOf(theirs.getFirst()) > first;
+                    case STATEMENT_START -> outcome.steps().indexOf(each) > first;
+                    default -> true;
+                  }),
+          source);
+    }
+
+    private Stream<Long> values(Stream<Answered> steps, DrawingStatements.Source source) {
+      return steps
           .flatMapToInt(each -> DrawingStatements.numberOf(each.step().sql()).stream())
           .mapToObj(drawn::get)
           .filter(each -> each != null && each.source() == source)
@@ -74,6 +100,7 @@ class SerialOrderIT {
     assertThat(outcome.steps().stream().filter(Answered::failed).map(Answered::answer))
         .as("%s", outcome)
         .allMatch(state -> state.matches("! (40001|40P01|25P02)"));
+    assertThat(outcome.lostInAutocommit()).as("%s", outcome).isEmpty();
     // The order of the last steps is the likeliest, and is tried first.
     List<Integer> committed =
         IntStream.range(0, transactions.size())
@@ -122,7 +149,9 @@ class SerialOrderIT {
             run.outcome().of(session).stream().anyMatch(each -> source.isReadBy(each.step().sql())))
         .allMatch(source -> {
           long newestRead =
-              before.stream().flatMap(other -> run.values(other, source)).reduce(0L, Math::max);
+              before.stream()
+                  .flatMap(other -> run.earlierValues(other, session, source))
+                  .reduce(0L, Math::max);
           return run.values(session, source).allMatch(own -> own >= newestRead);
         });
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
+import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -15,6 +16,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -103,6 +105,27 @@ class ReplayIT {
   private static int update(Connection connection, String change) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       return statement.executeUpdate(change);
+    }
+  }
+
+  @Test
+  void theVictimOfADeadlockRunsAgainWithoutItsLocks() throws Exception {
+    sql.update(
+        "CREATE TABLE fees (id int PRIMARY KEY, n int) WITH (cached = on); INSERT INTO fees VALUES (1, 0)");
+    try (JdbcSession holder = new JdbcSession(CLUSTER.jdbcUrl("test"));
+        JdbcSession victim = new JdbcSession(CLUSTER.jdbcUrl("test"))) {
+      holder.ok("BEGIN; UPDATE fees SET n = n + 10");
+      CompletableFuture<String> waiting =
+          victim.startWaiting(
+              """
+              DO $$ BEGIN
+                UPDATE totals SET n = n + 1 WHERE id = 1; UPDATE fees SET n = n + 1;
+              END $$
+              """);
+      holder.ok("UPDATE totals SET n = n + 10 WHERE id = 1; COMMIT");
+
+      assertThat(waiting.get()).doesNotStartWith("!");
+      assertThat(number("SELECT n FROM totals WHERE id = 1")).isEqualTo(11);
     }
   }
 

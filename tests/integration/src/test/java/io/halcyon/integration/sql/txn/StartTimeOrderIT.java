@@ -1,0 +1,214 @@
+package io.halcyon.integration.sql.txn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.integration.sql.JdbcSession;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import io.halcyon.testkit.Jdbc;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// `now()` and its relatives are later than the times in the rows that a transaction has met.
+@Timeout(120)
+class StartTimeOrderIT {
+  private static final String DEPOSIT =
+      "INSERT INTO ledger (balance) SELECT balance + 1 FROM ledger ORDER BY at DESC LIMIT 1";
+  private static final String MISORDERED =
+      "SELECT count(*) FROM ledger a, ledger b WHERE a.balance < b.balance AND a.at >= b.at";
+
+  private static EmbeddedCluster cluster;
+  private JdbcSession first;
+  private JdbcSession second;
+
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = Halcyon.cluster(1).shards(2).spreadTables().start();
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void connect() throws SQLException {
+    first = new JdbcSession(Jdbc.url(cluster));
+    second = new JdbcSession(Jdbc.url(cluster));
+    first.ok(
+        """
+        DROP TABLE IF EXISTS ledger, account;
+        CREATE TABLE ledger (at timestamptz DEFAULT now(), balance int);
+        CREATE TABLE account (id int PRIMARY KEY, n int, at timestamptz);
+        INSERT INTO ledger (balance) VALUES (0); INSERT INTO account VALUES (1, 0), (2, 0)
+        """);
+  }
+
+  @AfterEach
+  void disconnect() throws SQLException {
+    cluster.routerClock().reset();
+    first.close();
+    second.close();
+  }
+
+  private void assertLedgerCounts(int deposits) {
+    assertThat(first.run("SELECT count(DISTINCT balance) - 1, max(balance) FROM ledger"))
+        .isEqualTo(deposits + "|" + deposits);
+    assertThat(first.run(MISORDERED)).isEqualTo("0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "now()",
+        "current_timestamp",
+        "localtimestamp",
+        "transaction_timestamp()",
+        "statement_timestamp()",
+        "current_date + localtime",
+        "'now'::text::timestamptz"
+      })
+  void aReplayThatReadsANewerRowGetsALaterTime(String clock) {
+    first.ok("ALTER TABLE ledger ALTER at SET DEFAULT " + clock);
+    first.ok("BEGIN; " + DEPOSIT);
+    second.ok(DEPOSIT);
+    first.ok("COMMIT");
+
+    assertLedgerCounts(2);
+  }
+
+  @Test
+  void aTimeThatWasUsedBeforeTheReadIsReplacedEverywhere() {
+    first.ok("BEGIN; UPDATE account SET at = now() WHERE id = 2");
+    second.ok(DEPOSIT + "; SELECT FROM account");
+    first.ok(DEPOSIT + "; COMMIT");
+
+    assertLedgerCounts(2);
+    assertThat(first.run("SELECT balance FROM ledger JOIN account USING (at)")).isEqualTo("2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SELECT now(); " + DEPOSIT, DEPOSIT + " RETURNING at"})
+  void aClientThatHasSeenTheOlderTimeGetsASerializationFailure(String statements) {
+    first.ok("BEGIN; " + statements);
+    second.ok(DEPOSIT);
+
+    assertThat(first.run("COMMIT")).isEqualTo("!40001");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3_000})
+  void aReplayThatReadsNoNewerRowKeepsTheTime(int rows) {
+    first.ok(
+        "INSERT INTO ledger (balance) SELECT 0 FROM generate_series(1, " + rows + "); ANALYZE");
+    first.ok("BEGIN");
+    String seen = first.run(DEPOSIT + " RETURNING at");
+    // Only a replay counts one account. A row that is gone holds no time.
+    first.ok(
+        "DO $$ BEGIN UPDATE ledger SET balance = (SELECT count(*) FROM account) WHERE balance = 1; END $$");
+    second.ok("DELETE FROM account WHERE id = 2; SELECT count(*) FROM ledger");
+    first.ok("COMMIT");
+
+    assertThat(first.run("SELECT at FROM ledger WHERE balance = 1")).isEqualTo(seen);
+  }
+
+  @Test
+  void aTimeThatWasSeenBeforeTheFirstSnapshotStays() {
+    first.ok("BEGIN");
+    String seen = first.run("SELECT now()");
+    second.ok(DEPOSIT);
+
+    assertThat(first.run("SELECT now() FROM ledger WHERE balance = 1")).isEqualTo(seen);
+    first.ok("COMMIT");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "BEGIN; INSERT INTO ledger (balance) VALUES (2); %s; COMMIT",
+        "BEGIN; %s; INSERT INTO ledger (balance) VALUES (2); COMMIT",
+        "DO $$ BEGIN INSERT INTO ledger (balance) VALUES (2); %s; END $$",
+        "WITH u AS (%s RETURNING n) INSERT INTO ledger (balance) TABLE u"
+      })
+  void aTransactionThatWaitsForARowGetsALaterTime(String form) throws Exception {
+    String update = "UPDATE account SET n = n + 1 WHERE id = 1";
+    second.ok("BEGIN; " + update);
+    CompletableFuture<String> waiting = first.startWaiting(form.formatted(update));
+    second.ok("INSERT INTO ledger SELECT clock_timestamp(), 1 FROM pg_sleep(0.01); COMMIT");
+
+    assertThat(waiting.get()).doesNotStartWith("!");
+    assertLedgerCounts(2);
+  }
+
+  @Test
+  void aBlindWriteThatMeetsALockGetsALaterTime() throws Exception {
+    second.ok("BEGIN; UPDATE account SET n = 1 WHERE id = 1");
+    CompletableFuture<String> waiting =
+        first.startWaiting("UPDATE account SET at = now() WHERE id = 1");
+    second.ok("INSERT INTO ledger SELECT clock_timestamp(), 1 FROM pg_sleep(0.01); COMMIT");
+
+    assertThat(waiting.get()).isEqualTo("1");
+    assertThat(
+            first.run("SELECT a.at > l.at FROM account a, ledger l WHERE id = 1 AND balance = 1"))
+        .isEqualTo("t");
+  }
+
+  @Test
+  void readCommittedKeepsTheTime() throws Exception {
+    second.ok("BEGIN; UPDATE account SET n = 1 WHERE id = 1");
+    CompletableFuture<String> waiting =
+        first.startWaiting(
+            "BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE account SET n = 2 WHERE id = 1");
+    second.ok("UPDATE account SET at = clock_timestamp() FROM pg_sleep(0.01) WHERE id = 1; COMMIT");
+
+    assertThat(waiting.get()).doesNotStartWith("!");
+    assertThat(first.run("SELECT now() < at FROM account WHERE id = 1")).isEqualTo("t");
+    first.ok("COMMIT");
+  }
+
+  /// The other deposit comes through a router whose clock is right.
+  @Test
+  void aRouterWhoseClockIsBehindWaitsForIt() {
+    cluster.routerClock().offset(Duration.ofMillis(-300));
+    first.ok("BEGIN; " + DEPOSIT);
+    cluster.routerClock().reset();
+    second.ok(DEPOSIT);
+    cluster.routerClock().offset(Duration.ofMillis(-300));
+    first.ok("COMMIT");
+
+    assertLedgerCounts(2);
+  }
+
+  /// Many of these begin in the same millisecond.
+  @ParameterizedTest
+  @ValueSource(strings = {"%s", "BEGIN; %s; COMMIT"})
+  void concurrentDepositsAreAllCounted(String form) {
+    Stream.generate(
+            () -> CompletableFuture.runAsync(() -> deposit(form), Thread::startVirtualThread))
+        .limit(4)
+        .toList()
+        .forEach(CompletableFuture::join);
+    assertLedgerCounts(100);
+  }
+
+  private static void deposit(String form) {
+    try (JdbcSession session = new JdbcSession(Jdbc.url(cluster))) {
+      for (int i = 0; i < 25; i++) {
+        session.ok(form.formatted(DEPOSIT));
+      }
+    } catch (SQLException e) {
+      throw new AssertionError(e);
+    }
+  }
+}
