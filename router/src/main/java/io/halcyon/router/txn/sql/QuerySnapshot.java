@@ -2,7 +2,6 @@ package io.halcyon.router.txn.sql;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
@@ -23,9 +22,8 @@ import io.halcyon.rpc.trace.TraceSpan;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.storage.ReadObserver;
-import io.halcyon.sql.storage.ReadOnlySnapshot;
 import io.halcyon.sql.storage.ShardScan;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageSnapshot;
 import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.storage.WritePage.Write;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -41,7 +39,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// the rest.
 ///
 /// Owned by the session's thread; any thread may call {@link #cancel} and {@link #tick}.
-final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
+final class QuerySnapshot implements StorageSnapshot, UncoordinatedQuery {
   private static final long UNCOORDINATED_MILLIS_MAX = 1_000;
 
   private final Transactions transactions;
@@ -332,21 +329,9 @@ final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
   @Override
   public void checkReads(long upTo) {}
 
-  @Override
-  public void assumeUnchanged(KeyRange keys, long until) {}
-
   /// A snapshot that never moves sees no later commit, so there is nothing to report.
   @Override
   public void observeReads(ReadObserver observer) {}
-
-  /// The query takes no locks.
-  @Override
-  public void lockTimeout(LongSupplier millis) {}
-
-  @Override
-  public @Nullable StorageTransaction restart() {
-    return null;
-  }
 
   /// Only writers and jobs do bulk work, and neither runs as a query.
   @Override
@@ -422,15 +407,5 @@ final class QuerySnapshot implements ReadOnlySnapshot, UncoordinatedQuery {
   @Override
   public Supplier<Traffic> meter() {
     return coordinated().meter();
-  }
-
-  @Override
-  public boolean hasLockModes() {
-    return bulk.clusterVersion() >= FirstVersion.ROW_LOCK_MODES;
-  }
-
-  @Override
-  public boolean supportsOutOfLineValues() {
-    return bulk.clusterVersion() >= FirstVersion.OUT_OF_LINE_VALUES;
   }
 }

@@ -21,6 +21,7 @@ import io.halcyon.sql.storage.ClusterPlacement;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageSnapshot;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TableUses;
 import io.halcyon.sql.storage.TransactionMode;
@@ -137,7 +138,7 @@ public final class TransactionStorage implements Storage {
   }
 
   @Override
-  public StorageTransaction beginQuery() {
+  public StorageSnapshot beginQuery() {
     BlockingTxnClient.awaitRing(shards);
     transactions.admit();
     return new QuerySnapshot(transactions, shards, bulk, 0);
@@ -146,7 +147,7 @@ public final class TransactionStorage implements Storage {
   /// The snapshot's age is half the allowed staleness. The other half allows for commit timestamps
   /// that are ahead of this router's clock.
   @Override
-  public @Nullable StorageTransaction beginStale(long maxStalenessMillis, boolean oneQuery) {
+  public @Nullable StorageSnapshot beginStale(long maxStalenessMillis, boolean oneQuery) {
     BlockingTxnClient.awaitRing(shards);
     long most = transactions.config().stalenessMax().toMillis();
     int ageMillis = Math.clamp(Math.min(maxStalenessMillis, most) / 2, 0, Integer.MAX_VALUE);

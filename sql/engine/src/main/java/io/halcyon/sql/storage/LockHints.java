@@ -1,17 +1,11 @@
 package io.halcyon.sql.storage;
 
 import io.halcyon.sql.bound.LockStrength;
-import io.halcyon.sql.bound.TableAccess.RowLock;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /// Announces the keys that a transaction is about to read and lock, to save round trips.
 public interface LockHints {
-  /// Under `READ_COMMITTED`, announces that a row is read next, and then passed to {@link
-  /// RowLocks#lockRows} if it exists, so that both can share one request. This is a hint: it
-  /// changes no result, and waits for no lock.
-  ///
-  /// @param lock stronger than `KEY_SHARE`
-  void lockFirst(byte[] key, RowLock lock);
 
   /// Fetches in one round trip the keys that are about to be read and locked. This is a hint: it
   /// changes no result, and waits for no lock.
@@ -19,6 +13,13 @@ public interface LockHints {
 
   /// Releases the prefetched locks that were not requested since.
   void endPrefetch();
+
+  /// Chooses among interchangeable new keys one that adds no shard to the commit.
+  ///
+  /// @param keys supplies any number of keys with random tokens, by their index; may be called by
+  ///   another thread until this returns
+  /// @return the index of such a key; 0 if none was found
+  int chooseKey(IntFunction<byte[]> keys);
 
   record KeyLock(byte[] key, LockStrength strength) {}
 }

@@ -1,4 +1,4 @@
 package io.halcyon.sql.storage;
 
 /// Reads, locks and writes keys in a transaction.
-public interface LockingAccess extends ReadsAndWrites, LockingReads {}
+public interface LockingAccess extends ReadsAndWrites, LockingReads, HeldLocks {}

@@ -4,15 +4,10 @@ import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Locks keys until a transaction ends, or rolls back to an earlier savepoint.
 public interface RowLocks {
-  /// Sets the timeout for lock waits.
-  ///
-  /// @param millis called before each lock and before the commit; 0 for the router's own timeout
-  void lockTimeout(LongSupplier millis);
 
   /// Locks keys, and returns their values as {@link StorageReads#get} does.
   ///
@@ -35,27 +30,12 @@ public interface RowLocks {
   /// no serialization failure yet.
   LockedRows lockForInsert(List<byte[]> keys, InsertLock kind);
 
-  /// Upgrades the transaction's `NO_KEY_UPDATE` locks on these keys to `UPDATE`, waiting if
-  /// necessary.
-  void upgradeLocks(List<byte[]> keys);
-
-  /// Makes other transactions that insert these unique keys wait, because this one has deleted
-  /// them. It does not wait itself, and the commit does not depend on it.
-  void lockRemoved(List<byte[]> keys);
-
-  /// Returns whether all four lock strengths are distinguished. At an older cluster version there
-  /// are only `SHARE` and `UPDATE`, and locks stay until the transaction ends.
-  boolean hasLockModes();
-
-  /// Returns whether the last request for locks was one of {@link #lock} with `NOWAIT` or `SKIP`.
-  boolean refusesToWait();
-
-  /// Returns how many keys the transaction has locked.
-  int lockCount();
-
-  /// Returns whether a conflict has taken the transaction's locks from it, as a deadlock or a
-  /// failover does.
-  boolean hasLostLocks();
+  /// Under `READ_COMMITTED`, announces that a row is read next, and then passed to {@link
+  /// #lockRows} if it exists, so that both can share one request. This is a hint: it changes no
+  /// result, and waits for no lock.
+  ///
+  /// @param lock stronger than `KEY_SHARE`
+  void lockFirst(byte[] key, RowLock lock);
 
   /// How {@link #lockForInsert} treats keys that exist or that another transaction has locked.
   enum InsertLock {

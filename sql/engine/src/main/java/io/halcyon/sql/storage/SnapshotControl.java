@@ -26,9 +26,9 @@ public interface SnapshotControl extends StorageReads {
 
   /// Like {@link #peek}, but under `READ_COMMITTED` reads the latest committed values. The
   /// statement keeps its snapshot.
-  default List<byte @Nullable []> peekLatest(List<byte[]> keys) {
+  default List<byte @Nullable []> peekLatest(StorageReads from, List<byte[]> keys) {
     long snapshot = swapSnapshot(0);
-    List<byte @Nullable []> values = peek(keys);
+    List<byte @Nullable []> values = from.peek(keys);
     var _ = swapSnapshot(snapshot);
     return values;
   }

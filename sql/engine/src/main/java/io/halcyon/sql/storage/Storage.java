@@ -24,17 +24,17 @@ public interface Storage extends ClusterVersionSource {
   }
 
   /// Begins a transaction for a client's autocommit query, which reads current data and neither
-  /// writes nor locks. It may be a {@link ReadOnlySnapshot}.
-  default StorageTransaction beginQuery() {
+  /// writes nor locks.
+  default StorageSnapshot beginQuery() {
     return beginForClient(TransactionMode.READ_ONLY_SNAPSHOT);
   }
 
   /// Begins a client's read-only transaction at a snapshot that nearby replicas can probably serve.
   /// Its `readTimestamp` is known immediately.
   ///
-  /// @param oneQuery whether it may be a {@link ReadOnlySnapshot}
+  /// @param oneQuery whether it need not be a {@link StorageTransaction}
   /// @return null if only current data can be read
-  default @Nullable StorageTransaction beginStale(long maxStalenessMillis, boolean oneQuery) {
+  default @Nullable StorageSnapshot beginStale(long maxStalenessMillis, boolean oneQuery) {
     return null;
   }
 

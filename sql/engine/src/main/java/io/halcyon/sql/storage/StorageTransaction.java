@@ -10,10 +10,9 @@ package io.halcyon.sql.storage;
 /// passed in or returned must not be modified afterwards.
 public interface StorageTransaction
     extends LockingAccess,
-        ScanAccess,
-        SnapshotControl,
+        TableStorage,
+        HeldLocks,
         LockHints,
         CommitConditions,
         SpillMaps,
-        LoadAccounting,
         TransactionLifecycle {}

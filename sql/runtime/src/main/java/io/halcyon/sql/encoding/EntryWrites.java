@@ -1,6 +1,5 @@
 package io.halcyon.sql.encoding;
 
-import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import java.util.List;
 import java.util.function.Function;
@@ -37,7 +36,7 @@ public interface EntryWrites {
 
   /// Like {@link #get}, for unique keys that new rows of a table need. Other transactions that want
   /// one should wait for this transaction's outcome.
-  default List<byte @Nullable []> claim(TableDescriptor table, List<byte[]> keys) {
+  default List<byte @Nullable []> claim(List<byte[]> keys) {
     return get(keys);
   }
 

@@ -227,18 +227,10 @@ public final class StorageIdAllocator {
     }
   }
 
-  /// Returns whether a key belongs to a temporary table, whose storage id is negative.
-  public static boolean isTemporary(byte[] key) {
-    return key.length > 1 && key[0] == StoredKey.SQL && key[1] < 0;
-  }
-
   /// Records that the transaction's catalog no longer references the keys of a table and its
   /// indexes.
-  public static void drop(ReadsAndWrites transaction, TableDescriptor table) {
-    if (table.temporary()) {
-      delete(transaction, table.storage(), 0);
-      return;
-    }
+  public static void drop(StorageWrites transaction, TableDescriptor table) {
+
     put(transaction, table.storage(), 0);
     for (IndexDescriptor index : table.indexes()) {
       if (index.storage() != 0) {
@@ -248,12 +240,8 @@ public final class StorageIdAllocator {
   }
 
   /// Records that the transaction's catalog no longer references the keys of an index.
-  public static void drop(
-      ReadsAndWrites transaction, TableDescriptor table, IndexDescriptor index) {
-    if (table.temporary()) {
-      delete(transaction, table.storage(), index.number());
-      return;
-    }
+  public static void drop(StorageWrites transaction, TableDescriptor table, IndexDescriptor index) {
+
     if (index.storage() != 0) {
       put(transaction, index.storage(), 0);
     } else {
@@ -270,11 +258,6 @@ public final class StorageIdAllocator {
   /// deleted.
   static void reuseGroup(StorageWrites transaction, int group) {
     transaction.delete(key(StoredKey.firstStorageId(group), 0));
-  }
-
-  private static void delete(ReadsAndWrites transaction, int storageId, int index) {
-    byte[] start = new UnreferencedStorage(storageId, index, false, 0).start();
-    PrefixScan.forEach(transaction, start, (key, _) -> transaction.delete(key));
   }
 
   private static void put(StorageWrites transaction, int storageId, int index) {

@@ -15,7 +15,6 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.ColocationGroupChooser;
-import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
@@ -143,7 +142,7 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
       if (inside.databaseOf(object) == database.id()) {
         dropped.add(object.id());
         if (object instanceof TableDescriptor table) {
-          StorageIdAllocator.drop(editor.transaction().storage(), table);
+          editor.transaction().storages().drop(table);
         }
       }
     }

@@ -28,7 +28,6 @@ import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.ViewDescriptor;
-import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.publication.PublicationDdlExecutor;
@@ -307,7 +306,7 @@ public final class DropExecutor {
       remove(sequence, cascade, droppedTogether);
     }
     if (relation instanceof TableDescriptor table) {
-      StorageIdAllocator.drop(editor.transaction().storage(), table);
+      editor.transaction().storages().drop(table);
     }
   }
 
@@ -502,7 +501,7 @@ public final class DropExecutor {
     List<IndexDescriptor> kept = new ArrayList<>(table.indexes());
     kept.remove(index);
     editor.transaction().edit().put(table.withIndexes(kept, table.nextIndex()).next());
-    StorageIdAllocator.drop(editor.transaction().storage(), table, index);
+    editor.transaction().storages().drop(table, index);
   }
 
   /// Drops a column because an object that it needs is being dropped.

@@ -7,7 +7,6 @@ import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ObjectLookup;
 import io.halcyon.sql.error.SqlError;
@@ -74,7 +73,7 @@ public record TruncateExecutor(CatalogEditor editor) {
                       .transaction()
                       .edit()
                       .truncate(table.stored(editor.newStorageId(table)).next()));
-      StorageIdAllocator.drop(editor.transaction().storage(), table);
+      editor.transaction().storages().drop(table);
     }
     return "TRUNCATE TABLE";
   }

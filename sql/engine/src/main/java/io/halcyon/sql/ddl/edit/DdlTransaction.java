@@ -2,6 +2,7 @@ package io.halcyon.sql.ddl.edit;
 
 import io.halcyon.sql.ast.TableStatement.OnCommit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogTransaction;
 import io.halcyon.sql.error.SqlError;
@@ -9,12 +10,15 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.dml.TableModifier;
 import io.halcyon.sql.table.scan.TableReader;
+import io.halcyon.sql.table.scan.TransactionTables;
 import org.jspecify.annotations.Nullable;
 
 /// The transaction of a DDL statement, which also reaches the rows of tables. Owned by the
 /// session's thread.
 public interface DdlTransaction extends CatalogTransaction {
   StorageTransaction storage();
+
+  Storages storages();
 
   TableLayout layout(long id);
 
@@ -28,6 +32,15 @@ public interface DdlTransaction extends CatalogTransaction {
 
   /// Returns the session's temporary tables.
   Temporary temporary();
+
+  /// Where the tables' rows are kept.
+  interface Storages extends TransactionTables {
+    /// Discards the rows and index entries of a table.
+    void drop(TableDescriptor table);
+
+    /// Discards the entries of an index.
+    void drop(TableDescriptor table, IndexDescriptor index);
+  }
 
   /// Tracks a session's temporary tables.
   interface Temporary {

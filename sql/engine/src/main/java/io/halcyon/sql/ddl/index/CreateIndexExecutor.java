@@ -16,7 +16,6 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.VectorIndexOptions;
-import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.edit.DdlReadSet;
@@ -123,7 +122,7 @@ public final class CreateIndexExecutor {
     indexes.remove(index);
     indexes.add(index.renumbered(table.nextIndex()));
     editor.put(table.withIndexes(indexes, table.nextIndex() + 1));
-    StorageIdAllocator.drop(editor.transaction().storage(), table, index);
+    editor.transaction().storages().drop(table, index);
   }
 
   /// Returns the part that an element contributes to a generated index name.

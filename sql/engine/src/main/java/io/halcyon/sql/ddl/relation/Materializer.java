@@ -17,7 +17,6 @@ import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.Materialized;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.dependency.SessionLifetimes;
@@ -229,7 +228,7 @@ public final class Materializer {
         old.stored(editor.newStorageId(old)).materializing(view.holding(refresh.withData())).next();
     CatalogSnapshot before = transaction.snapshot();
     transaction.edit().put(table);
-    StorageIdAllocator.drop(transaction.storage(), old);
+    transaction.storages().drop(old);
     DdlPrivilegeChecker.checkAndAssignOwners(session, refresh, before, transaction.edit());
     transaction.catalogChanged();
     String tag = "REFRESH MATERIALIZED VIEW";

@@ -246,7 +246,10 @@ final class RowFinder {
     TableLayout layout = transaction.layout(leaf.id());
     var entries =
         new EntrySource(
-            transaction.storage(), List.of(layout.range()), EntrySource.RangeReadOptions.ALL, null);
+            transaction.storages().storageOf(leaf),
+            List.of(layout.range()),
+            EntrySource.RangeReadOptions.ALL,
+            null);
     TableAccess access =
         TableAccess.whole(
             transaction.tableModifier().relationWithStoredValues(leaf), List.of(), Long.MAX_VALUE);

@@ -220,7 +220,7 @@ public final class RowLoad implements AutoCloseable {
     }
     transaction.catalog().beginDdl();
     transaction.edit().put(before.next());
-    StorageIdAllocator.drop(transaction.storage(), before);
+    transaction.storages().drop(before);
     return true;
   }
 

@@ -9,7 +9,6 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.DdlExecutor;
@@ -166,11 +165,11 @@ public record SchemaChangeRunner(
 
   private void finishBackfill(BackfillPlan backfill, SessionContext session) {
     if (backfill.rewrite() != null) {
-      StorageIdAllocator.drop(transaction.storage(), backfill.before().table());
+      transaction.storages().drop(backfill.before().table());
     }
     if (!backfill.foreignKeysCheckedLast().isEmpty() || !backfill.exclusions().isEmpty()) {
       TableDescriptor stored = transaction.snapshot().table(backfill.after().id());
-      backfills.processor(backfill, stored, session).checkFinalConstraints(transaction.storage());
+      backfills.processor(backfill, stored, session).checkFinalConstraints(transaction.storages());
     }
   }
 
@@ -236,10 +235,10 @@ public record SchemaChangeRunner(
                 .toList();
     try {
       processor.read(
-          transaction.storage(),
+          transaction.storages().storageOf(backfill.before().table()),
           List.of(processor.rows()),
           rows -> {
-            Batch made = processor.convertAndCheck(rows, transaction.storage());
+            Batch made = processor.convertAndCheck(rows, transaction.storages());
             loads.forEach(load -> load.add(made));
           });
       loads.forEach(RowLoad::finish);

@@ -3,12 +3,19 @@ package io.halcyon.sql.engine.transaction;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /// Makes a write of a cached table a change of its version, like `LOCK TABLE … IN EXCLUSIVE MODE`
-/// (docs/internals/cached-tables.md#writes). Stateless.
+/// (docs/internals/cached-tables.md#writes). Owned by the session's thread.
 public final class CachedTableWrites {
-  private CachedTableWrites() {}
+  private final EngineTransaction transaction;
+  private final Set<Integer> written = new HashSet<>();
+
+  CachedTableWrites(EngineTransaction transaction) {
+    this.transaction = transaction;
+  }
 
   /// Takes the writers' lock of the tables that a statement is about to write, and switches to the
   /// catalog that their previous writer has left. Otherwise that writer's commit would fail this
@@ -28,17 +35,24 @@ public final class CachedTableWrites {
     return transaction.snapshot().version() != version;
   }
 
-  /// Takes the writers' lock of a table in the middle of a statement, unless it is held.
-  static void lock(EngineTransaction transaction, TableDescriptor table, LockWait policy) {
+  /// Takes the writers' lock of a table in the middle of a statement; see {@link
+  /// CachedTable.TableLock}.
+  void lock(TableDescriptor table, LockWait policy, boolean writes) {
+    if (written.contains(table.id())) {
+      return;
+    }
     LockWaitTimeout timeout = transaction.timeout();
     transaction
         .ddlLocks()
         .lockWritersInStatement(table.id(), policy == LockWait.NOWAIT ? timeout.noWait() : timeout);
+    if (writes) {
+      written.add(table.id());
+    }
   }
 
   /// Before the commit, gives each cached table that the transaction has written a new version.
-  static void raiseVersions(EngineTransaction transaction) {
-    for (int id : transaction.schemaBound().cachedTables().writtenTables()) {
+  void raiseVersions() {
+    for (int id : written) {
       if (transaction.snapshot().find(id) instanceof TableDescriptor table) {
         transaction.edit().put(table.next());
         transaction.catalogChanged();

@@ -52,7 +52,7 @@ public final class DmlLocks {
         exclusiveLocks.isHeldForRetry() || pinned || acquire(ids, written, hidesTables, nowait);
     // Not earlier: a reader may have waited for a table's move in order to write it.
     if (proceeds) {
-      storage.finishedReads().declare(written, hidesTables || pinned);
+      storage.dependencies().finishedReads().declare(written, hidesTables || pinned);
     }
     return proceeds;
   }
@@ -68,7 +68,7 @@ public final class DmlLocks {
     List<Integer> wanted = new ArrayList<>(shared);
     wanted.addAll(MetadataLocks.writerLocks(Lists.filter(shared, written::contains)));
     int database = seen.database().id();
-    wanted.addAll(storage.roles().accessIds(shared, database));
+    wanted.addAll(storage.dependencies().roles().accessIds(shared, database));
     boolean exclusive = exclusiveLocks.mayBeHeld();
     if (exclusive) {
       wanted.removeIf(lockId -> exclusiveLocks.holds(List.of(lockId)));
@@ -94,7 +94,7 @@ public final class DmlLocks {
     }
     for (int id : shared) {
       if (!(keepsSnapshot && FinishedReads.hasMoved(id, seen, newest))
-          && !storage.isUsable(id, written.contains(id), seen, newest)) {
+          && !storage.dependencies().isUsable(id, written.contains(id), seen, newest)) {
         transaction.catalog().advanceSnapshot();
         if (seen.sameTable(id, storage.latest().snapshot())) {
           throw SchemaConflicts.changedMeanwhile(seen.table(id));
@@ -102,7 +102,8 @@ public final class DmlLocks {
         return !transaction.catalog().switchToLatest();
       }
     }
-    RoleDescriptor revoked = storage.roles().revokedFrom(shared, database, seen, newest);
+    RoleDescriptor revoked =
+        storage.dependencies().roles().revokedFrom(shared, database, seen, newest);
     if (revoked != null && !transaction.catalog().refresh()) {
       throw SchemaConflicts.revokedMeanwhile(revoked);
     }

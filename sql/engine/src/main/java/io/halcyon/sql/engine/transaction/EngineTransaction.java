@@ -25,6 +25,7 @@ import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.plan.explain.ExecutionProfile;
 import io.halcyon.sql.plan.optimizer.PlanCache;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageSnapshot;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.storage.TransactionOptions;
@@ -44,16 +45,19 @@ import org.jspecify.annotations.Nullable;
 /// edits it. Owned by the session's thread.
 public final class EngineTransaction implements DdlTransaction {
   private final TransactionResources resources;
-  private final SchemaBoundTransaction storage;
+  private final SchemaBoundTransaction schema;
+  private final StorageTransaction storage;
   private final TransactionOptions options;
   private final Supplier<LockWaitTimeout> timeout;
   private final long begunNanos;
   private final TemporaryTables temporary;
   private final TransactionCatalog catalog;
   private final CatalogVersionCheck catalogCheck;
+  private final SessionTables storages = new SessionTables(this);
   private final TableReader tables;
   private final ExclusiveMetadataLocks exclusiveLocks;
   private final ExplicitLocks explicitLocks = new ExplicitLocks(this);
+  private final CachedTableWrites cachedWrites = new CachedTableWrites(this);
   private final List<Runnable> endActions = new ArrayList<>();
   // This field and the next three are created lazily; a query needs none.
   private @Nullable DdlLocks ddlLocks;
@@ -68,37 +72,31 @@ public final class EngineTransaction implements DdlTransaction {
 
   /// @param timeout supplies the current statement's lock timeout
   EngineTransaction(
-      SchemaBoundTransaction storage,
+      StorageSnapshot stored,
+      SchemaBoundTransaction schema,
       TransactionOptions options,
       TemporaryTables temporary,
       Supplier<LockWaitTimeout> timeout,
       ExclusiveMetadataLocks exclusiveLocks,
       TransactionResources resources) {
     this.resources = resources;
-    this.storage = storage;
+    this.schema = schema;
+    this.storage = new CheckedStorage(stored, schema);
     this.timeout = timeout;
     this.begunNanos = resources.clock().monotonicNanos();
     this.options = options;
     this.mode = options.mode();
     this.temporary = temporary;
     this.exclusiveLocks = exclusiveLocks;
-    this.catalog = new TransactionCatalog(storage, mode, temporary, resources, this::onRebase);
-    this.catalogCheck = new CatalogVersionCheck(storage, catalog::switchToLatest);
+    this.catalog = new TransactionCatalog(schema, mode, temporary, resources, this::onRebase);
+    this.catalogCheck = new CatalogVersionCheck(schema, catalog::switchToLatest);
     this.tables =
         new TableReader(
-            storage,
+            storages,
+            options,
             catalog::layoutForRead,
             new PartitionRouter(catalog::snapshot, catalog::layout),
-            resources.statistics(),
-            explicitLocks::onLockingClause);
-    Storage cluster = resources.cluster();
-    tables.setSideSnapshots(
-        this::allowsSideSnapshot, () -> cluster.beginForClient(TransactionMode.READ_ONLY_SNAPSHOT));
-    tables.locks().follow(options);
-    tables
-        .locks()
-        .setSharedTables(table -> !table.temporary() && catalog.hasCommittedStorage(table));
-    tables.setSupportsShardJoins(() -> cluster.clusterVersion() >= FirstVersion.SHARD_JOINS);
+            resources.statistics());
   }
 
   private void onRebase(CatalogSnapshot previous) {
@@ -107,23 +105,23 @@ public final class EngineTransaction implements DdlTransaction {
     }
   }
 
-  /// Returns whether a search of a table reads a separate snapshot. Only a serializable transaction
-  /// needs one, because only it validates its scans and advances its snapshot to the rows that it
-  /// locks.
-  private boolean allowsSideSnapshot(int table) {
-    return mode.isolation() == TransactionMode.Isolation.SERIALIZABLE
-        && !catalog.hasBegunDdl()
-        && allowsConcurrentWriters(table);
-  }
-
   @Override
   public StorageTransaction storage() {
     return storage;
   }
 
-  /// Returns {@link #storage} as the owner of the catalog lease and the shared metadata locks.
+  @Override
+  public SessionTables storages() {
+    return storages;
+  }
+
+  CachedTableWrites cachedWrites() {
+    return cachedWrites;
+  }
+
+  /// Returns the owner of the catalog lease and the shared metadata locks.
   SchemaBoundTransaction schemaBound() {
-    return storage;
+    return schema;
   }
 
   public TransactionCatalog catalog() {
@@ -141,7 +139,7 @@ public final class EngineTransaction implements DdlTransaction {
   }
 
   public StatementStack statementStack() {
-    return storage.statementStack();
+    return schema.statementStack();
   }
 
   public TransactionMode mode() {
@@ -172,6 +170,7 @@ public final class EngineTransaction implements DdlTransaction {
   public void savepoint(String name) {
     hasWritableSavepoint |= !mode.readOnly();
     tableModifier().changes().savepoint(name);
+    temporary.rows().savepoint(name);
     storage.savepoint(name);
     edit().savepoint(name);
     ddlLocks().serializer().savepoint(name);
@@ -181,6 +180,7 @@ public final class EngineTransaction implements DdlTransaction {
   public void rollbackTo(String name) {
     edit().requireSavepoint(name);
     storage.rollbackTo(name);
+    temporary.rows().rollbackTo(name);
     edit().rollbackTo(name);
     tableModifier().changes().rollbackTo(name);
     ddlLocks().serializer().rollbackTo(name);
@@ -192,6 +192,7 @@ public final class EngineTransaction implements DdlTransaction {
   public void release(String name) {
     edit().requireSavepoint(name);
     storage.release(name);
+    temporary.rows().release(name);
     edit().release(name);
     tableModifier().changes().release(name);
     ddlLocks().serializer().release(name);
@@ -215,17 +216,17 @@ public final class EngineTransaction implements DdlTransaction {
     }
     if (hasSnapshotPerStatement()) {
       if (mode.readOnly() && tableModifier().modifiedTables().isEmpty()) {
-        storage.forgetTables();
+        schema.dependencies().forgetTables();
       }
-      storage.finishReads();
-      if (!storage.hasValidLease()) {
-        storage.rereadCatalogVersion();
+      schema.dependencies().finishReads();
+      if (!schema.hasValidLease()) {
+        schema.rereadCatalogVersion();
       }
     } else if (!restartable
-        && storage.isLeaseUnconfirmed()
+        && schema.isLeaseUnconfirmed()
         && statementStack().isEmpty()
-        && !storage.hasValidLease()) {
-      storage.rereadCatalogVersion();
+        && !schema.hasValidLease()) {
+      schema.rereadCatalogVersion();
     }
     var _ = catalog.switchToLatest();
   }
@@ -234,24 +235,25 @@ public final class EngineTransaction implements DdlTransaction {
   /// ones have {@linkplain #finishReads finished reading}.
   public boolean mayFollowMove() {
     return hasSnapshotPerStatement()
-        && !storage.hasValidLease()
+        && !schema.hasValidLease()
         && !statementStack().isSnapshotPinned();
   }
 
   /// Records that no statement so far will read from a table again.
   public void finishReads() {
-    storage.finishReads();
+    schema.dependencies().finishReads();
   }
 
   /// Records the roles with whose privileges a statement runs.
   public void actAs(SessionContext context) {
-    if (storage
+    if (schema
+        .dependencies()
         .roles()
         .add(
             SecurityContext.of(context),
             context.services().identity().authenticated(),
             snapshot())) {
-      storage.requirePrivileges(catalog.committed());
+      schema.dependencies().requirePrivileges(catalog.committed(), schema.latest().snapshot());
     }
   }
 
@@ -262,7 +264,7 @@ public final class EngineTransaction implements DdlTransaction {
 
   /// Returns the part of the transaction that takes shared metadata locks on tables.
   public DmlLocks dmlLocks() {
-    return new DmlLocks(this, storage, exclusiveLocks, resources.catalogs());
+    return new DmlLocks(this, schema, exclusiveLocks, resources.catalogs());
   }
 
   /// Takes a sequence's shared metadata lock, as {@link DmlLocks#lockTables} does for a table. The
@@ -276,7 +278,7 @@ public final class EngineTransaction implements DdlTransaction {
       return snapshot();
     }
     if (sequenceLocks == null) {
-      sequenceLocks = new SequenceLocks(this, storage, exclusiveLocks, resources.catalogs());
+      sequenceLocks = new SequenceLocks(this, schema, exclusiveLocks, resources.catalogs());
     }
     return sequenceLocks.lockShared(id);
   }
@@ -301,7 +303,7 @@ public final class EngineTransaction implements DdlTransaction {
   /// Returns the part of the transaction that takes exclusive metadata locks.
   public DdlLocks ddlLocks() {
     if (ddlLocks == null) {
-      ddlLocks = new DdlLocks(this, storage, exclusiveLocks, resources);
+      ddlLocks = new DdlLocks(this, schema, exclusiveLocks, resources);
     }
     return ddlLocks;
   }
@@ -312,14 +314,20 @@ public final class EngineTransaction implements DdlTransaction {
 
   /// Returns whether the transaction has requested row locks or exclusive metadata locks.
   boolean mayHoldLocks() {
-    return storage.hasLocked() || exclusiveLocks.mayBeHeld();
+    return schema.hasLocked() || exclusiveLocks.mayBeHeld();
   }
 
   /// Commits, and returns the commit timestamp. The caller must still call {@link #end}.
   ///
   /// @param notAfter the highest allowed commit timestamp
   public long commit(long notAfter) {
-    CachedTableWrites.raiseVersions(this);
+    long at = commitStored(notAfter);
+    temporary.rows().commit();
+    return at;
+  }
+
+  private long commitStored(long notAfter) {
+    cachedWrites.raiseVersions();
     if (edit().hasChanges()) {
       return new CatalogCommit(this, exclusiveLocks, resources).run(notAfter, begunNanos);
     }
@@ -330,7 +338,7 @@ public final class EngineTransaction implements DdlTransaction {
       exclusiveLocks.close();
     }
     if (hasSnapshotPerStatement()) {
-      storage.finishReads(resources.catalogs()::current);
+      schema.finishReads(resources.catalogs()::current);
     }
     return storage.commit(notAfter);
   }
@@ -353,6 +361,7 @@ public final class EngineTransaction implements DdlTransaction {
       tableModifier.deferredConstraints().close();
     }
     try {
+      temporary.rows().rollback();
       storage.rollback();
     } finally {
       exclusiveLocks.close();
@@ -373,7 +382,7 @@ public final class EngineTransaction implements DdlTransaction {
   /// Returns whether the last statement of a READ COMMITTED transaction has read only cached rows.
   /// The next request would check those, although they concern no later statement.
   public boolean hasPendingStatementSnapshot() {
-    return hasSnapshotPerStatement() && storage.cachedTables().hasPendingSnapshot();
+    return hasSnapshotPerStatement() && schema.cachedReads().hasPendingSnapshot();
   }
 
   /// Returns whether each statement takes a new snapshot (READ COMMITTED).
@@ -386,7 +395,7 @@ public final class EngineTransaction implements DdlTransaction {
   public @Nullable ObservedState observedState() {
     return hasSnapshotPerStatement()
         ? null
-        : new ObservedState(storage, storage.readTimestamp(), storage.lockRequests());
+        : new ObservedState(storage, storage.readTimestamp(), schema.lockRequests());
   }
 
   public long bytesMax() {
@@ -428,7 +437,7 @@ public final class EngineTransaction implements DdlTransaction {
   /// Returns the snapshot's timestamp, taking the snapshot first if there is none.
   public long readTimestamp() {
     catalogCheck.verifyIfUnconfirmed();
-    storage.rereadCatalogVersion();
+    schema.rereadCatalogVersion();
     return storage.readTimestamp();
   }
 
@@ -490,7 +499,7 @@ public final class EngineTransaction implements DdlTransaction {
     if (tableModifier == null) {
       tableModifier =
           new TableModifier(
-              storage,
+              storages,
               catalog::snapshot,
               catalog::layoutForWrite,
               tables,

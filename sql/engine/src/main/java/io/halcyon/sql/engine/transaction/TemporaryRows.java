@@ -2,15 +2,19 @@ package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.memory.MemoryReservation;
-import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.bound.TableAccess.RowLock;
+import io.halcyon.sql.catalog.store.StorageIdAllocator.UnreferencedStorage;
+import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.ProcessMemory;
-import io.halcyon.sql.storage.LocalScans;
+import io.halcyon.sql.storage.LocalRows;
+import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.Savepoints;
-import io.halcyon.sql.storage.StorageReads.RangePart;
-import io.halcyon.sql.storage.StorageReads.RangesRequest;
-import io.halcyon.sql.storage.StorageReads.ScanPage;
-import io.halcyon.sql.storage.StorageReads.ScanRequest;
+import io.halcyon.sql.storage.ShardScan;
+import io.halcyon.sql.storage.TableStorage;
+import io.halcyon.sql.storage.WritePage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// The keys and values of one session's temporary tables, in the router's memory. One transaction
 /// at a time changes them in place, and keeps an undo log until it ends. Owned by the session's
 /// thread.
-final class TemporaryRows {
+final class TemporaryRows implements TableStorage, LocalRows {
   /// The memory overhead of an entry beyond its key and value.
   private static final int OVERHEAD_BYTES = 100;
 
@@ -44,18 +48,20 @@ final class TemporaryRows {
     this.reservation = memory.newTemporaryReservation();
   }
 
-  /// Returns whether a key belongs to a temporary table.
-  static boolean isTemporaryKey(byte[] key) {
-    return StorageIdAllocator.isTemporary(key);
+  @Override
+  public boolean isLocal() {
+    return true;
   }
 
-  List<byte @Nullable []> get(List<byte[]> keys) {
+  @Override
+  public List<byte @Nullable []> get(List<byte[]> keys) {
     List<byte @Nullable []> values = new ArrayList<>(keys.size());
     keys.forEach(key -> values.add(rows.get(key)));
     return values;
   }
 
-  ScanPage scan(ScanRequest request) {
+  @Override
+  public ScanPage scan(ScanRequest request) {
     NavigableMap<byte[], byte[]> range = rows.subMap(request.start(), true, request.end(), false);
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
@@ -69,13 +75,70 @@ final class TemporaryRows {
     return new ScanPage(keys, values, false);
   }
 
-  /// Returns the rows of ranges, up to the request's limit.
-  List<RangePart> scanAll(RangesRequest request) {
-    return LocalScans.scanAll(request, this::scan);
+  @Override
+  public boolean canScanAtShards(KeyRange range) {
+    return false;
   }
 
-  /// @param value null to remove the key
-  void put(byte[] key, byte @Nullable [] value) {
+  @Override
+  public ShardScan scanAtShards(
+      List<KeyRange> ranges, byte[] fragment, List<WritePage.Write> writes) {
+    throw new IllegalStateException("no shard has temporary rows");
+  }
+
+  /// Rows are changed in place, so no write is buffered.
+  @Override
+  public long writeCount() {
+    return 0;
+  }
+
+  @Override
+  public WritePage writesIn(KeyRange range, int countMax, long bytesMax) {
+    return WritePage.EMPTY;
+  }
+
+  /// No other session can have written the key, or can lock it.
+  @Override
+  public boolean hasWritten(byte[] key) {
+    return true;
+  }
+
+  @Override
+  public LockedRows lock(
+      List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
+    return LockedRows.uncontended(get(keys));
+  }
+
+  @Override
+  public LockedRows lockRows(List<byte[]> keys, RowLock lock) {
+    return LockedRows.uncontended(get(keys));
+  }
+
+  @Override
+  public LockedRows lockForInsert(List<byte[]> keys, InsertLock kind) {
+    return LockedRows.uncontended(get(keys));
+  }
+
+  @Override
+  public void lockFirst(byte[] key, RowLock lock) {}
+
+  @Override
+  public void put(byte[] key, byte[] value) {
+    putDerived(key, value);
+  }
+
+  @Override
+  public void putKeepingKeys(byte[] key, byte[] value) {
+    putDerived(key, value);
+  }
+
+  @Override
+  public void delete(byte[] key) {
+    putDerived(key, null);
+  }
+
+  @Override
+  public void putDerived(byte[] key, byte @Nullable [] value) {
     // The previous value stays in the undo log, so its memory is not released.
     long more = size(key, value);
     if (reservation.bytes() + more > memory.statementBytesMax()) {
@@ -84,6 +147,12 @@ final class TemporaryRows {
     }
     change(more);
     undo.add(new UndoRecord(key, set(key, value)));
+  }
+
+  /// Deletes the entries of an index; with 0, all keys of the storage.
+  void drop(int storageId, int index) {
+    byte[] prefix = new UnreferencedStorage(storageId, index, false, 0).start();
+    PrefixScan.forEach(this, prefix, (key, _) -> delete(key));
   }
 
   /// Reserves memory for definitions of `size` bytes in total. None is released before the

@@ -14,14 +14,12 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDependencies;
 import io.halcyon.sql.catalog.ViewDescriptor;
-import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.ddl.edit.DdlTransaction;
 import io.halcyon.sql.ddl.rename.TemporaryRewriter;
 import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.reference.ReferenceRecorder;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import java.util.ArrayList;
@@ -64,9 +62,8 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
     overlay = null;
   }
 
-  /// Wraps a transaction so that it also reads and writes the temporary rows.
-  StorageTransaction wrap(StorageTransaction transaction) {
-    return new TemporaryTransaction(transaction, rows);
+  TemporaryRows rows() {
+    return rows;
   }
 
   /// Returns a catalog version with the temporary objects overlaid. Objects with columns of a
@@ -177,7 +174,7 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
   public void beforeCommit(EngineTransaction transaction) {
     atCommit.forEach((id, what) -> {
       if (transaction.snapshot().find(id) instanceof TableDescriptor table) {
-        StorageIdAllocator.drop(transaction.storage(), table);
+        transaction.storages().drop(table);
         if (what == OnCommit.DROP) {
           drop(table, transaction);
         } else {

@@ -45,7 +45,7 @@ public final class TransactionCatalog {
     this.stored = storage.latest().snapshot();
     this.committed = temporary.overlay(storage.latest());
     this.layouts = committed;
-    this.edit = new CatalogEdit(committed.snapshot(), storage.roles());
+    this.edit = new CatalogEdit(committed.snapshot(), storage.dependencies().roles());
     this.ids = new ObjectIds(resources.cluster());
   }
 
@@ -78,13 +78,17 @@ public final class TransactionCatalog {
 
   /// Registers a table as read, and returns its layout.
   TableLayout layoutForRead(long id) {
-    storage.registerUse((int) id, false, committed.snapshot());
+    storage
+        .dependencies()
+        .register((int) id, false, committed.snapshot(), storage.latest().snapshot());
     return layout(id);
   }
 
   /// Registers a table as possibly written, and returns its layout.
   TableLayout layoutForWrite(long id) {
-    storage.registerUse((int) id, true, committed.snapshot());
+    storage
+        .dependencies()
+        .register((int) id, true, committed.snapshot(), storage.latest().snapshot());
     return layout(id);
   }
 
@@ -142,7 +146,7 @@ public final class TransactionCatalog {
 
   /// Advances the snapshot to the present, as far as the isolation level allows.
   public void advanceSnapshot() {
-    storage.advance(catalogs.now());
+    storage.cachedReads().advance(catalogs.now());
     storage.rereadCatalogVersion();
   }
 
@@ -167,7 +171,7 @@ public final class TransactionCatalog {
       }
       ddlStarted = true;
     }
-    var _ = storage.validateReads(true);
+    var _ = storage.cachedReads().validateReads(true);
   }
 
   boolean hasCommittedStorage(TableDescriptor table) {

@@ -13,6 +13,7 @@ import io.halcyon.sql.engine.lock.SharedMetadataLocks;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.monitor.LocalStatistics;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageSnapshot;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.storage.TransactionOptions;
@@ -113,7 +114,8 @@ public final class TransactionFactory {
         tableLocks == null ? new SharedMetadataLocks(storage) : tableLocks;
     EngineTransaction transaction =
         begin(restarted, sharedLocks, database, options, temporary, timeout, true);
-    transaction.schemaBound().markLocksInherited();
+    // The earlier attempt has left its locks to this one.
+    transaction.schemaBound().onLockRequest();
     return transaction;
   }
 
@@ -137,7 +139,7 @@ public final class TransactionFactory {
       Supplier<LockWaitTimeout> timeout,
       long maxStalenessMillis,
       boolean oneQuery) {
-    StorageTransaction stored = storage.beginStale(maxStalenessMillis, oneQuery);
+    StorageSnapshot stored = storage.beginStale(maxStalenessMillis, oneQuery);
     if (stored == null) {
       return null;
     }
@@ -166,7 +168,7 @@ public final class TransactionFactory {
   }
 
   private EngineTransaction begin(
-      StorageTransaction stored,
+      StorageSnapshot stored,
       int database,
       TransactionOptions options,
       TemporaryTables temporary,
@@ -177,15 +179,14 @@ public final class TransactionFactory {
   }
 
   private EngineTransaction begin(
-      StorageTransaction stored,
+      StorageSnapshot stored,
       SharedMetadataLocks sharedLocks,
       int database,
       TransactionOptions options,
       TemporaryTables temporary,
       Supplier<LockWaitTimeout> timeout,
       boolean leased) {
-    var cached = new CachedTableTransaction(temporary.wrap(stored), leases.tables(), options);
-    StorageTransaction transaction = cached;
+    Runnable rollback = stored::rollback;
     boolean begun = false;
     try {
       CatalogLease lease = leased ? leases.enter() : null;
@@ -196,29 +197,31 @@ public final class TransactionFactory {
       }
       SchemaBoundTransaction bound =
           new SchemaBoundTransaction(
-              cached,
+              stored,
+              options,
               database,
               leases,
               catalogs::layoutsUnvalidated,
               sharedLocks,
               new ReadVersions(storage),
               lease);
-      transaction = bound;
+      rollback = bound::rollback;
       EngineTransaction made =
           new EngineTransaction(
+              stored,
               bound,
               options,
               temporary,
               timeout,
               new ExclusiveMetadataLocks(storage, leases, clock, bound::mayBeWaitingForLock),
               resources);
-      cached.setBeforeWrite((table, policy) -> CachedTableWrites.lock(made, table, policy));
+
       begun = true;
       return made;
     } finally {
       if (!begun) {
         sharedLocks.close();
-        transaction.rollback();
+        rollback.run();
       }
     }
   }

@@ -24,6 +24,7 @@ import io.halcyon.sql.table.dml.ExclusionConstraints;
 import io.halcyon.sql.table.scan.EntrySource;
 import io.halcyon.sql.table.scan.PushdownSpec;
 import io.halcyon.sql.table.scan.RowSource;
+import io.halcyon.sql.table.scan.TransactionTables;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
@@ -213,7 +214,7 @@ public final class BackfillRowProcessor {
   /// Converts and validates source rows that were read in a snapshot.
   ///
   /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
-  public Batch convertAndCheck(Batch rows, StorageTransaction snapshot) {
+  public Batch convertAndCheck(Batch rows, TransactionTables snapshot) {
     Batch newRows = convert(rows);
     constraints.requireOfExisting(newRows);
     foreignKeysCheckedByRow.forEach(
@@ -231,7 +232,7 @@ public final class BackfillRowProcessor {
 
   /// Validates the constraints that are checked after the pass. The transaction must see all
   /// written entries.
-  public void checkFinalConstraints(StorageTransaction transaction) {
+  public void checkFinalConstraints(TransactionTables transaction) {
     backfill
         .exclusions()
         .forEach(each ->

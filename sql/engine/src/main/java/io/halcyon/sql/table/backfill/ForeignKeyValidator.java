@@ -21,6 +21,7 @@ import io.halcyon.sql.table.dml.ForeignKeyTypes;
 import io.halcyon.sql.table.dml.TableModifier;
 import io.halcyon.sql.table.scan.RowSource;
 import io.halcyon.sql.table.scan.TableReader;
+import io.halcyon.sql.table.scan.TransactionTables;
 import io.halcyon.sql.table.write.ChangeRecorder;
 import io.halcyon.sql.table.write.DeferredConstraints;
 import io.halcyon.sql.value.Batch;
@@ -48,20 +49,21 @@ record ForeignKeyValidator(
   /// @throws io.halcyon.sql.error.SqlError 23503 if the snapshot has a child with the foreign key
   ///   values of one of `rows`, but no parent for it
   void requireParents(
-      StorageTransaction snapshot, TableDescriptor child, ForeignKeyDescriptor key, Batch rows) {
+      TransactionTables snapshot, TableDescriptor child, ForeignKeyDescriptor key, Batch rows) {
+    var options = TransactionOptions.of(TransactionMode.DEFAULT, Scope.INTERNAL);
     TableReader tables =
         new TableReader(
-            snapshot, layouts, new PartitionRouter(() -> catalog, layouts), statistics, _ -> {});
+            snapshot, options, layouts, new PartitionRouter(() -> catalog, layouts), statistics);
     TableModifier checks =
         new TableModifier(
             snapshot,
             () -> catalog,
             layouts,
             tables,
-            TransactionOptions.of(TransactionMode.DEFAULT, Scope.INTERNAL),
+            options,
             new DeferredConstraints(() -> MemoryBudget.alone(0)),
             () -> RowVersions.NONE,
-            new ChangeRecorder(snapshot, new CatalogEdit(catalog), 0));
+            new ChangeRecorder(snapshot.storage(), new CatalogEdit(catalog), 0));
     checks.beginStatement(context);
     checks.scheduleForeignKeyCheck(child, key, rows);
     checks.endStatement();
@@ -69,10 +71,10 @@ record ForeignKeyValidator(
   }
 
   /// Checks that every row of the child table has its parent.
-  void requireAll(StorageTransaction snapshot, TableDescriptor child, ForeignKeyDescriptor key) {
+  void requireAll(TransactionTables snapshot, TableDescriptor child, ForeignKeyDescriptor key) {
     TableLayout layout = layouts.apply(child.id());
     RowSource.forEach(
-        snapshot,
+        snapshot.storageOf(child),
         layout,
         List.of(layout.rows().all()),
         context,
@@ -98,7 +100,10 @@ record ForeignKeyValidator(
         context,
         oldParents ->
             requireParents(
-                after, child, key, syntheticChildren(child, key, parent.table(), oldParents)));
+                () -> after,
+                child,
+                key,
+                syntheticChildren(child, key, parent.table(), oldParents)));
   }
 
   /// Builds a synthetic child row for each parent that can be referenced.

@@ -134,7 +134,7 @@ public final class ShadowStorageBuilder implements ShadowBuilder {
             from,
             enough,
             rows -> {
-              Batch converted = processor.convertAndCheck(rows, snapshot);
+              Batch converted = processor.convertAndCheck(rows, () -> snapshot);
               load.add(converted);
               writeLedger(rows, converted, load::put);
               onRead.accept(rows.size());
@@ -282,7 +282,7 @@ public final class ShadowStorageBuilder implements ShadowBuilder {
         snapshot,
         KeyRange.points(keys),
         rows -> {
-          Batch converted = processor.convertAndCheck(rows, snapshot);
+          Batch converted = processor.convertAndCheck(rows, () -> snapshot);
           writer.fill(built, distinct, converted);
           writeLedger(rows, converted, writes::put);
         });
@@ -303,7 +303,8 @@ public final class ShadowStorageBuilder implements ShadowBuilder {
         after,
         KeyRange.points(rows),
         newVersion ->
-            current.putAll(entries(newVersion, processor.convertAndCheck(newVersion, after))));
+            current.putAll(
+                entries(newVersion, processor.convertAndCheck(newVersion, () -> after))));
     List<byte[]> stale = new ArrayList<>();
     List<byte[]> toInsert = new ArrayList<>();
     for (byte[] row : rows) {

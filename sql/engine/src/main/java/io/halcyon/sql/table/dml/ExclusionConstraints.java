@@ -13,7 +13,6 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.storage.ScanAccess;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.KeyText;
 import io.halcyon.sql.table.TableLayout;
@@ -21,6 +20,7 @@ import io.halcyon.sql.table.dml.ExclusionIndex.ConflictingKeys;
 import io.halcyon.sql.table.scan.DmlLockPolicy;
 import io.halcyon.sql.table.scan.EntrySource;
 import io.halcyon.sql.table.scan.RowSource;
+import io.halcyon.sql.table.scan.TransactionTables;
 import io.halcyon.sql.table.write.DeferredConstraints;
 import io.halcyon.sql.table.write.StatementWriteBuffer;
 import io.halcyon.sql.value.Batch;
@@ -123,7 +123,7 @@ public final class ExclusionConstraints {
       return entries(table, index, true).wouldConflict(key, writes);
     }
     ExclusionIndex entries = entries(table, index, false);
-    lockGroups(entries, List.of(key));
+    lockGroups(table, entries, List.of(key));
     // A new snapshot shows the rows of the transactions that held the lock.
     long snapshot = tableModifier.transaction().swapSnapshot(0);
     boolean conflicts = entries.wouldConflict(key, writes);
@@ -134,24 +134,28 @@ public final class ExclusionConstraints {
   private ExclusionIndex entries(TableDescriptor table, IndexDescriptor index, boolean validated) {
     EntryLayout layout = tableModifier.layout(table.id()).indexNumbered(index.number()).entries();
     return new ExclusionIndex(
-        tableModifier.transaction(), layout, tableModifier.context().expressionMemory(), validated);
+        tableModifier.transaction(),
+        tableModifier.storageOf(table),
+        layout,
+        tableModifier.context().expressionMemory(),
+        validated);
   }
 
   /// A transaction that locks unique keys also locks the groups. It then waits for concurrent
   /// writers instead of failing at commit.
-  private void lockGroups(ExclusionIndex entries, List<byte[]> keys) {
+  private void lockGroups(TableDescriptor table, ExclusionIndex entries, List<byte[]> keys) {
     DmlLockPolicy locks = tableModifier.tables().locks();
     if (locks.locksKeys()) {
       List<byte[]> groups = entries.groupLockKeys(keys);
       var _ =
           EntrySource.read(
-              tableModifier.transaction(), groups, locks.lockForUniqueKeys(groups.size()));
+              tableModifier.storageOf(table), groups, locks.lockForUniqueKeys(groups.size()));
     } else if (tableModifier.isolation() == Isolation.READ_COMMITTED
         && keys.size() <= AWAITED_GROUPS_MAX) {
       // A write of the lock key makes the commit wait for its holder, without another round trip.
       entries
           .groupLockKeys(keys)
-          .forEach(group -> tableModifier.transaction().putDerived(group, null));
+          .forEach(group -> tableModifier.storageOf(table).putDerived(group, null));
     }
   }
 
@@ -177,7 +181,7 @@ public final class ExclusionConstraints {
     boolean repeats =
         tableModifier.repeatsChecksAtCommit() && repeatedCount + keys.size() <= REPEATED_MAX;
     ExclusionIndex entries = entries(table, index, !repeats);
-    lockGroups(entries, keys);
+    lockGroups(table, entries, keys);
     requireNoConflictAt(table, index, keys, entries);
     if (repeats) {
       repeatedCount += keys.size();
@@ -202,7 +206,7 @@ public final class ExclusionConstraints {
         own.indexOf(new Bytes(conflict.first())) > own.indexOf(new Bytes(conflict.second()));
     ConflictFormatter formatter =
         new ConflictFormatter(
-            tableModifier.transaction(),
+            tableModifier.storageOf(table),
             tableModifier.layout(table.id()),
             index,
             tableModifier.context());
@@ -219,20 +223,22 @@ public final class ExclusionConstraints {
   ///
   /// @throws SqlError 23P01
   public static void requireNoConflicts(
-      StorageTransaction transaction,
+      TransactionTables transaction,
       TableLayout table,
       IndexDescriptor index,
       String schema,
       EvaluationContext context) {
+    ScanAccess stored = transaction.storageOf(table.table());
     ConflictingKeys conflict =
         new ExclusionIndex(
-                transaction,
+                transaction.storage(),
+                stored,
                 table.indexNumbered(index.number()).entries(),
                 context.expressionMemory(),
                 true)
             .findConflict();
     if (conflict != null) {
-      ConflictFormatter formatter = new ConflictFormatter(transaction, table, index, context);
+      ConflictFormatter formatter = new ConflictFormatter(stored, table, index, context);
       throw formatter.error(
           schema,
           "could not create exclusion constraint \"%s\"".formatted(index.name()),

@@ -11,7 +11,8 @@ import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.RangeKeys;
 import io.halcyon.sql.memory.ExpressionMemory;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.ScanAccess;
+import io.halcyon.sql.storage.SnapshotControl;
 import io.halcyon.sql.table.scan.EntrySource;
 import io.halcyon.sql.table.scan.EntrySource.RangeReadOptions;
 import io.halcyon.sql.table.write.StatementWriteBuffer;
@@ -44,7 +45,8 @@ final class ExclusionIndex {
   /// The memory overhead of an entry, excluding its key.
   private static final int ENTRY_BYTES = 256;
 
-  private final StorageTransaction transaction;
+  private final SnapshotControl transaction;
+  private final ScanAccess stored;
   private final EntryLayout layout;
   private final ExpressionMemory expressionMemory;
   private final boolean validated;
@@ -75,12 +77,14 @@ final class ExclusionIndex {
   }
 
   ExclusionIndex(
-      StorageTransaction transaction,
+      SnapshotControl transaction,
+      ScanAccess stored,
       EntryLayout layout,
       ExpressionMemory expressionMemory,
       boolean validated) {
     this.validated = validated;
     this.transaction = transaction;
+    this.stored = stored;
     this.layout = layout;
     this.expressionMemory = expressionMemory;
     this.operators = Lists.map(layout.index().parts(), IndexDescriptor.Part::operator);
@@ -126,7 +130,7 @@ final class ExclusionIndex {
           groups(Lists.filter(written, each -> last == null || !last.group().equals(each.group()))),
           group -> sweeps.computeIfAbsent(group, _ -> new Sweep()));
     }
-    List<byte @Nullable []> found = transaction.get(Lists.map(written, Entry::key));
+    List<byte @Nullable []> found = stored.get(Lists.map(written, Entry::key));
     // An entry that was deleted again may have separated two conflicting entries when the second
     // was checked.
     IntFunction<Cut> reach =
@@ -284,7 +288,7 @@ final class ExclusionIndex {
       List<KeyRange> ranges, RangeReadOptions options, Function<List<byte[]>, @Nullable T> search) {
     boolean before = transaction.validateReads(validated);
     try {
-      EntrySource source = new EntrySource(transaction, ranges, options, null);
+      EntrySource source = new EntrySource(stored, ranges, options, null);
       for (EntrySource.Page page = source.next(); page != null; page = source.next()) {
         T found = search.apply(page.keys());
         if (found != null) {

@@ -3,7 +3,6 @@ package io.halcyon.sql.table.dml;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
-import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
@@ -82,7 +81,7 @@ public final class ForeignKeys {
     }
     try {
       for (ForeignKeyDescriptor key : enforced(child)) {
-        if (key.index() == IndexDescriptor.PRIMARY
+        if (parents.isWorthPrefetching(key)
             && !tableModifier.deferredConstraints().isDeferred(key)) {
           checks(child, key, null, rows).stream()
               .map(parents::parentKey)
@@ -214,7 +213,11 @@ public final class ForeignKeys {
     List<Check> lookedUp = new ArrayList<>();
     List<byte[]> keys = new ArrayList<>();
     for (Check check : checks) {
-      byte[] key = check.parentSide() || current(check) == null ? null : parents.parentKey(check);
+      boolean atShards =
+          !check.parentSide()
+              && current(check) != null
+              && !parents.storageOf(check.key().table()).isLocal();
+      byte[] key = atShards ? parents.parentKey(check) : null;
       (key == null ? others : lookedUp).add(check);
       if (key != null) {
         keys.add(key);

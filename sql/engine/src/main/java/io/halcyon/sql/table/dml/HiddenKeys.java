@@ -2,7 +2,7 @@ package io.halcyon.sql.table.dml;
 
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
-import io.halcyon.sql.storage.BufferedWrites;
+import io.halcyon.sql.storage.LockHints;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -23,11 +23,11 @@ final class HiddenKeys {
   /// A second phase is negligible beside more rows than this, and they would load one shard.
   private static final int ROWS_MAX = 100;
 
-  private final BufferedWrites transaction;
+  private final LockHints transaction;
   private final LongFunction<TableLayout> layouts;
   private long rowCount;
 
-  HiddenKeys(BufferedWrites transaction, LongFunction<TableLayout> layouts) {
+  HiddenKeys(LockHints transaction, LongFunction<TableLayout> layouts) {
     this.layouts = layouts;
     this.transaction = transaction;
   }

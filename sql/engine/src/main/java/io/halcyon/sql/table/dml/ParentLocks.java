@@ -7,7 +7,8 @@ import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.encoding.LossyKeys;
 import io.halcyon.sql.storage.RowLocks.LockedRows;
-import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.SnapshotControl;
+import io.halcyon.sql.storage.TableStorage;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.EntrySource.Page;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// Serves one statement.
 final class ParentLocks {
   private static final int ROUNDS_MAX = 10;
-  private final StorageTransaction transaction;
+  private final SnapshotControl transaction;
+  private final TableStorage stored;
   private final Isolation isolation;
   private final TableLayout parent;
   private final EntryLayout index;
@@ -38,10 +40,11 @@ final class ParentLocks {
     this.transaction = tableModifier.transaction();
     this.isolation = tableModifier.isolation();
     this.parent = tableModifier.layout(table);
+    this.stored = tableModifier.storageOf(parent.table());
     this.index = parent.indexNumbered(index).entries();
     this.decoder =
         new RowDecoder(
-            transaction,
+            stored,
             parent.rows(),
             Set.of(),
             parent.table().columns().size(),
@@ -56,7 +59,7 @@ final class ParentLocks {
   Map<Bytes, @Nullable Object[]> lock(List<byte[]> keys) {
     List<byte[]> own = new ArrayList<>();
     List<byte[]> others = new ArrayList<>();
-    keys.forEach(key -> (transaction.hasWritten(key) ? own : others).add(key));
+    keys.forEach(key -> (stored.hasWritten(key) ? own : others).add(key));
     addExisting(own);
     List<byte[]> open = isolation == Isolation.SNAPSHOT ? existing(others) : others;
     if (index.index().primary()) {
@@ -87,7 +90,7 @@ final class ParentLocks {
   }
 
   private void addExisting(List<byte[]> keys) {
-    List<byte @Nullable []> values = keys.isEmpty() ? List.of() : transaction.get(keys);
+    List<byte @Nullable []> values = keys.isEmpty() ? List.of() : stored.get(keys);
     for (int i = 0; i < keys.size(); i++) {
       byte[] value = values.get(i);
       if (value != null) {
@@ -98,7 +101,7 @@ final class ParentLocks {
 
   /// Reads keys, and returns those that exist in the snapshot.
   private List<byte[]> existing(List<byte[]> keys) {
-    return keys.isEmpty() ? keys : found(keys, transaction.get(keys)).keys();
+    return keys.isEmpty() ? keys : found(keys, stored.get(keys)).keys();
   }
 
   private static Page found(List<byte[]> keys, List<byte @Nullable []> values) {
@@ -121,7 +124,7 @@ final class ParentLocks {
       if (rounds == ROUNDS_MAX) {
         throw TableRowLocker.concurrentUpdate();
       }
-      Page entries = found(open, transaction.peekLatest(open));
+      Page entries = found(open, transaction.peekLatest(stored, open));
       lockRows(entries.keys(), parent.primaryKeys(decoder.keyColumns(index, entries)));
       open = isolation == Isolation.READ_COMMITTED ? absent(entries.keys()) : List.of();
     }
@@ -132,7 +135,7 @@ final class ParentLocks {
     if (rows.isEmpty()) {
       return;
     }
-    LockedRows locked = transaction.lock(rows, LockStrength.KEY_SHARE, LockWait.WAIT, true);
+    LockedRows locked = stored.lock(rows, LockStrength.KEY_SHARE, LockWait.WAIT, true);
     List<byte[]> newer = new ArrayList<>();
     for (int i = 0; i < rows.size(); i++) {
       byte[] value = locked.values().get(i);
@@ -149,7 +152,7 @@ final class ParentLocks {
     if (isolation == Isolation.SERIALIZABLE && !newer.isEmpty()) {
       // A transaction that has scanned these rows must commit before their changes. The storage
       // allows that only for rows that it has fetched at the snapshot.
-      var _ = transaction.peek(newer);
+      var _ = stored.peek(newer);
     }
   }
 

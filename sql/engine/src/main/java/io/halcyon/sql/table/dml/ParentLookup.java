@@ -3,10 +3,12 @@ package io.halcyon.sql.table.dml;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.LossyKeys;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TableStorage;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.dml.ForeignKeys.Check;
 import io.halcyon.sql.table.write.Prefetches;
@@ -96,7 +98,7 @@ final class ParentLookup {
           .prefetches()
           .prefetchParents(
               IntStream.range(0, keys.size())
-                  .filter(i -> checks.get(i).key().index() == IndexDescriptor.PRIMARY)
+                  .filter(i -> isWorthPrefetching(checks.get(i).key()))
                   .mapToObj(keys::get)
                   .toList());
     }
@@ -119,10 +121,11 @@ final class ParentLookup {
         }
         return;
       }
+      TableStorage stored = storageOf(index.getFirst());
       List<byte @Nullable []> values =
           reads
-              ? transaction.get(wanted)
-              : transaction.lock(wanted, LockStrength.SHARE, LockWait.WAIT).values();
+              ? stored.get(wanted)
+              : stored.lock(wanted, LockStrength.SHARE, LockWait.WAIT).values();
       EntryLayout layout =
           tableModifier.layout(index.getFirst()).indexNumbered(index.getLast()).entries();
       for (int i = 0; i < wanted.size(); i++) {
@@ -143,6 +146,15 @@ final class ParentLookup {
                 distinct.size(),
                 distinct.stream().filter(present::containsKey).count()));
     return present;
+  }
+
+  /// Returns whether a foreign key's checks lock rows at the shards, by their primary keys.
+  boolean isWorthPrefetching(ForeignKeyDescriptor key) {
+    return key.index() == IndexDescriptor.PRIMARY && !storageOf(key.table()).isLocal();
+  }
+
+  TableStorage storageOf(int parent) {
+    return tableModifier.storageOf(tableModifier.catalog().table(parent));
   }
 
   /// Returns the index key of a check's parent; null if no parent can have the values.

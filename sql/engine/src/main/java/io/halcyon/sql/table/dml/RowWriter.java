@@ -297,7 +297,10 @@ public final class RowWriter {
   public void fillIndex(
       TableDescriptor table, int index, Batch rows, EvaluationContext evaluation) {
     new TableWriter(
-            writes, tableModifier.layout(table.id()), tableModifier.schemaOf(table), evaluation)
+            writes.to(table),
+            tableModifier.layout(table.id()),
+            tableModifier.schemaOf(table),
+            evaluation)
         .fill(index, rows);
   }
 
@@ -323,7 +326,7 @@ public final class RowWriter {
         tableModifier.keys(table, IndexDescriptor.PRIMARY, TableWriter.narrowed(table, rows))) {
       keys.add(Objects.requireNonNull(key));
     }
-    List<byte @Nullable []> stored = writes.written(keys);
+    List<byte @Nullable []> stored = writes.to(table).written(keys);
     VectorBuilder values = new VectorBuilder(PhysicalType.OBJECT, rows.size());
     for (int row = 0; row < rows.size(); row++) {
       Bytes version = (Bytes) Objects.requireNonNull(rows.columns().get(width).get(row));

@@ -58,16 +58,17 @@ final class SuspendedStatements {
         keys.add(new Bytes(Objects.requireNonNull(key)));
       }
       if (modified != null) {
-        requireUnmodified(before, keys, modified);
+        requireUnmodified(table, before, keys, modified);
       }
     }
     notifySuspended(table, keys);
   }
 
-  private void requireUnmodified(Batch before, List<Bytes> keys, SpillingMap modified) {
+  private void requireUnmodified(
+      TableDescriptor table, Batch before, List<Bytes> keys, SpillingMap modified) {
     for (int row = 0; row < keys.size(); row++) {
       if (modified.contains(keys.get(row).array())) {
-        byte[] stored = writes.get(List.of(keys.get(row).array())).getFirst();
+        byte[] stored = writes.to(table).get(List.of(keys.get(row).array())).getFirst();
         if (stored == null || !RowVersions.sameColumns(stored, TableWriter.stored(before, row))) {
           throw new SqlError(
                   SqlState.TRIGGERED_DATA_CHANGE_VIOLATION,

@@ -13,10 +13,12 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TableStorage;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.TableReader;
+import io.halcyon.sql.table.scan.TransactionTables;
 import io.halcyon.sql.table.write.BlindWrites;
 import io.halcyon.sql.table.write.ChangeRecorder;
 import io.halcyon.sql.table.write.DeferredConstraints;
@@ -43,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// when they are due, and holds what they share. Its {@link RowWriter} writes the rows. Owned by
 /// the session's thread.
 public final class TableModifier {
+  private final TransactionTables storage;
   private final StorageTransaction transaction;
   private final Supplier<CatalogSnapshot> catalog;
   private final LongFunction<TableLayout> layouts;
@@ -73,7 +76,7 @@ public final class TableModifier {
   /// @param layouts returns the layout of a table in that catalog by its id
   /// @param rowVersion supplies the version that the transaction writes into rows
   public TableModifier(
-      StorageTransaction transaction,
+      TransactionTables storage,
       Supplier<CatalogSnapshot> catalog,
       LongFunction<TableLayout> layouts,
       TableReader tables,
@@ -82,11 +85,12 @@ public final class TableModifier {
       IntSupplier rowVersion,
       ChangeRecorder changes) {
     this.changes = changes;
-    this.transaction = transaction;
+    this.storage = storage;
+    this.transaction = storage.storage();
     this.isolation = options.mode().isolation();
     this.multiStatement = options.isExplicit();
     this.prefetches = new Prefetches(transaction, tables.locks(), isolation);
-    this.writes = new StatementWriteBuffer(transaction, tables, prefetches, rowVersion);
+    this.writes = new StatementWriteBuffer(storage, tables, prefetches, rowVersion);
     this.exclusions = new ExclusionConstraints(this, writes);
     this.suspended = new SuspendedStatements(this, writes);
     this.triggers = new Triggers(this);
@@ -107,8 +111,6 @@ public final class TableModifier {
     this.deferredConstraints = deferredConstraints;
     this.deferredUnique =
         new DeferredUniqueEntries(writes, this::addUniqueCheck, this::beforeEntriesMove);
-    tables.locks().setModifiedRowCount(() -> currentStatement.modifiedRows);
-    tables.locks().setMultiPart(writes::isBuffering);
   }
 
   private void addUniqueCheck(DeferredConstraints.PendingAction check) {
@@ -439,7 +441,12 @@ public final class TableModifier {
             (_, known) ->
                 known != null && known.layout().equals(layout)
                     ? known
-                    : new TableWriter(writes, deferredUnique, layout, schemaOf(table), context())));
+                    : new TableWriter(
+                        writes.to(layout.table()),
+                        deferredUnique,
+                        layout,
+                        schemaOf(table),
+                        context())));
   }
 
   /// Returns the table as a relation with one extra column, which holds each row's stored value.
@@ -459,6 +466,16 @@ public final class TableModifier {
     return layouts.apply(table);
   }
 
+  TableStorage storageOf(TableDescriptor table) {
+    return storage.storageOf(table);
+  }
+
+  /// Returns the number of rows that the current statement has modified.
+  public long rowsModifiedByStatement() {
+    return currentStatement.modifiedRows;
+  }
+
+  /// Returns the transaction itself. A table's keys are reached through {@link #storageOf}.
   StorageTransaction transaction() {
     return transaction;
   }

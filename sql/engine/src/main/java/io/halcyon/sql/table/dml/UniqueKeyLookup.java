@@ -84,7 +84,7 @@ public final class UniqueKeyLookup {
     if (index != IndexDescriptor.PRIMARY) {
       entries = entries(keys);
     } else if (tableModifier.tables().locks().locksKeys()) {
-      entries = writes.get(keys);
+      entries = writes.to(table).get(keys);
     } else {
       entries = claim(keys, InsertLock.ALL);
     }
@@ -124,7 +124,7 @@ public final class UniqueKeyLookup {
   }
 
   private List<byte @Nullable []> claim(List<byte[]> keys, InsertLock kind) {
-    LockedRows found = writes.claim(table, keys, kind);
+    LockedRows found = writes.to(table).claim(keys, kind);
     for (int i = 0; tableModifier.isolation() == Isolation.SNAPSHOT && i < keys.size(); i++) {
       if (found.changed()[i] && found.values().get(i) != null) {
         throw TableRowLocker.concurrentUpdate();
@@ -183,7 +183,11 @@ public final class UniqueKeyLookup {
     TableLayout layout = tableModifier.layout(table.id());
     RowDecoder decoder =
         new RowDecoder(
-            tableModifier.transaction(), layout.rows(), Set.of(), table.columns().size(), context);
+            tableModifier.storageOf(table),
+            layout.rows(),
+            Set.of(),
+            table.columns().size(),
+            context);
     return layout.primaryKeys(decoder.keyColumns(layout.indexNumbered(index).entries(), entries));
   }
 
@@ -207,7 +211,7 @@ public final class UniqueKeyLookup {
     TableAccess access = TableAccess.whole(relation, List.of(), Long.MAX_VALUE);
     EntrySource entries =
         new EntrySource(
-            tableModifier.transaction(), KeyRange.points(keys), RangeReadOptions.ALL, lock);
+            tableModifier.storageOf(table), KeyRange.points(keys), RangeReadOptions.ALL, lock);
     RowSource rows =
         tableModifier
             .tables()

@@ -4,10 +4,6 @@ import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.storage.TransactionOptions;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,53 +30,36 @@ public final class DmlLockPolicy {
   /// Otherwise, a statement that has modified more rows than this stops locking.
   private static final int MODIFIED_ROWS_MAX = 100_000;
 
-  private final IntSupplier lockCount;
-  private LongSupplier changedRows = () -> 0;
-  private Predicate<TableDescriptor> isShared = _ -> false;
-  private BooleanSupplier isMultiPart = () -> false;
+  private final TransactionTables transaction;
+
   // Whether point lookups by primary key lock their rows, and inserts their unique keys.
   private boolean locksPointLookups;
   // Whether rows that a scan finds are locked, and all lookups of unique keys. Under READ COMMITTED
   // these locks let a statement continue from versions that were committed after its snapshot.
   private boolean locksScannedRows;
   private boolean locksAllRows;
-  private boolean explicit;
-  private boolean readCommitted;
+  private final boolean explicit;
+  private final boolean readCommitted;
   // Whether unique keys are few enough to be locked while {@link #withConsistentLocking} runs; null
   // otherwise.
   private @Nullable Boolean consistentlyFew;
 
-  /// @param lockCount supplies the number of locks that the transaction holds
-  DmlLockPolicy(IntSupplier lockCount) {
-    this.lockCount = lockCount;
-  }
-
-  /// Sets the test for whether other transactions can see a table's storage.
-  public void setSharedTables(Predicate<TableDescriptor> test) {
-    isShared = test;
-  }
-
-  /// Derives the policy from a transaction's options. An explicit transaction locks all rows that
-  /// it modifies. So does a retry, which could otherwise fail for as long as other transactions
-  /// contend for them.
-  public void follow(TransactionOptions options) {
+  /// An explicit transaction locks all rows that it modifies. So does a retry, which could
+  /// otherwise fail for as long as other transactions contend for them.
+  DmlLockPolicy(TransactionTables transaction, TransactionOptions options) {
+    this.transaction = transaction;
     explicit = options.isExplicit();
     readCommitted = options.hasSnapshotPerStatement();
     locksPointLookups = explicit || options.retry();
     locksScannedRows = options.retry() || (explicit && readCommitted);
   }
 
-  /// Sets the supplier of the number of rows that the current statement has modified.
-  public void setModifiedRowCount(LongSupplier count) {
-    changedRows = count;
-  }
-
   private boolean isLarge() {
-    return changedRows.getAsLong() > MODIFIED_ROWS_MAX && !locksAnyNumber();
+    return transaction.rowsModifiedByStatement() > MODIFIED_ROWS_MAX && !locksAnyNumber();
   }
 
   private boolean locksAnyNumber() {
-    return readCommitted && lockCount.getAsInt() < LOCKS_MAX;
+    return readCommitted && transaction.storage().lockCount() < LOCKS_MAX;
   }
 
   private boolean areFew(int keys) {
@@ -94,17 +73,12 @@ public final class DmlLockPolicy {
     return locked < SEARCH_ROWS_MAX || locksAnyNumber();
   }
 
-  /// Sets the test for whether the current statement has several parts.
-  public void setMultiPart(BooleanSupplier test) {
-    isMultiPart = test;
-  }
-
   /// Returns whether a scan that locks no more rows still locks those that have changed. Another
   /// part of the statement may have read such a row without a lock; see {@link #lockingAllRows}.
   boolean locksChangedRows() {
     return readCommitted
-        && !isMultiPart.getAsBoolean()
-        && lockCount.getAsInt() < LOCKS_MAX + CHANGED_LOCKS_MAX;
+        && !transaction.isInMultiPartStatement()
+        && transaction.storage().lockCount() < LOCKS_MAX + CHANGED_LOCKS_MAX;
   }
 
   public boolean readCommitted() {
@@ -155,8 +129,8 @@ public final class DmlLockPolicy {
     boolean locks =
         readCommitted
             ? lockForUniqueKeys(count) != null
-            : locksPointLookups && lockCount.getAsInt() < INSERT_LOCKS_MAX;
-    return locks && isShared.test(table);
+            : locksPointLookups && transaction.storage().lockCount() < INSERT_LOCKS_MAX;
+    return locks && transaction.isStorageShared(table);
   }
 
   /// Returns whether a point lookup can lock and read its rows in one step. It cannot under `READ

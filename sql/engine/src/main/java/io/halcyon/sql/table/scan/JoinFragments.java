@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds the fragment for a {@link JoinAccess} and starts it.
 record JoinFragments(
-    ScanAccess transaction,
+    TransactionTables transaction,
     LongFunction<TableLayout> layouts,
     TableCounts counts,
     EvaluationContext context) {
@@ -44,7 +44,7 @@ record JoinFragments(
       return null;
     }
     List<KeyRange> ranges = Lists.map(scans, RangeScan::range);
-    List<List<KeyRange>> segments = JoinSegments.split(transaction, ranges);
+    List<List<KeyRange>> segments = JoinSegments.split(transaction.storage(), ranges);
     if (segments == null) {
       return null;
     }
@@ -129,10 +129,12 @@ record JoinFragments(
   /// Own rows are sent with their values, because the rows that they match are at the shards.
   private ShardScan start(List<RangeScan> scans, List<KeyRange> segment, byte[] fragment) {
     ShardScan running =
-        transaction.scanAtShards(
-            Lists.filter(segment, range -> !range.isEmpty()),
-            fragment,
-            JoinSegments.writes(transaction, segment));
+        transaction
+            .storage()
+            .scanAtShards(
+                Lists.filter(segment, range -> !range.isEmpty()),
+                fragment,
+                JoinSegments.writes(transaction.storage(), segment));
     running.onPage(page -> {
       scans.getFirst().counter.evaluated(page);
       for (int i = 0; i < page.colocated().size(); i++) {
@@ -173,7 +175,7 @@ record JoinFragments(
       return null;
     }
     KeyRange range = ranges.getFirst();
-    return transaction.canScanAtShards(range)
+    return transaction.storageOf(layout.table()).canScanAtShards(range)
         ? new RangeScan(
             new Fragment(
                 layout.table(),
@@ -207,11 +209,12 @@ record JoinFragments(
 
   private BatchSource rows(TableAccess access, List<byte[]> keys) {
     TableLayout layout = layouts.apply(access.relation().id());
+    ScanAccess stored = transaction.storageOf(layout.table());
     return new RowSource(
-        transaction,
+        stored,
         layout,
         layout.rows(),
-        new EntrySource(transaction, KeyRange.points(keys), EntrySource.RangeReadOptions.ALL, null),
+        new EntrySource(stored, KeyRange.points(keys), EntrySource.RangeReadOptions.ALL, null),
         access,
         context);
   }

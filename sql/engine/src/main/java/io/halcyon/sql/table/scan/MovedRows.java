@@ -100,7 +100,7 @@ public final class MovedRows {
       SnapshotControl transaction, TableDescriptor table, List<byte[]> rows) {
     List<byte[]> keys = new ArrayList<>(Lists.map(rows, row -> key(table, row)));
     keys.add(keyOfTable(table));
-    List<byte @Nullable []> latest = transaction.peekLatest(keys);
+    List<byte @Nullable []> latest = transaction.peekLatest(transaction, keys);
     if (latest.stream().allMatch(value -> value == null)) {
       return Collections.nCopies(rows.size(), null);
     }

@@ -10,10 +10,10 @@ import io.halcyon.sql.encoding.Terms;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.TermScan;
 import io.halcyon.sql.index.TermSearch;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageReads.RangePart;
 import io.halcyon.sql.storage.StorageReads.RangesRequest;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Batch;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -229,7 +229,7 @@ final class Postings {
   ///
   /// @param ranges the ranges of the primary index
   /// @param costLimit the cost after which the search falls back to a full scan
-  static Function<StorageTransaction, EntrySource> opener(
+  static Function<ScanAccess, EntrySource> opener(
       TermScan scan,
       List<KeyRange> ranges,
       long rowsMax,

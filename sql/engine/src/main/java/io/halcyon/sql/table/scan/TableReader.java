@@ -7,7 +7,6 @@ import io.halcyon.sql.access.JoinAccess;
 import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bound.Comparison;
-import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TableAccess.RowLock;
@@ -31,7 +30,10 @@ import io.halcyon.sql.index.TermScan;
 import io.halcyon.sql.plan.logical.LockPlan;
 import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.statistics.TableProfile;
+import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TableStorage;
+import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.table.PartitionRouter;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.EntrySource.RangeReadOptions;
@@ -48,7 +50,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,36 +61,27 @@ import org.jspecify.annotations.Nullable;
 /// row's stored value.
 public final class TableReader implements Tables {
 
-  private final StorageTransaction transaction;
+  private final TransactionTables transaction;
   private final LongFunction<TableLayout> layouts;
   private final PartitionRouter router;
   private final KnownStatistics statistics;
 
-  private final Consumer<LockStrength> lockCheck;
   private final DmlLockPolicy locks;
   private final TableCounts counts = new TableCounts();
-  private IntPredicate allowsSideSnapshot = _ -> false;
-  private Supplier<StorageTransaction> sideSnapshots;
   private boolean onlyReads;
-  private BooleanSupplier supportsShardJoins = () -> false;
 
   /// @param layouts returns the layout of a table by its id, in the version that the transaction
   ///   uses
-  /// @param lockCheck called before a query locks rows; may throw an `SqlError`
   public TableReader(
-      StorageTransaction transaction,
+      TransactionTables transaction,
+      TransactionOptions options,
       LongFunction<TableLayout> layouts,
       PartitionRouter router,
-      KnownStatistics statistics,
-      Consumer<LockStrength> lockCheck) {
+      KnownStatistics statistics) {
     this.router = router;
-    this.locks = new DmlLockPolicy(transaction::lockCount);
-    this.lockCheck = lockCheck;
+    this.locks = new DmlLockPolicy(transaction, options);
+
     this.transaction = transaction;
-    this.sideSnapshots =
-        () -> {
-          throw new IllegalStateException("no table allows a side snapshot");
-        };
     this.layouts = layouts;
     this.statistics = statistics;
   }
@@ -116,14 +108,9 @@ public final class TableReader implements Tables {
     return onlyReads;
   }
 
-  /// Sets the check for whether all nodes support fragments with joins.
-  public void setSupportsShardJoins(BooleanSupplier supported) {
-    supportsShardJoins = supported;
-  }
-
   @Override
   public boolean joinsAtShards() {
-    return supportsShardJoins.getAsBoolean();
+    return transaction.supportsShardJoins();
   }
 
   @Override
@@ -134,23 +121,21 @@ public final class TableReader implements Tables {
         : new JoinFragments(transaction, layouts, counts, context).open(access);
   }
 
-  /// Sets the source of the separate snapshots that a {@link SkipLockedSearch} reads.
-  ///
-  /// @param allowed whether a new snapshot shows a table as this transaction would see it now
-  public void setSideSnapshots(IntPredicate allowed, Supplier<StorageTransaction> begin) {
-    allowsSideSnapshot = allowed;
-    sideSnapshots = begin;
+  private TableStorage storageOf(TableLayout layout) {
+    return transaction.storageOf(layout.table());
   }
 
-  /// Returns the transaction in which a scan reads. One that locks as it reads needs this one.
-  private StorageTransaction readerOf(
+  /// Returns where a scan reads. One that locks as it reads needs the transaction itself.
+  private ScanAccess readerOf(
       TableLayout layout, @Nullable RowLock lock, EvaluationContext context) {
     SkipLockedSearch.Scope scope = SkipLockedSearch.scopeOf(context);
-    return scope != null
-            && (lock == null ? scope.whole() : lock.deferred() && LockPlan.skips(lock))
-            && allowsSideSnapshot.test(layout.table().id())
-        ? scope.search().snapshot(sideSnapshots)
-        : transaction;
+    if (scope != null && (lock == null ? scope.whole() : lock.deferred() && LockPlan.skips(lock))) {
+      Supplier<StorageTransaction> begin = transaction.sideSnapshots(layout.table().id());
+      if (begin != null) {
+        return scope.search().snapshot(begin);
+      }
+    }
+    return storageOf(layout);
   }
 
   @Override
@@ -194,7 +179,7 @@ public final class TableReader implements Tables {
   /// Passes all rows of a table to a consumer.
   public void forEach(int table, EvaluationContext context, Consumer<Batch> consumer) {
     TableLayout layout = layouts.apply(table);
-    RowSource.forEach(transaction, layout, List.of(layout.rows().all()), context, consumer);
+    RowSource.forEach(storageOf(layout), layout, List.of(layout.rows().all()), context, consumer);
   }
 
   @Override
@@ -232,7 +217,7 @@ public final class TableReader implements Tables {
   public RowLocker locker(TableAccess access, EvaluationContext context) {
     TableLayout layout = layouts.apply(access.relation().id());
     if (layout.table().partitioned()) {
-      return new PartitionedRowLocker(this, transaction, layout.table(), access, context);
+      return new PartitionedRowLocker(this, transaction.storage(), layout.table(), access, context);
     }
     return rowLocker(layout, access, context);
   }
@@ -240,7 +225,12 @@ public final class TableReader implements Tables {
   private TableRowLocker rowLocker(
       TableLayout layout, TableAccess access, EvaluationContext context) {
     return new TableRowLocker(
-        transaction, layout, access.locking(locks.lockAfterRead(access.lock())), locks, context);
+        transaction.storage(),
+        storageOf(layout),
+        layout,
+        access.locking(locks.lockAfterRead(access.lock())),
+        locks,
+        context);
   }
 
   /// Returns a row source that takes the locks that the access specifies.
@@ -248,7 +238,7 @@ public final class TableReader implements Tables {
       EntryLayout index, EntrySource entries, TableAccess access, EvaluationContext context) {
     TableAccess taken = access.locking(locks.lockAfterRead(access.lock()));
     TableLayout layout = layouts.apply(access.relation().id());
-    RowSource rows = new RowSource(transaction, layout, index, entries, taken, context);
+    RowSource rows = new RowSource(storageOf(layout), layout, index, entries, taken, context);
     return taken.lock() == null
         ? rows
         : rows.lockedBy(rowLocker(layout, access, context).seeingRowsOnce());
@@ -258,7 +248,7 @@ public final class TableReader implements Tables {
       TableAccess access, AccessPath path, PushdownSpec pushdown, EvaluationContext context) {
     RowLock requestedLock = access.lock();
     if (requestedLock != null && !requestedLock.namedOnly()) {
-      lockCheck.accept(requestedLock.strength());
+      transaction.onLockingClause(requestedLock.strength());
     }
     if (access.rowsMax() == 0) {
       return BatchSource.of(new Batch(0, List.of()));
@@ -267,7 +257,7 @@ public final class TableReader implements Tables {
     if (layout.table().partitioned()) {
       return new PartitionedScan(this, layout, access).open(path, pushdown, context);
     }
-    StorageTransaction reader = readerOf(layout, requestedLock, context);
+    ScanAccess reader = readerOf(layout, requestedLock, context);
     TopN topN = pushdown.topN();
     if (topN != null && layout.indexNumbered(path.index()).index().vector() != null) {
       return new VectorScan(
@@ -282,20 +272,20 @@ public final class TableReader implements Tables {
     IndexScan scan = IndexScan.of(layout, access, path, context);
     return requestedLock == null || requestedLock.deferred()
         ? openWithoutLocks(reader, scan, pushdown, context)
-        : openLocking(scan, requestedLock, pushdown, context);
+        : openLocking(reader, scan, requestedLock, pushdown, context);
   }
 
   /// Opens a scan whose rows are not locked, or only by an operator above it.
   private BatchSource openWithoutLocks(
-      StorageTransaction reader, IndexScan scan, PushdownSpec pushdown, EvaluationContext context) {
+      ScanAccess reader, IndexScan scan, PushdownSpec pushdown, EvaluationContext context) {
     TableAccess access = scan.access();
     RowLock lock = access.lock();
-    Function<StorageTransaction, EntrySource> byTerms = termSearch(scan, context);
+    Function<ScanAccess, EntrySource> byTerms = termSearch(scan, context);
     ScanCounter counter = count(scan);
     EntrySource entries =
         byTerms == null ? rangeEntries(reader, scan, null) : byTerms.apply(reader);
     if (lock != null && scan.isByKeyAlone()) {
-      lockFirst(entries, scan.ranges().getFirst(), lock, LockDemand.of(context));
+      lockFirst(entries, scan, lock, LockDemand.of(context));
     }
     RowSource found =
         new RowSource(
@@ -318,8 +308,12 @@ public final class TableReader implements Tables {
 
   /// Opens a scan that locks the rows that it returns.
   private BatchSource openLocking(
-      IndexScan scan, RowLock lock, PushdownSpec pushdown, EvaluationContext context) {
-    Function<StorageTransaction, EntrySource> byTerms = termSearch(scan, context);
+      ScanAccess reader,
+      IndexScan scan,
+      RowLock lock,
+      PushdownSpec pushdown,
+      EvaluationContext context) {
+    Function<ScanAccess, EntrySource> byTerms = termSearch(scan, context);
     ScanCounter counter = count(scan);
     RowLock onRead =
         scan.hasPrimaryKeys() && byTerms == null
@@ -329,9 +323,9 @@ public final class TableReader implements Tables {
       return openMatchingPoints(scan, onRead, counter, context);
     }
     EntrySource entries =
-        byTerms == null ? rangeEntries(transaction, scan, onRead) : byTerms.apply(transaction);
+        byTerms == null ? rangeEntries(reader, scan, onRead) : byTerms.apply(reader);
     if (scan.isByKeyAlone()) {
-      lockFirst(entries, scan.ranges().getFirst(), lock, () -> true);
+      lockFirst(entries, scan, lock, () -> true);
     }
     RowSource rows =
         lockingSource(scan.index().entries(), entries, scan.access(), context)
@@ -350,7 +344,8 @@ public final class TableReader implements Tables {
     return BatchSource.ofAll(() -> {
       List<KeyRange> points =
           matchingPoints(scan.layout(), scan.rangesInScanOrder(), scan.access(), context);
-      EntrySource matching = new EntrySource(transaction, points, scan.readOptions(), onRead);
+      EntrySource matching =
+          new EntrySource(storageOf(scan.layout()), points, scan.readOptions(), onRead);
       return BatchCollector.collect(
           lockingSource(scan.index().entries(), matching, scan.access(), context)
               .countedBy(counter),
@@ -359,15 +354,14 @@ public final class TableReader implements Tables {
     });
   }
 
-  private EntrySource rangeEntries(
-      StorageTransaction reader, IndexScan scan, @Nullable RowLock onRead) {
+  private EntrySource rangeEntries(ScanAccess reader, IndexScan scan, @Nullable RowLock onRead) {
     TableDescriptor table = scan.layout().table();
     return new EntrySource(reader, scan.rangesInScanOrder(), scan.readOptions(), onRead)
         .expecting(() -> BlockReader.density(table, statistics.of(table.id())));
   }
 
   /// Returns what opens the scan's search of an inverted index; null if it reads key ranges.
-  private @Nullable Function<StorageTransaction, EntrySource> termSearch(
+  private @Nullable Function<ScanAccess, EntrySource> termSearch(
       IndexScan scan, EvaluationContext context) {
     TermScan terms = scan.terms();
     if (terms == null) {
@@ -386,12 +380,12 @@ public final class TableReader implements Tables {
   ///
   /// @param locksAtOnce whether the row is locked as soon as it has been read
   private void lockFirst(
-      EntrySource entries, KeyRange point, RowLock requested, BooleanSupplier locksAtOnce) {
+      EntrySource entries, IndexScan scan, RowLock requested, BooleanSupplier locksAtOnce) {
     RowLock lock = locks.lockBeforeRead(requested);
     if (lock != null) {
       entries.beforeFirstRead(() -> {
         if (locksAtOnce.getAsBoolean()) {
-          transaction.lockFirst(point.start(), lock);
+          storageOf(scan.layout()).lockFirst(scan.ranges().getFirst().start(), lock);
         }
       });
     }
@@ -402,14 +396,13 @@ public final class TableReader implements Tables {
   /// snapshot to a later version.
   private List<KeyRange> matchingPoints(
       TableLayout layout, List<KeyRange> points, TableAccess access, EvaluationContext context) {
-    EntrySource entries =
-        new EntrySource(transaction, points, RangeReadOptions.ALL, null).peeking();
+    ScanAccess stored = storageOf(layout);
+    EntrySource entries = new EntrySource(stored, points, RangeReadOptions.ALL, null).peeking();
     List<Integer> key = Lists.map(layout.rows().parts(), KeyPart::ordinal);
     TableAccess search =
         new TableAccess(access.relation(), key, access.conditions(), Long.MAX_VALUE, null);
     Set<Bytes> matching = new HashSet<>();
-    try (RowSource rows =
-        new RowSource(transaction, layout, layout.rows(), entries, search, context)) {
+    try (RowSource rows = new RowSource(stored, layout, layout.rows(), entries, search, context)) {
       for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
         List<Vector> wide =
             new ArrayList<>(Batches.nulls(access.relation().outputs(), batch.size()).columns());
@@ -423,7 +416,7 @@ public final class TableReader implements Tables {
     }
     List<KeyRange> others =
         Lists.filter(points, point -> !matching.contains(new Bytes(point.start())));
-    EntrySource nonMatching = new EntrySource(transaction, others, RangeReadOptions.ALL, null);
+    EntrySource nonMatching = new EntrySource(stored, others, RangeReadOptions.ALL, null);
     while (nonMatching.next() != null) {
       context.expressionMemory().checkNotCancelled();
     }

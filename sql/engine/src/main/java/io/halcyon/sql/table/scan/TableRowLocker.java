@@ -12,6 +12,7 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.RowLocks.LockedRows;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TableStorage;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.EntrySource.Page;
 import io.halcyon.sql.table.scan.MovedRows.Move;
@@ -40,6 +41,7 @@ public final class TableRowLocker implements RowLocker {
   private static final String SAVEPOINT = "row locks";
 
   private final StorageTransaction transaction;
+  private final TableStorage stored;
   private final TableLayout layout;
   private final RowLock lock;
   private final DmlLockPolicy policy;
@@ -56,11 +58,13 @@ public final class TableRowLocker implements RowLocker {
   /// @param access must specify a lock
   TableRowLocker(
       StorageTransaction transaction,
+      TableStorage stored,
       TableLayout layout,
       TableAccess access,
       DmlLockPolicy policy,
       EvaluationContext context) {
     this.transaction = transaction;
+    this.stored = stored;
     this.layout = layout;
     this.lock = Objects.requireNonNull(access.lock());
     this.policy = policy;
@@ -69,8 +73,7 @@ public final class TableRowLocker implements RowLocker {
     this.needed = access.neededColumns();
     layout.rows().parts().forEach(part -> needed.add(part.ordinal()));
     this.decoder =
-        new RowDecoder(
-            transaction, layout.rows(), needed, access.relation().columns().size(), context);
+        new RowDecoder(stored, layout.rows(), needed, access.relation().columns().size(), context);
   }
 
   /// The version of a row that its lock returned.
@@ -115,7 +118,7 @@ public final class TableRowLocker implements RowLocker {
   /// The commit validates the others, which fails only if a transaction writes one from now on.
   private List<@Nullable LockedVersion> lockChanged(List<byte[]> keys) {
     transaction.savepoint(SAVEPOINT);
-    LockedRows seen = transaction.lock(keys, lock.strength(), lock.policy(), true);
+    LockedRows seen = stored.lock(keys, lock.strength(), lock.policy(), true);
     transaction.rollbackTo(SAVEPOINT);
     transaction.release(SAVEPOINT);
     List<byte[]> changed =
@@ -144,7 +147,7 @@ public final class TableRowLocker implements RowLocker {
 
   /// Locks rows and returns their current versions; null for a skipped or deleted row.
   private List<@Nullable LockedVersion> lockAndRead(List<byte[]> keys) {
-    LockedRows taken = transaction.lockRows(keys, lock);
+    LockedRows taken = stored.lockRows(keys, lock);
     List<@Nullable LockedVersion> current = new ArrayList<>(keys.size());
     List<Integer> changed = new ArrayList<>();
     for (int row = 0; row < keys.size(); row++) {
@@ -180,7 +183,7 @@ public final class TableRowLocker implements RowLocker {
   /// report these, so they are detected here.
   private void compareKeys(
       List<byte[]> keys, List<Integer> changed, List<@Nullable LockedVersion> current) {
-    List<byte @Nullable []> read = transaction.peek(Lists.map(changed, keys::get));
+    List<byte @Nullable []> read = stored.peek(Lists.map(changed, keys::get));
     for (int i = 0; i < changed.size(); i++) {
       byte[] before = read.get(i);
       LockedVersion latest = current.get(changed.get(i));
@@ -213,7 +216,7 @@ public final class TableRowLocker implements RowLocker {
             "tuple to be locked was already moved to another partition due to concurrent update");
       }
       List<byte[]> key = List.of(move.to());
-      LockedRows taken = transaction.lockRows(key, lock);
+      LockedRows taken = stored.lockRows(key, lock);
       if (taken.skipped()[0]) {
         return null;
       }
@@ -224,7 +227,7 @@ public final class TableRowLocker implements RowLocker {
         move = next;
       } else if (value == null) {
         return null;
-      } else if (sameTransaction || (next == null && transaction.peek(key).getFirst() == null)) {
+      } else if (sameTransaction || (next == null && stored.peek(key).getFirst() == null)) {
         return new LockedVersion(move.to(), value, false);
       } else {
         break;
@@ -261,8 +264,7 @@ public final class TableRowLocker implements RowLocker {
     BitSet changedKept = new BitSet();
     int count = 0;
     for (int row = 0; row < places.length; row++) {
-      boolean ownWrite =
-          detached && changed.get(row) && transaction.hasWritten(present.get(row).key);
+      boolean ownWrite = detached && changed.get(row) && stored.hasWritten(present.get(row).key);
       if (!ownWrite) {
         parts.add(
             changed.get(row)

@@ -53,7 +53,7 @@ public final class DeferredUniqueEntries {
   }
 
   /// Returns the key, shared or own, under which each row's entry is currently stored.
-  List<byte @Nullable []> currentKeys(List<Places> rows) {
+  List<byte @Nullable []> currentKeys(TableDescriptor table, List<Places> rows) {
     List<byte @Nullable []> keys = new ArrayList<>(Lists.map(rows, Places::shared));
     List<Integer> maybeDisplaced =
         IntStream.range(0, ownKeysWritten.isEmpty() ? 0 : rows.size())
@@ -61,7 +61,7 @@ public final class DeferredUniqueEntries {
             .boxed()
             .toList();
     List<byte @Nullable []> found =
-        writes.getOwn(Lists.map(maybeDisplaced, row -> rows.get(row).own()));
+        writes.to(table).getOwn(Lists.map(maybeDisplaced, row -> rows.get(row).own()));
     for (int i = 0; i < maybeDisplaced.size(); i++) {
       if (found.get(i) != null) {
         keys.set(maybeDisplaced.get(i), rows.get(maybeDisplaced.get(i)).own());
@@ -100,10 +100,10 @@ public final class DeferredUniqueEntries {
         IntStream.range(0, rows.size()).filter(row -> keys.get(row) == null).boxed().toList();
     // An entry whose key another transaction has locked is displaced too. Only its check waits.
     LockedRows found =
-        writes.claim(
-            index.table(),
-            Lists.map(unassigned, row -> rows.get(row).shared()),
-            InsertLock.ABSENT_AND_FREE);
+        writes
+            .to(index.table())
+            .claim(
+                Lists.map(unassigned, row -> rows.get(row).shared()), InsertLock.ABSENT_AND_FREE);
     Set<Bytes> taken = new HashSet<>();
     List<Entry> displaced = new ArrayList<>();
     long bytes = 0;
@@ -139,19 +139,20 @@ public final class DeferredUniqueEntries {
       List<Entry> entries,
       Function<@Nullable Object[], SqlError> duplicate) {
     beforeMove.accept(table.id());
-    List<byte @Nullable []> own = writes.getOwn(Lists.map(entries, each -> each.places().own()));
+    StatementWriteBuffer.TableWrites stored = writes.to(table);
+    List<byte @Nullable []> own = stored.getOwn(Lists.map(entries, each -> each.places().own()));
     List<Integer> remaining =
         IntStream.range(0, entries.size()).filter(i -> own.get(i) != null).boxed().toList();
     List<byte @Nullable []> shared =
-        writes.claim(table, Lists.map(remaining, i -> entries.get(i).places().shared()));
+        stored.claim(Lists.map(remaining, i -> entries.get(i).places().shared()));
     Set<Bytes> taken = new HashSet<>();
     for (int i = 0; i < remaining.size(); i++) {
       Entry entry = entries.get(remaining.get(i));
       if (shared.get(i) != null || !taken.add(new Bytes(entry.places().shared()))) {
         throw duplicate.apply(entry.values());
       }
-      writes.writeDerived(entry.places().own(), null);
-      writes.put(entry.places().shared(), Objects.requireNonNull(own.get(remaining.get(i))));
+      stored.writeDerived(entry.places().own(), null);
+      stored.put(entry.places().shared(), Objects.requireNonNull(own.get(remaining.get(i))));
     }
   }
 }

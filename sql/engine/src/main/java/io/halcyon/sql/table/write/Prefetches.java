@@ -8,6 +8,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.storage.LockHints;
 import io.halcyon.sql.storage.LockHints.KeyLock;
+import io.halcyon.sql.storage.TableStorage;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.scan.DmlLockPolicy;
@@ -41,7 +42,7 @@ public final class Prefetches {
   /// @param runs one context with the parameters of each statement
   public void prefetchBatch(BoundDml dml, TableLayout layout, List<EvaluationContext> runs) {
     IndexMatch match = PrimaryKeyLookup.match(layout, dml.source());
-    if (match == null) {
+    if (match == null || layout.table().temporary()) {
       return;
     }
     List<byte[]> keys = new ArrayList<>();
@@ -69,17 +70,19 @@ public final class Prefetches {
 
   /// Called before keys of unique indexes are read. Prefetches them together with any pending
   /// parent keys.
-  void beforeRead(List<byte[]> keys, @Nullable RowLock lock) {
+  void beforeRead(TableStorage table, List<byte[]> keys, @Nullable RowLock lock) {
     List<byte[]> referenced = parents == null ? List.of() : parents.get();
     parents = null;
     if (!referenced.isEmpty()) {
-      fetch(keys, lock, referenced);
+      fetch(table.isLocal() ? List.of() : keys, lock, referenced);
     }
   }
 
   /// Prefetches the parent rows in several tables that foreign key checks are about to lock.
   public void prefetchParents(List<byte[]> keys) {
-    fetch(List.of(), null, keys);
+    if (!keys.isEmpty()) {
+      fetch(List.of(), null, keys);
+    }
   }
 
   private void fetch(List<byte[]> keys, @Nullable RowLock lock, List<byte[]> referenced) {

@@ -9,17 +9,23 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryWrites;
 import io.halcyon.sql.memory.ExpressionMemory;
-import io.halcyon.sql.storage.RowLocks;
+import io.halcyon.sql.storage.KeyWrites;
 import io.halcyon.sql.storage.RowLocks.InsertLock;
 import io.halcyon.sql.storage.RowLocks.LockedRows;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TableStorage;
 import io.halcyon.sql.table.scan.DmlLockPolicy;
 import io.halcyon.sql.table.scan.EntrySource;
 import io.halcyon.sql.table.scan.TableReader;
+import io.halcyon.sql.table.scan.TransactionTables;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,58 +33,67 @@ import org.jspecify.annotations.Nullable;
 /// statement. The writes reach the transaction when all parts have finished. Until then only the
 /// write path sees them; scans and locks do not. Other statements write through. Owned by the
 /// session's thread.
-public final class StatementWriteBuffer implements EntryWrites {
-  /// The limit of a transaction's keys in {@link RowLocks#lockRemoved}, whose locks count towards
-  /// no other limit.
+public final class StatementWriteBuffer {
+  /// The limit of a transaction's keys in {@link io.halcyon.sql.storage.HeldLocks#lockRemoved},
+  /// whose locks count towards no other limit.
   private static final int REMOVAL_LOCKS_MAX = 10_000;
 
+  private final TransactionTables storage;
   private final StorageTransaction transaction;
   private final TableReader tables;
   private final BlindWrites blindWrites;
   private final Prefetches prefetches;
   private final IntSupplier rowVersion;
   private @Nullable SpillingMap buffer;
+  // The storage of each table that has had a buffered write, by its storage id.
+  private final Map<Integer, KeyWrites> destinations = new HashMap<>();
   private ExpressionMemory expressionMemory = ExpressionMemory.UNLIMITED;
   private int removalLocks;
 
   /// @param value null for a deletion
-  private record BufferedEntry(byte @Nullable [] value, boolean derived, boolean keepsKeys) {
+  private record BufferedEntry(
+      int destination, byte @Nullable [] value, boolean derived, boolean keepsKeys) {
     private static final int REMOVED = 1;
     private static final int DERIVED = 2;
     private static final int KEEPS_KEYS = 4;
+    private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
-    /// Returns `value | flags (1 B)`.
+    /// Returns `flags (1 B) | destination (4 B) | value`.
     byte[] encode() {
-      byte[] bytes = value == null ? new byte[1] : Arrays.copyOf(value, value.length + 1);
-      bytes[bytes.length - 1] =
-          (byte)
-              ((value == null ? REMOVED : 0)
-                  | (derived ? DERIVED : 0)
-                  | (keepsKeys ? KEEPS_KEYS : 0));
-      return bytes;
+      int flags =
+          (value == null ? REMOVED : 0) | (derived ? DERIVED : 0) | (keepsKeys ? KEEPS_KEYS : 0);
+      byte[] rest = value == null ? new byte[0] : value;
+      return ByteBuffer.allocate(HEADER_BYTES + rest.length)
+          .put((byte) flags)
+          .putInt(destination)
+          .put(rest)
+          .array();
     }
 
     static BufferedEntry decode(byte[] bytes) {
-      int flags = bytes[bytes.length - 1];
+      int flags = bytes[0];
       return new BufferedEntry(
-          (flags & REMOVED) != 0 ? null : Arrays.copyOf(bytes, bytes.length - 1),
+          ByteBuffer.wrap(bytes).getInt(1),
+          (flags & REMOVED) != 0 ? null : Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length),
           (flags & DERIVED) != 0,
           (flags & KEEPS_KEYS) != 0);
     }
 
     BufferedEntry after(BufferedEntry before) {
-      return new BufferedEntry(value, derived && before.derived, keepsKeys && before.keepsKeys);
+      return new BufferedEntry(
+          destination, value, derived && before.derived, keepsKeys && before.keepsKeys);
     }
   }
 
   public StatementWriteBuffer(
-      StorageTransaction transaction,
+      TransactionTables storage,
       TableReader tables,
       Prefetches prefetches,
       IntSupplier rowVersion) {
     this.rowVersion = rowVersion;
     this.prefetches = prefetches;
-    this.transaction = transaction;
+    this.storage = storage;
+    this.transaction = storage.storage();
     this.tables = tables;
     this.blindWrites = new BlindWrites(transaction);
   }
@@ -106,26 +121,30 @@ public final class StatementWriteBuffer implements EntryWrites {
     buffer = null;
     if (writes != null) {
       try (writes) {
-        writes.forEach((key, write) -> write(key, BufferedEntry.decode(write)));
+        writes.forEach((key, encoded) -> {
+          BufferedEntry write = BufferedEntry.decode(encoded);
+          write(Objects.requireNonNull(destinations.get(write.destination())), key, write);
+        });
       }
     }
   }
 
-  private void write(byte[] key, BufferedEntry write) {
+  private void write(KeyWrites to, byte[] key, BufferedEntry write) {
     byte[] value = write.value();
     if (buffer != null) {
+      destinations.put(write.destination(), to);
       byte[] before = buffer.get(key);
       buffer.put(
           key, (before == null ? write : write.after(BufferedEntry.decode(before))).encode());
       expressionMemory.onRowsHeld(buffer.memoryBytes());
     } else if (write.derived()) {
-      transaction.putDerived(key, value);
+      to.putDerived(key, value);
     } else if (value == null) {
-      transaction.delete(key);
+      to.delete(key);
     } else if (write.keepsKeys()) {
-      transaction.putKeepingKeys(key, value);
+      to.putKeepingKeys(key, value);
     } else {
-      transaction.put(key, value);
+      to.put(key, value);
     }
   }
 
@@ -173,85 +192,6 @@ public final class StatementWriteBuffer implements EntryWrites {
     return buffer != null && buffer.contains(key);
   }
 
-  @Override
-  public void put(byte[] key, byte[] value) {
-    write(key, new BufferedEntry(value, false, false));
-  }
-
-  @Override
-  public void putKeepingKeys(byte[] key, byte[] value) {
-    write(key, new BufferedEntry(value, false, true));
-  }
-
-  @Override
-  public void delete(byte[] key) {
-    write(key, new BufferedEntry(null, false, false));
-  }
-
-  @Override
-  public void writeDerived(byte[] key, byte @Nullable [] value) {
-    write(key, new BufferedEntry(value, true, false));
-  }
-
-  @Override
-  public List<byte @Nullable []> get(List<byte[]> keys) {
-    RowLock lock = tables.locks().lockForUniqueKeys(keys.size());
-    prefetches.beforeRead(keys, lock);
-    return withBuffered(keys, EntrySource.read(transaction, keys, lock));
-  }
-
-  /// Returns the values of keys that the statement has written.
-  public List<byte @Nullable []> written(List<byte[]> keys) {
-    return withBuffered(keys, transaction.peek(keys));
-  }
-
-  @Override
-  public List<byte @Nullable []> claim(TableDescriptor table, List<byte[]> keys) {
-    if (!mayLockEntryBeforeRow(table, keys)) {
-      return claim(table, keys, InsertLock.ALL).values();
-    }
-    // The holder of a row may need its entries, so existing keys are waited for one at a time.
-    // Each round leaves one more key locked and absent.
-    while (true) {
-      List<byte @Nullable []> found = claim(table, keys, InsertLock.ABSENT).values();
-      int taken = 0;
-      while (taken < keys.size() && found.get(taken) == null) {
-        taken++;
-      }
-      if (taken == keys.size()
-          || claim(table, List.of(keys.get(taken)), InsertLock.ALL).values().getFirst() != null) {
-        return found;
-      }
-    }
-  }
-
-  /// A fixed snapshot cannot look at a key twice, because the first look counts as a read.
-  private boolean mayLockEntryBeforeRow(TableDescriptor table, List<byte[]> keys) {
-    return keys.size() > 1
-        && tables.locks().readCommitted()
-        && Lists.any(table.indexes(), index -> index.unique() && !index.primary())
-        && tables.locks().locksInsertedKeys(table, keys.size());
-  }
-
-  /// Looks up unique keys that new rows need, and locks them if the transaction locks its inserts.
-  public LockedRows claim(TableDescriptor table, List<byte[]> keys, InsertLock kind) {
-    if (keys.isEmpty()) {
-      return LockedRows.uncontended(List.of());
-    }
-    boolean locks = tables.locks().locksInsertedKeys(table, keys.size());
-    prefetches.beforeRead(keys, locks ? RowLock.CHANGE : null);
-    LockedRows found =
-        locks
-            ? transaction.lockForInsert(keys, kind)
-            : LockedRows.uncontended(transaction.get(keys));
-    return new LockedRows(withBuffered(keys, found.values()), found.skipped(), found.changed());
-  }
-
-  /// Like {@link #get}, without locks, for keys that no other transaction writes.
-  List<byte @Nullable []> getOwn(List<byte[]> keys) {
-    return keys.isEmpty() ? List.of() : withBuffered(keys, transaction.get(keys));
-  }
-
   private List<byte @Nullable []> withBuffered(List<byte[]> keys, List<byte @Nullable []> stored) {
     List<byte @Nullable []> found = new ArrayList<>(stored);
     if (buffer != null) {
@@ -265,40 +205,140 @@ public final class StatementWriteBuffer implements EntryWrites {
     return found;
   }
 
-  @Override
-  public boolean tryDeferAbsenceCheck(List<EntryWrites.KeyClaim> keys) {
-    return blindWrites.tryAssumeAbsent(keys);
-  }
-
-  @Override
-  public boolean maySkipReads() {
-    return transaction.readTimestamp() != 0;
-  }
-
-  @Override
-  public List<byte @Nullable []> peek(List<byte[]> keys) {
-    return transaction.peek(keys);
-  }
-
-  @Override
-  public boolean allowsOutOfLineValues() {
-    return transaction.supportsOutOfLineValues();
-  }
-
-  @Override
+  /// Returns the version that the transaction writes into rows.
   public int rowVersion() {
     return rowVersion.getAsInt();
   }
 
-  @Override
-  public void releaseUniqueKeys(EntryLayout index, List<byte[]> keys) {
-    DmlLockPolicy locks = tables.locks();
-    if (!index.index().primary() && locks.lockForUniqueKeys(keys.size()) != null) {
-      var _ = transaction.lock(keys, LockStrength.UPDATE, LockWait.WAIT);
-    } else if (removalLocks + keys.size() <= REMOVAL_LOCKS_MAX
-        && locks.locksInsertedKeys(index.table(), keys.size())) {
-      removalLocks += keys.size();
-      transaction.lockRemoved(keys);
+  /// Returns the writes of one table.
+  public TableWrites to(TableDescriptor table) {
+    return new TableWrites(table);
+  }
+
+  /// Writes the keys of one table, and reads them with the statement's buffered writes.
+  public final class TableWrites implements EntryWrites {
+    private final TableDescriptor table;
+    private final TableStorage stored;
+
+    private TableWrites(TableDescriptor table) {
+      this.table = table;
+      this.stored = storage.storageOf(table);
+    }
+
+    @Override
+    public void put(byte[] key, byte[] value) {
+      write(stored, key, new BufferedEntry(table.storage(), value, false, false));
+    }
+
+    @Override
+    public void putKeepingKeys(byte[] key, byte[] value) {
+      write(stored, key, new BufferedEntry(table.storage(), value, false, true));
+    }
+
+    @Override
+    public void delete(byte[] key) {
+      write(stored, key, new BufferedEntry(table.storage(), null, false, false));
+    }
+
+    @Override
+    public void writeDerived(byte[] key, byte @Nullable [] value) {
+      write(stored, key, new BufferedEntry(table.storage(), value, true, false));
+    }
+
+    @Override
+    public List<byte @Nullable []> get(List<byte[]> keys) {
+      RowLock lock = tables.locks().lockForUniqueKeys(keys.size());
+      prefetches.beforeRead(stored, keys, lock);
+      return withBuffered(keys, EntrySource.read(stored, keys, lock));
+    }
+
+    /// Returns the values of keys that the statement has written.
+    public List<byte @Nullable []> written(List<byte[]> keys) {
+      return withBuffered(keys, stored.peek(keys));
+    }
+
+    @Override
+    public List<byte @Nullable []> claim(List<byte[]> keys) {
+      if (!mayLockEntryBeforeRow(keys)) {
+        return claim(keys, InsertLock.ALL).values();
+      }
+      // The holder of a row may need its entries, so existing keys are waited for one at a time.
+      // Each round leaves one more key locked and absent.
+      while (true) {
+        List<byte @Nullable []> found = claim(keys, InsertLock.ABSENT).values();
+        int taken = 0;
+        while (taken < keys.size() && found.get(taken) == null) {
+          taken++;
+        }
+        if (taken == keys.size()
+            || claim(List.of(keys.get(taken)), InsertLock.ALL).values().getFirst() != null) {
+          return found;
+        }
+      }
+    }
+
+    /// A fixed snapshot cannot look at a key twice, because the first look counts as a read.
+    private boolean mayLockEntryBeforeRow(List<byte[]> keys) {
+      return keys.size() > 1
+          && tables.locks().readCommitted()
+          && Lists.any(table.indexes(), index -> index.unique() && !index.primary())
+          && tables.locks().locksInsertedKeys(table, keys.size());
+    }
+
+    /// Looks up unique keys that new rows need, and locks them if the transaction locks its
+    /// inserts.
+    public LockedRows claim(List<byte[]> keys, InsertLock kind) {
+      if (keys.isEmpty()) {
+        return LockedRows.uncontended(List.of());
+      }
+      boolean locks = tables.locks().locksInsertedKeys(table, keys.size());
+      prefetches.beforeRead(stored, keys, locks ? RowLock.CHANGE : null);
+      LockedRows found =
+          locks ? stored.lockForInsert(keys, kind) : LockedRows.uncontended(stored.get(keys));
+      return new LockedRows(withBuffered(keys, found.values()), found.skipped(), found.changed());
+    }
+
+    /// Like {@link #get}, without locks, for keys that no other transaction writes.
+    List<byte @Nullable []> getOwn(List<byte[]> keys) {
+      return keys.isEmpty() ? List.of() : withBuffered(keys, stored.get(keys));
+    }
+
+    @Override
+    public boolean tryDeferAbsenceCheck(List<EntryWrites.KeyClaim> keys) {
+      // The commit checks only the shards, and a cached table must be locked first.
+      return !table.temporary() && !table.cached() && blindWrites.tryAssumeAbsent(keys);
+    }
+
+    @Override
+    public boolean maySkipReads() {
+      return transaction.readTimestamp() != 0;
+    }
+
+    @Override
+    public List<byte @Nullable []> peek(List<byte[]> keys) {
+      return stored.peek(keys);
+    }
+
+    @Override
+    public boolean allowsOutOfLineValues() {
+      return transaction.supportsOutOfLineValues();
+    }
+
+    @Override
+    public int rowVersion() {
+      return rowVersion.getAsInt();
+    }
+
+    @Override
+    public void releaseUniqueKeys(EntryLayout index, List<byte[]> keys) {
+      DmlLockPolicy locks = tables.locks();
+      if (!index.index().primary() && locks.lockForUniqueKeys(keys.size()) != null) {
+        var _ = stored.lock(keys, LockStrength.UPDATE, LockWait.WAIT);
+      } else if (removalLocks + keys.size() <= REMOVAL_LOCKS_MAX
+          && locks.locksInsertedKeys(index.table(), keys.size())) {
+        removalLocks += keys.size();
+        transaction.lockRemoved(keys);
+      }
     }
   }
 }

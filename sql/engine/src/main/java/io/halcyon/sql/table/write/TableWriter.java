@@ -351,7 +351,7 @@ public final class TableWriter {
             new Keys(
                 entries,
                 removing
-                    ? deferredUnique.currentKeys(places(entries, rows))
+                    ? deferredUnique.currentKeys(layout.table(), places(entries, rows))
                     : Arrays.asList(new byte[rows.size()][])));
       } else if (removing || !entries.removesOnly()) {
         keys.add(keys(entries, rows, !removing));
@@ -385,10 +385,7 @@ public final class TableWriter {
   /// indexes.
   private void claimKeys(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
     requireAbsent(
-        Lists.filter(keys, each -> !isDeferrable(each.entries())),
-        rows,
-        old,
-        wanted -> writes.claim(layout.table(), wanted));
+        Lists.filter(keys, each -> !isDeferrable(each.entries())), rows, old, writes::claim);
     for (Keys each : keys) {
       Entries entries = each.entries();
       if (deferredUnique != null && isDeferrable(entries)) {

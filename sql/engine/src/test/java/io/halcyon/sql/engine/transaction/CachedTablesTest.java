@@ -28,8 +28,10 @@ import io.halcyon.sql.engine.lock.SharedMetadataLocks;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageReads.ScanRequest;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TableStorage;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.storage.TransactionOptions;
@@ -76,7 +78,7 @@ class CachedTablesTest {
     };
   }
 
-  private static LayoutCache layouts(StorageTransaction transaction) {
+  private static LayoutCache layouts(StorageReads transaction) {
     return new LayoutCache(CatalogStore.load(transaction), SessionContext.FOR_TEXTS);
   }
 
@@ -140,29 +142,31 @@ class CachedTablesTest {
             });
   }
 
-  private SchemaBoundTransaction beginReading(TableDescriptor table) {
+  private record Reader(StorageTransaction transaction, TableStorage rows) {}
+
+  private Reader beginReading(TableDescriptor table) {
     var mode = new TransactionMode(Isolation.READ_COMMITTED, false, false, null);
-    var cached =
-        new CachedTableTransaction(
-            beginWithLateSnapshot(), cache, TransactionOptions.of(mode, Scope.EXPLICIT));
-    var open =
+    StorageTransaction stored = beginWithLateSnapshot();
+    var schema =
         new SchemaBoundTransaction(
-            cached,
+            stored,
+            TransactionOptions.of(mode, Scope.EXPLICIT),
             DatabaseDescriptor.FIRST_ID,
             leases,
             CachedTablesTest::layouts,
             sharedLocks,
             new ReadVersions(storage),
             Objects.requireNonNull(leases.enter()));
-    open.registerUse(table.id(), false, open.latest().snapshot());
-    return open;
+    var checked = new CheckedStorage(stored, schema);
+    return new Reader(checked, new CachedTable(table, checked, schema, (_, _, _) -> {}));
   }
 
   /// Returns the number of requests for a scan of a table's two rows.
-  private int requestsOfScan(StorageTransaction open, TableDescriptor table) {
+  private int requestsOfScan(Reader open, TableDescriptor table) {
     KeyRange rows = KeyRange.of(TableCache.prefixes(table).getLast());
     int before = storage.requestsOf.getOrDefault(Thread.currentThread(), 0);
-    assertThat(open.scan(new ScanRequest(rows.start(), rows.toBefore(), null, 9, false)).keys())
+    assertThat(
+            open.rows().scan(new ScanRequest(rows.start(), rows.toBefore(), null, 9, false)).keys())
         .hasSize(2);
     return storage.requestsOf.getOrDefault(Thread.currentThread(), 0) - before;
   }
@@ -182,11 +186,11 @@ class CachedTablesTest {
   void aRouterThatCannotRenewItsLeaseStopsReadingItsCache() {
     TableDescriptor table = createAndLoad();
     stopRenewals();
-    SchemaBoundTransaction open = beginReading(table);
+    Reader open = beginReading(table);
     assertThat(requestsOfScan(open, table)).isZero();
 
     nanos.addAndGet(LENGTH.toNanos());
-    open.newSnapshot();
+    open.transaction().newSnapshot();
 
     assertThat(requestsOfScan(open, table)).isPositive();
   }
@@ -211,11 +215,11 @@ class CachedTablesTest {
   @Test
   void aSnapshotThatBeganInTheCacheKeepsItsRowsAndIsNotTakenAfterAWrite() {
     TableDescriptor table = createAndLoad();
-    SchemaBoundTransaction open = beginReading(table);
+    Reader open = beginReading(table);
     assertThat(requestsOfScan(open, table)).isZero();
     // As around the call of a function.
-    long outer = open.swapSnapshot(0);
-    var _ = open.swapSnapshot(outer);
+    long outer = open.transaction().swapSnapshot(0);
+    var _ = open.transaction().swapSnapshot(outer);
 
     leases.releaseForDdl();
     Eventually.holds(
@@ -224,7 +228,7 @@ class CachedTablesTest {
     storage.passTime(1);
 
     assertThat(requestsOfScan(open, table)).isZero();
-    assertThatThrownBy(() -> open.get(List.of(new byte[] {1})))
+    assertThatThrownBy(() -> open.transaction().get(List.of(new byte[] {1})))
         .isInstanceOfSatisfying(
             SqlError.class, e -> assertThat(SchemaConflicts.isCachedTableChange(e)).isTrue());
   }
@@ -232,9 +236,9 @@ class CachedTablesTest {
   @Test
   void aTableThatOutgrowsTheMemoryIsEvictedAndOthersAreLoaded() {
     TableDescriptor small = createAndLoad();
-    SchemaBoundTransaction open = beginReading(small);
+    Reader open = beginReading(small);
     assertThat(requestsOfScan(open, small)).isZero();
-    open.rollback();
+    open.transaction().rollback();
     leases.releaseForDdl();
 
     sql.run("insert into t select generate_series(3, 6000)");

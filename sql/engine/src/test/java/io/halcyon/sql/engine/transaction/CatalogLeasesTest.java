@@ -23,6 +23,7 @@ import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.SharedMetadataLocks;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
+import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.storage.TransactionOptions;
@@ -75,7 +76,7 @@ class CatalogLeasesTest {
     }
   }
 
-  private static LayoutCache layouts(StorageTransaction transaction) {
+  private static LayoutCache layouts(StorageReads transaction) {
     return new LayoutCache(CatalogStore.load(transaction), SessionContext.FOR_TEXTS);
   }
 
@@ -126,11 +127,13 @@ class CatalogLeasesTest {
   }
 
   private SchemaBoundTransaction begin() {
+    return begin(storage.begin(TransactionMode.DEFAULT));
+  }
+
+  private SchemaBoundTransaction begin(StorageTransaction stored) {
     return new SchemaBoundTransaction(
-        new CachedTableTransaction(
-            storage.begin(TransactionMode.DEFAULT),
-            tables,
-            TransactionOptions.of(TransactionMode.DEFAULT, Scope.EXPLICIT)),
+        stored,
+        TransactionOptions.of(TransactionMode.DEFAULT, Scope.EXPLICIT),
         DatabaseDescriptor.FIRST_ID,
         leases,
         CatalogLeasesTest::layouts,
@@ -204,7 +207,8 @@ class CatalogLeasesTest {
 
   @Test
   void anOpenTransactionTradesItsLeaseForLocksAndSeesLaterDdl() {
-    SchemaBoundTransaction open = begin();
+    StorageTransaction stored = storage.begin(TransactionMode.DEFAULT);
+    SchemaBoundTransaction open = begin(stored);
     assertThat(
             open.lockTablesShared(
                 List.of(table), new LockWaitTimeout(SystemClock.INSTANCE, () -> false, 0), false))
@@ -217,15 +221,16 @@ class CatalogLeasesTest {
     assertThat(open.hasValidLease()).isFalse();
     new EngineRunner(storage).run("drop table t");
     pass(1);
-    open.advance(storage.now);
+    stored.advance(storage.now);
     assertThat(open.latest().snapshot().version()).isEqualTo(1);
-    var _ = open.get(List.of(new byte[] {1}));
+    var _ = new CheckedStorage(stored, open).get(List.of(new byte[] {1}));
     assertThat(open.latest().snapshot().version()).isEqualTo(2);
   }
 
   @Test
   void aCommitInFlightKeepsTheLeaseStored() throws InterruptedException {
-    SchemaBoundTransaction writer = begin();
+    StorageTransaction stored = storage.begin(TransactionMode.DEFAULT);
+    StorageTransaction writer = new CheckedStorage(stored, begin(stored));
     SchemaBoundTransaction idle = begin();
     writer.put(new byte[] {1}, new byte[] {1});
     holdNextCommit();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.error.SqlError;
@@ -87,7 +88,9 @@ class TemporaryTableTest {
     sql.run("truncate own");
     sql.run("drop table own");
     assertThat(sql.engine.catalog().version()).isEqualTo(version);
-    assertThat(sql.storage.committed().keySet()).noneMatch(TemporaryRows::isTemporaryKey);
+    // The storage id of a temporary table is negative.
+    assertThat(sql.storage.committed().keySet())
+        .noneMatch(key -> key[0] == StoredKey.SQL && key[1] < 0);
   }
 
   @Test

@@ -1,21 +1,35 @@
 package io.halcyon.sql.storage;
 
 import io.halcyon.sql.encoding.KeyRange;
-import io.halcyon.sql.storage.StorageReads.RangePart;
-import io.halcyon.sql.storage.StorageReads.RangesRequest;
-import io.halcyon.sql.storage.StorageReads.ScanPage;
-import io.halcyon.sql.storage.StorageReads.ScanRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/// Reads ranges of keys that are in this process's memory. Stateless.
-public final class LocalScans {
-  private LocalScans() {}
+/// Keys in this process's memory, which no other transaction changes and no commit validates.
+public interface LocalRows extends StorageReads {
+  @Override
+  default List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
+    return get(keys);
+  }
 
-  /// Implements {@link StorageReads#scanAll} by scanning one range after the other.
-  public static List<RangePart> scanAll(
-      RangesRequest request, Function<ScanRequest, ScanPage> scan) {
+  @Override
+  default byte @Nullable [] getValidated(byte[] key) {
+    return get(List.of(key)).getFirst();
+  }
+
+  @Override
+  default List<byte @Nullable []> peek(List<byte[]> keys) {
+    return get(keys);
+  }
+
+  /// Reading them takes no snapshot.
+  @Override
+  default long readTimestamp() {
+    return 0;
+  }
+
+  @Override
+  default List<RangePart> scanAll(RangesRequest request) {
     List<RangePart> parts = new ArrayList<>();
     int left = request.limit();
     for (KeyRange range : request.ranges()) {
@@ -25,7 +39,7 @@ public final class LocalScans {
       }
       int most = Math.min(left, request.limitEach());
       ScanPage page =
-          scan.apply(
+          scan(
               new ScanRequest(
                   range.start(), range.toBefore(), range.part(), most, request.reverse()));
       left -= page.keys().size();

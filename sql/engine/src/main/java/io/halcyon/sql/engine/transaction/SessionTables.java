@@ -1,0 +1,96 @@
+package io.halcyon.sql.engine.transaction;
+
+import io.halcyon.core.version.FirstVersion;
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.ddl.edit.DdlTransaction;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TableStorage;
+import io.halcyon.sql.storage.TransactionMode;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses for each table whether a session's transaction finds its rows in the session, in the
+/// cache or at the shards. Owned by the session's thread.
+public final class SessionTables implements DdlTransaction.Storages {
+  private final EngineTransaction transaction;
+
+  SessionTables(EngineTransaction transaction) {
+    this.transaction = transaction;
+  }
+
+  @Override
+  public StorageTransaction storage() {
+    return transaction.storage();
+  }
+
+  /// Only a serializable transaction needs a separate snapshot, because only it validates its scans
+  /// and advances its snapshot to the rows that it locks.
+  @Override
+  public @Nullable Supplier<StorageTransaction> sideSnapshots(int table) {
+    boolean allowed =
+        transaction.mode().isolation() == TransactionMode.Isolation.SERIALIZABLE
+            && !transaction.catalog().hasBegunDdl()
+            && transaction.allowsConcurrentWriters(table);
+    return allowed
+        ? () -> transaction.engineStorage().beginForClient(TransactionMode.READ_ONLY_SNAPSHOT)
+        : null;
+  }
+
+  @Override
+  public TableStorage storageOf(TableDescriptor table) {
+    if (table.temporary()) {
+      return transaction.temporary().rows();
+    }
+    // Without `cached` or in new storage, the transaction's own DDL raises the table's version.
+    return table.cached() && transaction.catalog().hasCommittedStorage(table)
+        ? new CachedTable(
+            table, storage(), transaction.schemaBound(), transaction.cachedWrites()::lock)
+        : storage();
+  }
+
+  @Override
+  public void drop(TableDescriptor table) {
+    if (table.temporary()) {
+      transaction.temporary().rows().drop(table.storage(), 0);
+    } else {
+      StorageIdAllocator.drop(storage(), table);
+    }
+  }
+
+  @Override
+  public void drop(TableDescriptor table, IndexDescriptor index) {
+    if (table.temporary()) {
+      transaction.temporary().rows().drop(table.storage(), index.number());
+    } else {
+      StorageIdAllocator.drop(storage(), table, index);
+    }
+  }
+
+  @Override
+  public boolean isStorageShared(TableDescriptor table) {
+    return !table.temporary() && transaction.catalog().hasCommittedStorage(table);
+  }
+
+  @Override
+  public boolean supportsShardJoins() {
+    return transaction.engineStorage().clusterVersion() >= FirstVersion.SHARD_JOINS;
+  }
+
+  @Override
+  public long rowsModifiedByStatement() {
+    return transaction.tableModifier().rowsModifiedByStatement();
+  }
+
+  @Override
+  public boolean isInMultiPartStatement() {
+    return transaction.tableModifier().isMultiPart();
+  }
+
+  @Override
+  public void onLockingClause(LockStrength strength) {
+    transaction.explicitLocks().onLockingClause(strength);
+  }
+}

@@ -1,0 +1,51 @@
+package io.halcyon.sql.table.scan;
+
+import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TableStorage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What the readers and writers of tables need of their transaction. The defaults are those of a
+/// job's transaction, which has no session and reads all tables from the shards.
+@FunctionalInterface
+public interface TransactionTables {
+  /// Returns the transaction itself, for its snapshot and for keys of no table.
+  StorageTransaction storage();
+
+  /// Returns where the transaction finds a table's rows: in its session, the cache or the shards.
+  default TableStorage storageOf(TableDescriptor table) {
+    return storage();
+  }
+
+  /// Returns whether other transactions can see a table's storage.
+  default boolean isStorageShared(TableDescriptor table) {
+    return false;
+  }
+
+  /// Returns whether all nodes support fragments with joins.
+  default boolean supportsShardJoins() {
+    return false;
+  }
+
+  /// Returns what begins the separate snapshot of a {@link
+  /// io.halcyon.sql.execute.SkipLockedSearch}; null unless a new snapshot shows the table as this
+  /// transaction would see it now.
+  default @Nullable Supplier<StorageTransaction> sideSnapshots(int table) {
+    return null;
+  }
+
+  /// Is called before a query locks rows, and may throw an `SqlError`.
+  default void onLockingClause(LockStrength strength) {}
+
+  /// Returns the number of rows that the current statement has modified.
+  default long rowsModifiedByStatement() {
+    return 0;
+  }
+
+  /// Returns whether the current statement has several parts.
+  default boolean isInMultiPartStatement() {
+    return false;
+  }
+}
