@@ -65,7 +65,8 @@ final class Snapshot {
   long swap(long to) {
     long left = readAt;
     begin();
-    if (isShared && to != 0) {
+    // A fixed snapshot can be chosen only as long as none has been taken.
+    if ((isShared || readAt == 0) && to != 0) {
       moveTo(to);
     }
     return left;

@@ -314,7 +314,7 @@ final class QuerySnapshot implements StorageSnapshot, UncoordinatedQuery {
 
   @Override
   public long swapSnapshot(long to) {
-    return readTimestamp();
+    return to != 0 && readTimestamp() == 0 ? coordinated().swapSnapshot(to) : readTimestamp();
   }
 
   @Override

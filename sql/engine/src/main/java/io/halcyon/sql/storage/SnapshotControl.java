@@ -11,7 +11,8 @@ public interface SnapshotControl extends StorageReads {
 
   /// Like {@link #newSnapshot}, but lets the caller restore the previous snapshot.
   ///
-  /// @param to a snapshot that this method returned earlier; 0 for a new one
+  /// @param to a snapshot that this method returned earlier; 0 for a new one. At every isolation
+  ///   level, it may also be the timestamp for a snapshot that has none yet
   /// @return the snapshot that was replaced
   long swapSnapshot(long to);
 

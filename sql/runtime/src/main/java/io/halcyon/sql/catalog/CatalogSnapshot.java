@@ -551,7 +551,13 @@ public final class CatalogSnapshot {
     Set<Integer> changing = new HashSet<>(Set.of(table));
     Deque<Integer> left = new ArrayDeque<>(changing);
     for (Integer id = left.poll(); id != null; id = left.poll()) {
-      table(id).foreignKeys().forEach(key -> reached.add(key.table()));
+      List<ForeignKeyDescriptor> keys = table(id).foreignKeys();
+      for (ForeignKeyDescriptor key : keys) {
+        // A child's other parents are looked up only if an action writes the columns of their keys.
+        if (id == table || Lists.any(keys, other -> other.mayRewrite(key))) {
+          reached.add(key.table());
+        }
+      }
       for (TableDescriptor referenced : partitions.withAncestors(table(id))) {
         referring(referenced.id()).stream()
             .filter(

@@ -123,4 +123,13 @@ public record ForeignKeyDescriptor(
         childDisabled,
         parentDisabled);
   }
+
+  /// Returns whether this key's actions may give another key of its table values that need a check.
+  boolean mayRewrite(ForeignKeyDescriptor other) {
+    return id != other.id
+        && (onUpdate == ActionKind.CASCADE
+            || onUpdate == ActionKind.SET_DEFAULT
+            || onDelete == ActionKind.SET_DEFAULT)
+        && other.columns.stream().anyMatch(columns::contains);
+  }
 }

@@ -67,6 +67,7 @@ public final class DmlPrivilegeChecker implements Catalog {
   private final List<PartValue<UsedColumns>> indirectColumns = new ArrayList<>();
   private final Set<TableUse> uses = new LinkedHashSet<>();
   private final Set<Integer> tables = new TreeSet<>();
+  private final List<PartValue<Integer>> lockedTables = new ArrayList<>();
   private final Set<Integer> written = new TreeSet<>();
   private final Map<String, Relation.Found> names = new HashMap<>();
   private final Map<Integer, Integer> calls = new HashMap<>();
@@ -227,6 +228,7 @@ public final class DmlPrivilegeChecker implements Catalog {
     if (relation.kind() == RelationDescriptor.Kind.VIRTUAL) {
       return;
     }
+    lockedTables.add(parts.attach((int) relation.id()));
     if (view == 0) {
       locked.add(parts.attach(relation));
     } else {
@@ -242,7 +244,7 @@ public final class DmlPrivilegeChecker implements Catalog {
 
   /// Returns the role as which a view reads its relations. Every role of the session may read a
   /// temporary view, so such a view confers no privileges.
-  private PrivilegeChecker readerOf(long view) {
+  public PrivilegeChecker readerOf(long view) {
     return catalog.snapshot().find((int) view) instanceof ViewDescriptor found
             && (found.has(ViewDescriptor.INVOKER) || SchemaDescriptor.isTemporary(found))
         ? Objects.requireNonNullElse(policyRole, privilegeChecker)
@@ -329,11 +331,11 @@ public final class DmlPrivilegeChecker implements Catalog {
     return List.copyOf(tables);
   }
 
-  /// Returns the {@link #tables} that the statement may modify; for a locking query, all of them.
+  /// Returns the {@link #tables} whose rows the statement may modify or lock.
   public List<Integer> written() {
-    boolean locks =
-        written.isEmpty() && Lists.any(uses(), use -> use.privilege() == Privilege.UPDATE);
-    return List.copyOf(locks ? tables : written);
+    Set<Integer> all = new TreeSet<>(written);
+    all.addAll(Lists.filter(parts.reachable(lockedTables), tables::contains));
+    return List.copyOf(all);
   }
 
   /// Returns whether one of the {@link #relations} is temporary.

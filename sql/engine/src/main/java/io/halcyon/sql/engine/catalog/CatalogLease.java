@@ -22,7 +22,7 @@ public final class CatalogLease {
   private volatile Term term;
   private volatile boolean closed;
   private volatile boolean revoked;
-  private volatile boolean returnedInTime;
+  private volatile long returnedAt;
 
   /// @param readAt the timestamp at which the version was read
   /// @param expiry the last timestamp that the lease covers
@@ -121,14 +121,20 @@ public final class CatalogLease {
   /// Records a timestamp that was read after the revocation.
   void onReturned(long timestamp) {
     if (timestamp <= term.expiry()) {
-      returnedInTime = true;
+      returnedAt = timestamp;
     }
   }
 
   /// Returns whether the lease was revoked before it expired. The version was then current at every
   /// moment at which a user found the lease valid.
   public boolean wasReturnedInTime() {
-    return returnedInTime;
+    return returnedAt != 0;
+  }
+
+  /// Returns a timestamp at which the version was still current, and which is later than every
+  /// moment at which a user found the lease valid; 0 unless it {@link #wasReturnedInTime}.
+  public long returnedAt() {
+    return returnedAt;
   }
 
   boolean revoked() {

@@ -5,6 +5,7 @@ import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The exclusive metadata locks of one transaction, which keep other transactions off its tables
@@ -43,6 +44,26 @@ public final class ExclusiveMetadataLocks implements AutoCloseable {
 
   public boolean holds(List<Integer> tables) {
     return barrier != null && barrier.holds(tables);
+  }
+
+  /// Returns the present state for {@link #releaseSince}. It changes with each new lock.
+  public int mark() {
+    return barrier == null ? -1 : barrier.requestCount();
+  }
+
+  /// Releases the locks since a mark, and returns their ids. Without locks, routers may have leases
+  /// again.
+  ///
+  /// @param kept selects locks that stay
+  public List<Integer> releaseSince(int mark, Predicate<Integer> kept) {
+    if (barrier == null) {
+      return List.of();
+    }
+    List<Integer> released = barrier.releaseAfter(Math.max(mark, 0), kept);
+    if (mark < 0 && barrier.requestCount() == 0) {
+      close();
+    }
+    return released;
   }
 
   /// Holds the locks until the commit, unless the transaction takes much longer than expected.

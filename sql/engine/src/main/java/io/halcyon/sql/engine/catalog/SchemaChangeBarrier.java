@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +75,8 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private final Set<Integer> lockedIds = new HashSet<>();
   private final TableUses tableUses;
   private final TimedLeases timedLeases;
+  // The requests that were granted or given up on, in order.
+  private final List<Request> requests = new ArrayList<>();
   private boolean gaveUp;
   private boolean renewing;
   private long notAfter;
@@ -87,6 +90,9 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private final List<MetadataLocks> exclusiveLocks = new ArrayList<>();
   private final List<MetadataLocks> sharedLocks = new ArrayList<>();
   private long fence;
+
+  /// @param holders those of the granted locks that may be released early
+  private record Request(List<Integer> lockIds, List<MetadataLocks> holders, boolean strict) {}
 
   /// @param locking whether the DDL's transaction may be waiting for a lock, or is overdue
   ///   (docs/internals/two-phase-commit.md#contention); called by any thread
@@ -203,7 +209,9 @@ public final class SchemaChangeBarrier implements AutoCloseable {
             checkTimeout.run();
             policy.whileWaiting().run();
           };
-      lockWithBackoff(missing, once, waiting, policy, timeout);
+      var request = new Request(missing, new ArrayList<>(), policy.limit() == WaitLimit.STRICT);
+      lockWithBackoff(request, once, waiting, policy, timeout);
+      requests.add(request);
       lockedIds.addAll(missing);
       tableUses.record(this, TableUses.Kind.CHANGES, lockedIds);
       if (policy.limit() == WaitLimit.STRICT) {
@@ -215,11 +223,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   }
 
   private void lockWithBackoff(
-      List<Integer> missing,
-      boolean once,
-      Runnable waiting,
-      WaitPolicy policy,
-      LockWaitTimeout timeout) {
+      Request request, boolean once, Runnable waiting, WaitPolicy policy, LockWaitTimeout timeout) {
     Duration span = TRY_MIN;
     while (true) {
       fenceAndAwaitLeases(Duration.ZERO);
@@ -239,14 +243,14 @@ public final class SchemaChangeBarrier implements AutoCloseable {
               : () ->
                   inTime.getAsBoolean()
                       && !(watch.isExact() && watch.isDue(DeadlockWatch.Remedy.BACK_OFF));
-      boolean locked = tryLock(missing, policy.limit(), keepWaiting);
+      boolean locked = tryLock(request, keepWaiting);
       if (locked || once) {
         gaveUp |= !locked;
         return;
       }
       removeFence();
       policy.onBackOff().run();
-      backOff(missing, waitAtMost(span.multipliedBy(BACKOFF_FACTOR), waiting));
+      backOff(request.lockIds(), waitAtMost(span.multipliedBy(BACKOFF_FACTOR), waiting));
       span = span.compareTo(TRY_MAX) < 0 ? span.multipliedBy(2) : span;
     }
   }
@@ -259,7 +263,8 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     };
   }
 
-  private boolean tryLock(List<Integer> tables, WaitLimit limit, BooleanSupplier keepWaiting) {
+  private boolean tryLock(Request request, BooleanSupplier keepWaiting) {
+    List<Integer> tables = request.lockIds();
     MetadataLocks taken = new MetadataLocks(storage, LockStrength.UPDATE);
     // DDL that blocks only writers shares the table's lock like a reader, so that it still excludes
     // other DDL.
@@ -275,7 +280,8 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     } finally {
       if (all) {
         synchronized (this) {
-          (limit == WaitLimit.STRICT ? strictLocks : exclusiveLocks).add(taken);
+          request.holders().addAll(List.of(taken, shared));
+          (request.strict() ? strictLocks : exclusiveLocks).add(taken);
           sharedLocks.add(shared);
         }
       } else {
@@ -283,6 +289,31 @@ public final class SchemaChangeBarrier implements AutoCloseable {
         shared.close();
       }
     }
+  }
+
+  /// Returns the number of requests for locks that have not been released.
+  int requestCount() {
+    return requests.size();
+  }
+
+  /// Releases the locks of the requests after the first `count`, and returns their ids.
+  ///
+  /// @param kept selects the locks whose requests stay
+  synchronized List<Integer> releaseAfter(int count, Predicate<Integer> kept) {
+    List<Integer> released = new ArrayList<>();
+    for (int i = requests.size() - 1; i >= count; i--) {
+      Request request = requests.get(i);
+      if (!request.strict() && !Lists.any(request.lockIds(), kept)) {
+        request.holders().forEach(MetadataLocks::close);
+        exclusiveLocks.removeAll(request.holders());
+        sharedLocks.removeAll(request.holders());
+        request.lockIds().forEach(lockedIds::remove);
+        released.addAll(request.lockIds());
+        requests.remove(i);
+      }
+    }
+    tableUses.record(this, TableUses.Kind.CHANGES, lockedIds);
+    return released;
   }
 
   /// Returns when each lock has been seen free, or `keepWaiting` returns false.

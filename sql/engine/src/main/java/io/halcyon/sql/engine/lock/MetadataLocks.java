@@ -192,6 +192,24 @@ public final class MetadataLocks implements AutoCloseable {
     }
   }
 
+  /// Releases the locks that are not selected. The others are held throughout, so a lock stays if
+  /// one that was acquired together with it cannot be acquired again.
+  void retain(Predicate<Integer> selected) {
+    for (var holder : Map.copyOf(lockHolders).entrySet()) {
+      List<Integer> kept = Lists.filter(holder.getValue(), selected);
+      if (kept.size() < holder.getValue().size()) {
+        try (MetadataLocks again = new MetadataLocks(storage, strength)) {
+          if (again.acquireAvailable(kept).isEmpty()) {
+            holder.getKey().rollback();
+            holder.getValue().forEach(held::remove);
+            lockHolders.remove(holder.getKey());
+            takeOver(again);
+          }
+        }
+      }
+    }
+  }
+
   /// Gives the database's locks a holder of their own, so that no other lock's release ends them.
   /// One for which a move keeps waiting stays with its holder.
   void separateDatabaseLocks() {

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
 /// doing.
 public final class SharedMetadataLocks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SharedMetadataLocks.class);
+
+  /// How often {@link #replace} polls for a lock whose exclusive form has just been released.
+  private static final int DOWNGRADE_POLLS_MAX = 40;
 
   private final Storage storage;
 
@@ -146,6 +150,24 @@ public final class SharedMetadataLocks implements AutoCloseable {
       tableUses.record(this, TableUses.Kind.USES, needed);
     }
     acquireAvailable();
+  }
+
+  public synchronized Set<Integer> needed() {
+    return Set.copyOf(needed);
+  }
+
+  /// Replaces the needed locks, and releases the others.
+  ///
+  /// @param acquire whether to acquire the missing ones now; the next statement takes what is left
+  public synchronized void replace(Set<Integer> lockIds, boolean acquire) {
+    needed.clear();
+    needed.addAll(lockIds);
+    tableUses.record(this, TableUses.Kind.USES, needed);
+    locks.retain(needed::contains);
+    if (acquire) {
+      AtomicInteger polls = new AtomicInteger();
+      var _ = locks.acquire(needed, () -> polls.incrementAndGet() < DOWNGRADE_POLLS_MAX);
+    }
   }
 
   /// Gives up all locks but those of the database.

@@ -22,11 +22,13 @@ import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.relation.Materializer;
 import io.halcyon.sql.engine.lock.TableLockMode;
@@ -195,12 +197,12 @@ public final class StatementPreparer {
   private PreparedStatement lock(DataStatement.Lock lock) {
     TableLockMode mode = TableLockMode.of(lock.mode());
     for (TableRef.Relation table : lock.tables()) {
-      String name = QuotedName.joined(table.name().parts());
-      var _ =
-          QueryBinder.bind(
-              (Query) Parser.parse("TABLE " + name).getFirst(),
-              dmlChecker.withoutPolicies(),
-              context);
+      bindWhole(
+          table,
+          mode == TableLockMode.READ
+              ? dmlChecker.withoutPolicies()
+              : dmlChecker.withoutExecution());
+      requireLockPrivilege(table, lock.mode());
     }
     dmlChecker.require(List.of());
     List<Integer> closed =
@@ -223,15 +225,43 @@ public final class StatementPreparer {
         mode == TableLockMode.WRITE ? shared : List.of());
   }
 
+  private void bindWhole(TableRef.Relation table, DmlPrivilegeChecker checker) {
+    String name = QuotedName.joined(table.name().parts());
+    var _ = QueryBinder.bind((Query) Parser.parse("TABLE " + name).getFirst(), checker, context);
+  }
+
+  /// The tables under a view are locked as the role that the view reads them as.
+  private void requireLockPrivilege(TableRef.Relation named, String mode) {
+    CatalogSnapshot catalog = transaction.snapshot();
+    PrivilegeChecker user = PrivilegeChecker.of(catalog, context);
+    Object found = transaction.view(context).find(named.name().parts());
+    if (found instanceof TableDescriptor table) {
+      requireLockPrivilege(user, table.id(), mode);
+    } else if (found instanceof ViewDescriptor view) {
+      requireLockPrivilege(user, view.id(), mode);
+      if (TableLockMode.of(mode) != TableLockMode.READ) {
+        var under = new DmlPrivilegeChecker(transaction.view(context), context).withoutExecution();
+        bindWhole(named, under);
+        under.tables().forEach(id -> requireLockPrivilege(under.readerOf(view.id()), id, mode));
+      }
+    }
+  }
+
+  private static void requireLockPrivilege(PrivilegeChecker role, int relation, String mode) {
+    if (TableLockMode.of(mode) == TableLockMode.READ) {
+      role.require(Privilege.SELECT, relation);
+    } else if (!role.hasPrivilege(Privilege.DELETE, relation)
+        && !role.hasPrivilege(Privilege.TRUNCATE, relation)
+        && !(mode.equals("ROW EXCLUSIVE") && role.hasPrivilege(Privilege.INSERT, relation))) {
+      role.require(Privilege.UPDATE, relation);
+    }
+  }
+
   private List<Integer> lockable(TableRef.Relation named) {
     if (!(transaction.view(context).find(named.name().parts()) instanceof TableDescriptor table)) {
       throw SqlError.unsupported("LOCK of anything but a table in an exclusive mode", named.at());
     }
-    PrivilegeChecker user = PrivilegeChecker.of(transaction.snapshot(), context);
-    if (!user.hasPrivilege(Privilege.DELETE, table.id())
-        && !user.hasPrivilege(Privilege.TRUNCATE, table.id())) {
-      user.require(Privilege.UPDATE, table.id());
-    }
+
     return named.only()
         ? List.of(table.id())
         : Lists.map(transaction.snapshot().partitions().subtree(table), TableDescriptor::id);

@@ -98,8 +98,8 @@ final class StatementBinding {
       // It needs no table's rows, or becomes a job. If a table's move conflicts, it is retried.
       return true;
     }
-    List<Integer> written = statement.locksRows() ? statement.tables() : statement.written();
-    return locks.lockTables(statement.tables(), written, hidesTables, statement.nowait());
+    return locks.lockTables(
+        statement.tables(), statement.written(), hidesTables, statement.nowait());
   }
 
   /// Binding may read the catalog, which must not count as a read of the previous statement.

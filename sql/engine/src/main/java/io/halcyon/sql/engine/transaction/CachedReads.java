@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// While the transaction's catalog lease is valid, no cached table has changed since the lease
 /// began. The cached rows are then those of every snapshot that the transaction has taken. A
 /// snapshot that has served cached rows before it has a timestamp is *pending*: it gets one with
-/// its first request, and those tables must be unchanged then.
+/// its first request, and those tables must be unchanged then. Once the lease has been returned, it
+/// gets the timestamp of that return.
 ///
 /// Owned by the session's thread.
 final class CachedReads {
@@ -121,8 +122,12 @@ final class CachedReads {
     return copy;
   }
 
+  boolean isSerializable() {
+    return isolation == Isolation.SERIALIZABLE;
+  }
+
   boolean validatesReads() {
-    return validating || isolation == Isolation.SERIALIZABLE;
+    return validating || isSerializable();
   }
 
   private void report(List<byte[]> keys, List<byte[]> values) {
@@ -147,6 +152,24 @@ final class CachedReads {
 
   boolean hasPendingSnapshot() {
     return pending;
+  }
+
+  /// Gives a pending snapshot a timestamp at which its cached rows were current, and returns
+  /// whether it has. Under READ COMMITTED that also replaces one that a request has just taken.
+  ///
+  /// @param timestamp as {@link io.halcyon.sql.engine.catalog.CatalogLease#returnedAt}
+  boolean fixPendingSnapshot(long timestamp) {
+    long taken = store.readTimestamp();
+    if (!pending
+        || timestamp == 0
+        || (taken != timestampBefore
+            && (isolation != Isolation.READ_COMMITTED || taken <= timestamp))) {
+      return false;
+    }
+    var _ = store.swapSnapshot(timestamp);
+    pending = false;
+    timestampBefore = NEVER;
+    return true;
   }
 
   /// Checks the cached reads so far against the catalog at the timestamp of the last read.

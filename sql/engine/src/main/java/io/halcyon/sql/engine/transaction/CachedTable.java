@@ -46,7 +46,10 @@ final class CachedTable implements TableStorage {
 
   private StorageReads reader(boolean validated) {
     CachedReads.Copy copy = cache.servable(table);
-    return copy == null ? shards : schema.serve(copy, validated);
+    // The version stands for all rows, so a write must wait rather than fail a constraint's search.
+    return copy == null || (validated && !cache.isSerializable() && !schema.joinWriters(table.id()))
+        ? shards
+        : schema.serve(copy, validated);
   }
 
   @Override
@@ -123,7 +126,7 @@ final class CachedTable implements TableStorage {
   public LockedRows lock(
       List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
     CachedReads.Copy copy = strength == LockStrength.KEY_SHARE ? cache.servable(table) : null;
-    if (copy == null || !schema.dependencies().isWritten(table.id())) {
+    if (copy == null || !schema.joinWriters(table.id())) {
       return locker(strength, policy).lock(keys, strength, policy, existingOnly);
     }
     LockedRows found = LockedRows.uncontended(schema.serve(copy, false).get(keys));

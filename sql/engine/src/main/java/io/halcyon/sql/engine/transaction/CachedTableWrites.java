@@ -41,6 +41,9 @@ public final class CachedTableWrites {
     if (written.contains(table.id())) {
       return;
     }
+    if (writes) {
+      transaction.catalog().registerWrite(table.id());
+    }
     LockWaitTimeout timeout = transaction.timeout();
     transaction
         .ddlLocks()
@@ -48,6 +51,17 @@ public final class CachedTableWrites {
     if (writes) {
       written.add(table.id());
     }
+  }
+
+  Set<Integer> written() {
+    return Set.copyOf(written);
+  }
+
+  /// Forgets the writes that a rollback to a savepoint has undone.
+  ///
+  /// @param kept what {@link #written} returned at the savepoint
+  void rollbackTo(Set<Integer> kept) {
+    written.retainAll(kept);
   }
 
   /// Before the commit, gives each cached table that the transaction has written a new version.

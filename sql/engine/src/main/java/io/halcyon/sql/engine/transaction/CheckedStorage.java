@@ -57,19 +57,25 @@ final class CheckedStorage implements StorageTransaction {
 
   /// Returns the result of a read, after making sure that the catalog was current at the read's
   /// timestamp.
-  private <R> R afterCatalogCheck(R read) {
+  private <R> R read(Supplier<R> request) {
+    var _ = schema.fixPendingSnapshot();
+    R result = request.get();
+    if (schema.fixPendingSnapshot()) {
+      // The lease was returned while the request waited.
+      result = request.get();
+    }
     schema.checkCatalogAfterRead();
-    return read;
+    return result;
   }
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    return afterCatalogCheck(inner.get(keys));
+    return read(() -> inner.get(keys));
   }
 
   @Override
   public List<byte @Nullable []> getEntries(List<byte[]> keys, RowHint rows) {
-    return afterCatalogCheck(inner.getEntries(keys, rows));
+    return read(() -> inner.getEntries(keys, rows));
   }
 
   @Override
@@ -81,25 +87,26 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public List<byte @Nullable []> peek(List<byte[]> keys) {
-    return afterCatalogCheck(inner.peek(keys));
+    return read(() -> inner.peek(keys));
   }
 
   @Override
   public ScanPage scan(ScanRequest request) {
     schema.onScan(request.start());
-    return afterCatalogCheck(inner.scan(request));
+    return read(() -> inner.scan(request));
   }
 
   @Override
   public List<RangePart> scanAll(RangesRequest request) {
     request.ranges().forEach(range -> schema.onScan(range.start()));
-    return afterCatalogCheck(inner.scanAll(request));
+    return read(() -> inner.scanAll(request));
   }
 
   @Override
   public ShardScan scanAtShards(
       List<KeyRange> ranges, byte[] fragment, List<WritePage.Write> writes) {
     ranges.forEach(range -> schema.onScan(range.start()));
+    var _ = schema.fixPendingSnapshot();
     ShardScan scan = inner.scanAtShards(ranges, fragment, writes);
     schema.checkCatalogAfterRead();
     return scan;
@@ -125,6 +132,7 @@ final class CheckedStorage implements StorageTransaction {
   @Override
   public void lockFirst(byte[] key, RowLock lock) {
     schema.onLockRequest();
+    var _ = schema.fixPendingSnapshot();
     writer().lockFirst(key, lock);
   }
 
@@ -158,7 +166,7 @@ final class CheckedStorage implements StorageTransaction {
 
   private LockedRows locking(Supplier<LockedRows> request) {
     schema.onLockRequest();
-    return schema.waitingForLocks(() -> afterCatalogCheck(request.get()));
+    return schema.waitingForLocks(() -> read(request));
   }
 
   @Override
@@ -288,6 +296,7 @@ final class CheckedStorage implements StorageTransaction {
 
   @Override
   public void prefetch(List<byte[]> reads, List<KeyLock> locks) {
+    var _ = schema.fixPendingSnapshot();
     writer().prefetch(reads, locks);
   }
 

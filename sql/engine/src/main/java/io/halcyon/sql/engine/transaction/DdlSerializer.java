@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// thread.
 public final class DdlSerializer {
   /// No client can name it.
-  private static final String SAVEPOINT = "\0ddl";
+  static final String SAVEPOINT = "\0ddl";
 
   /// Each run keeps its locks, so only DDL that takes none can cause many.
   private static final int RUNS_MAX = 16;

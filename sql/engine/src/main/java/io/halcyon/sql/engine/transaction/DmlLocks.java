@@ -94,7 +94,10 @@ public final class DmlLocks {
     }
     for (int id : shared) {
       if (!(keepsSnapshot && FinishedReads.hasMoved(id, seen, newest))
-          && !storage.dependencies().isUsable(id, written.contains(id), seen, newest)) {
+          && !storage
+              .dependencies()
+              .isUsable(
+                  id, written.contains(id) && !toleratesWrites(seen.table(id)), seen, newest)) {
         transaction.catalog().advanceSnapshot();
         if (seen.sameTable(id, storage.latest().snapshot())) {
           throw SchemaConflicts.changedMeanwhile(seen.table(id));
@@ -108,6 +111,15 @@ public final class DmlLocks {
       throw SchemaConflicts.revokedMeanwhile(revoked);
     }
     return revoked == null;
+  }
+
+  /// A snapshot that cannot advance still serves the foreign key checks against a cached table that
+  /// another transaction has written. They lock rows, as for any table.
+  private boolean toleratesWrites(TableDescriptor table) {
+    return table.cached()
+        && transaction.mode().isolation() == TransactionMode.Isolation.SNAPSHOT
+        && !transaction.isRestartable()
+        && !exclusiveLocks.holds(MetadataLocks.writerLocks(List.of(table.id())));
   }
 
   /// Like {@link #lockTables}, for a table and all tables that its foreign keys reach.

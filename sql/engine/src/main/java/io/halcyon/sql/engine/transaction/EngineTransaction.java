@@ -58,6 +58,7 @@ public final class EngineTransaction implements DdlTransaction {
   private final ExclusiveMetadataLocks exclusiveLocks;
   private final ExplicitLocks explicitLocks = new ExplicitLocks(this);
   private final CachedTableWrites cachedWrites = new CachedTableWrites(this);
+  private final TableLockSavepoints tableLocks;
   private final List<Runnable> endActions = new ArrayList<>();
   // This field and the next three are created lazily; a query needs none.
   private @Nullable DdlLocks ddlLocks;
@@ -88,6 +89,7 @@ public final class EngineTransaction implements DdlTransaction {
     this.mode = options.mode();
     this.temporary = temporary;
     this.exclusiveLocks = exclusiveLocks;
+    this.tableLocks = new TableLockSavepoints(this, exclusiveLocks);
     this.catalog = new TransactionCatalog(schema, mode, temporary, resources, this::onRebase);
     this.catalogCheck = new CatalogVersionCheck(schema, catalog::switchToLatest);
     this.tables =
@@ -173,6 +175,7 @@ public final class EngineTransaction implements DdlTransaction {
     temporary.rows().savepoint(name);
     storage.savepoint(name);
     edit().savepoint(name);
+    tableLocks.savepoint(name);
     ddlLocks().serializer().savepoint(name);
     tableModifier().deferredConstraints().savepoint(name);
   }
@@ -183,10 +186,15 @@ public final class EngineTransaction implements DdlTransaction {
     temporary.rows().rollbackTo(name);
     edit().rollbackTo(name);
     tableModifier().changes().rollbackTo(name);
-    ddlLocks().serializer().rollbackTo(name);
+
     tableModifier().deferredConstraints().rollbackTo(name);
     tableModifier().prefetches().onRollbackToSavepoint();
     catalogChanged();
+    try {
+      tableLocks.rollbackTo(name);
+    } finally {
+      ddlLocks().serializer().rollbackTo(name);
+    }
   }
 
   public void release(String name) {
@@ -195,6 +203,7 @@ public final class EngineTransaction implements DdlTransaction {
     temporary.rows().release(name);
     edit().release(name);
     tableModifier().changes().release(name);
+    tableLocks.release(name);
     ddlLocks().serializer().release(name);
     tableModifier().deferredConstraints().release(name);
   }
@@ -226,6 +235,7 @@ public final class EngineTransaction implements DdlTransaction {
         && schema.isLeaseUnconfirmed()
         && statementStack().isEmpty()
         && !schema.hasValidLease()) {
+      var _ = schema.fixPendingSnapshot();
       schema.rereadCatalogVersion();
     }
     var _ = catalog.switchToLatest();
@@ -328,6 +338,7 @@ public final class EngineTransaction implements DdlTransaction {
 
   private long commitStored(long notAfter) {
     cachedWrites.raiseVersions();
+    explicitLocks.beforeCommit();
     if (edit().hasChanges()) {
       return new CatalogCommit(this, exclusiveLocks, resources).run(notAfter, begunNanos);
     }

@@ -4,8 +4,10 @@ import static io.halcyon.sql.engine.transaction.SchemaBoundTransaction.isShared;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.LockStrength;
+import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.TableLockMode;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// Owned by the session's thread.
 public final class ExplicitLocks {
   private final EngineTransaction transaction;
+  private final List<Exclusion> exclusions = new ArrayList<>();
+  private int tableLockCount;
   private boolean any;
   private @Nullable TableLockMode strongestTableLock;
+
+  /// The rows of a table that no other transaction may have written since a timestamp.
+  private record Exclusion(int table, KeyRange rows, long since) {}
 
   ExplicitLocks(EngineTransaction transaction) {
     this.transaction = transaction;
@@ -38,6 +45,7 @@ public final class ExplicitLocks {
 
   /// Records a `LOCK TABLE`.
   public void onLockTable(TableLockMode lockMode) {
+    tableLockCount++;
     any = true;
     if (strongestTableLock == null || lockMode.compareTo(strongestTableLock) > 0) {
       strongestTableLock = lockMode;
@@ -65,12 +73,34 @@ public final class ExplicitLocks {
     if (lockMode == TableLockMode.BLOCK_DDL) {
       return;
     }
-    catalog.beginDdl();
+    catalog.beginEdits();
     long since = transaction.now();
     for (int id : Lists.filter(ids, each -> isShared(catalog.committed(), each))) {
-      transaction.storage().assumeUnchanged(catalog.layoutForWrite(id).range(), since);
+      exclusions.add(new Exclusion(id, catalog.layout(id).range(), since));
       catalog.edit().put(catalog.snapshot().table(id).next());
     }
     catalog.onEdited();
+  }
+
+  /// Returns the number of `LOCK TABLE` statements so far.
+  int tableLockCount() {
+    return tableLockCount;
+  }
+
+  int exclusionCount() {
+    return exclusions.size();
+  }
+
+  /// Lets other transactions write the tables that were locked after the first `count`.
+  void dropExclusionsAfter(int count) {
+    exclusions.subList(count, exclusions.size()).clear();
+  }
+
+  /// Makes the commit fail if a locked table has been written all the same.
+  void beforeCommit() {
+    for (Exclusion each : exclusions) {
+      transaction.catalog().registerWrite(each.table());
+      transaction.storage().assumeUnchanged(each.rows(), each.since());
+    }
   }
 }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class SchemaBoundTransaction {
   private final StorageSnapshot inner;
   private final CachedReads cachedReads;
-  private final TableDependencies dependencies;
+  private final UsedTables dependencies;
   private final int database;
   private final CatalogLeases leases;
   private final Function<StorageReads, LayoutCache> catalogs;
@@ -76,7 +76,7 @@ final class SchemaBoundTransaction {
     this.inner = inner;
 
     this.cachedReads = new CachedReads(inner, leases.tables(), options, this::leasedSince);
-    this.dependencies = new TableDependencies(database, readVersions);
+    this.dependencies = new UsedTables(database, readVersions);
     this.statementStack = new StatementStack(cachedReads::swapSnapshot);
     this.database = database;
     this.leases = leases;
@@ -92,7 +92,7 @@ final class SchemaBoundTransaction {
     return cachedReads;
   }
 
-  TableDependencies dependencies() {
+  UsedTables dependencies() {
     return dependencies;
   }
 
@@ -101,6 +101,30 @@ final class SchemaBoundTransaction {
     hasRead = true;
     onSnapshot();
     return cachedReads.serve(rows, validated);
+  }
+
+  /// Keeps a snapshot that began in the cache from being taken after a write of a cached table.
+  /// Returns whether it has moved the snapshot.
+  boolean fixPendingSnapshot() {
+    return cachedReads.hasPendingSnapshot()
+        && firstLease != null
+        && cachedReads.fixPendingSnapshot(firstLease.returnedAt());
+  }
+
+  /// Makes a write of a cached table wait for this transaction, whose commit then validates the
+  /// table's version. Returns false if that would take a request, because the lease has ended.
+  boolean joinWriters(int table) {
+    if (!dependencies.isWritten(table)) {
+      if (!hasValidLease() || registerSharedLocks(MetadataLocks.writerLocks(List.of(table)))) {
+        return false;
+      }
+      dependencies.register(table, true, latest.snapshot(), latest.snapshot());
+    }
+    return true;
+  }
+
+  SharedMetadataLocks sharedLocks() {
+    return sharedLocks;
   }
 
   private long leasedSince() {
@@ -166,6 +190,7 @@ final class SchemaBoundTransaction {
 
   /// Like {@link #rereadCatalogVersion}, but keeps a lease that covers the snapshot.
   void confirmLease() {
+    var _ = fixPendingSnapshot();
     readCatalogVersion();
     if (readUntil > catalogValidUntil()) {
       replaceLeaseByLocks();

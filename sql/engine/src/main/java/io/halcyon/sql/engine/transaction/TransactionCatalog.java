@@ -29,6 +29,7 @@ public final class TransactionCatalog {
   private LayoutCache committed;
   private LayoutCache layouts;
   private boolean ddlStarted;
+  private int ddlStatements;
 
   /// @param onRebase receives the previous catalog when the edits have moved to a later version
   TransactionCatalog(
@@ -78,18 +79,27 @@ public final class TransactionCatalog {
 
   /// Registers a table as read, and returns its layout.
   TableLayout layoutForRead(long id) {
-    storage
-        .dependencies()
-        .register((int) id, false, committed.snapshot(), storage.latest().snapshot());
+    register((int) id, false);
     return layout(id);
   }
 
-  /// Registers a table as possibly written, and returns its layout.
+  /// Registers a table as possibly written, and returns its layout. A cached table counts as
+  /// written only with {@link #registerWrite}, because every write by another transaction changes
+  /// its version.
   TableLayout layoutForWrite(long id) {
+    TableLayout layout = layout(id);
+    register((int) id, !layout.table().cached());
+    return layout;
+  }
+
+  void registerWrite(int table) {
+    register(table, true);
+  }
+
+  private void register(int table, boolean writes) {
     storage
         .dependencies()
-        .register((int) id, true, committed.snapshot(), storage.latest().snapshot());
-    return layout(id);
+        .register(table, writes, committed.snapshot(), storage.latest().snapshot());
   }
 
   /// Makes the layouts follow the edits.
@@ -163,6 +173,17 @@ public final class TransactionCatalog {
   /// Starts DDL. The transaction gives up its catalog lease, and its reads are validated at commit
   /// at every isolation level.
   public void beginDdl() {
+    ddlStatements++;
+    beginEdits();
+  }
+
+  /// Returns how often {@link #beginDdl} was called.
+  int ddlStatements() {
+    return ddlStatements;
+  }
+
+  /// Like {@link #beginDdl}, for edits that rest on no read of a table.
+  void beginEdits() {
     if (!ddlStarted) {
       boolean unconfirmed = storage.isLeaseUnconfirmed();
       storage.rereadCatalogVersion();

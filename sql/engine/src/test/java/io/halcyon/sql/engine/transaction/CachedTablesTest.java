@@ -132,6 +132,9 @@ class CachedTablesTest {
             StorageTransaction.class.getClassLoader(),
             new Class<?>[] {StorageTransaction.class},
             (_, method, arguments) -> {
+              if (method.getName().equals("swapSnapshot")) {
+                timestamp.compareAndSet(0, (long) arguments[0]);
+              }
               if (List.of("get", "peek", "scan").contains(method.getName())
                   && timestamp.compareAndSet(0, storage.now)) {
                 stored.set(storage.begin(TransactionMode.DEFAULT));
@@ -213,7 +216,32 @@ class CachedTablesTest {
   }
 
   @Test
-  void aSnapshotThatBeganInTheCacheKeepsItsRowsAndIsNotTakenAfterAWrite() {
+  void aSnapshotThatBeganInTheCacheIsTakenBeforeAWrite() {
+    TableDescriptor table = createAndLoad();
+    Reader open = beginReading(table);
+    assertThat(requestsOfScan(open, table)).isZero();
+    long begun = storage.now;
+    long returned = returnLeaseAndDelete();
+
+    var _ = open.transaction().get(List.of(new byte[] {1}));
+
+    assertThat(open.transaction().readTimestamp()).isBetween(begun, returned);
+  }
+
+  /// Returns a timestamp between the two.
+  private long returnLeaseAndDelete() {
+    leases.releaseForDdl();
+    Eventually.holds(
+        "the lease's return", () -> storage.readSnapshot(LeaseStore::leases).isEmpty());
+    long between = storage.now;
+    storage.passTime(1);
+    sql.run("delete from t");
+    storage.passTime(1);
+    return between;
+  }
+
+  @Test
+  void aSnapshotWhoseLeaseHasExpiredKeepsItsRowsAndIsNotTakenAfterAWrite() {
     TableDescriptor table = createAndLoad();
     Reader open = beginReading(table);
     assertThat(requestsOfScan(open, table)).isZero();
@@ -221,11 +249,8 @@ class CachedTablesTest {
     long outer = open.transaction().swapSnapshot(0);
     var _ = open.transaction().swapSnapshot(outer);
 
-    leases.releaseForDdl();
-    Eventually.holds(
-        "the lease's return", () -> storage.readSnapshot(LeaseStore::leases).isEmpty());
-    sql.run("delete from t");
-    storage.passTime(1);
+    storage.passTime(HlcTimestamp.packMillis(2 * LENGTH.toMillis()));
+    var _ = returnLeaseAndDelete();
 
     assertThat(requestsOfScan(open, table)).isZero();
     assertThatThrownBy(() -> open.transaction().get(List.of(new byte[] {1})))

@@ -309,6 +309,138 @@ class CachedTablesIT {
   }
 
   @Test
+  void aStatementAtReadCommittedThatBeganInTheCacheWritesItsRows() throws Exception {
+    run(reader, "set default_transaction_isolation = 'read committed'");
+    run(
+        writer,
+        "create function slow(n int) returns int language plpgsql as $$ begin perform pg_sleep(5); return n; end $$");
+    isCached(PRICE, "10");
+    run(reader, "begin");
+    Future<?> insert =
+        inBackground(reader, "insert into plain select id, slow(price) from item where id = 2");
+    awaitSleep();
+
+    run(writer, "update item set price = 11");
+
+    insert.get();
+    run(reader, "commit");
+    assertThat(rows(reader, "select price from plain where id = 2")).containsExactly("10");
+  }
+
+  private void awaitSleep() throws Exception {
+    String query =
+        "select 1 from pg_stat_activity where state = 'active' and query like '%slow%' and pid <> pg_backend_pid()";
+    Eventually.holds(
+        "the slow statement", Duration.ofSeconds(20), () -> !rows(writer, query).isEmpty());
+  }
+
+  /// The rows of the first part have been sent when the second begins, so nothing can be retried.
+  @ParameterizedTest
+  @ValueSource(strings = {"select 1", "begin isolation level read committed"})
+  void aQueryThatBeganInTheCacheKeepsItsSnapshot(String begin) throws Exception {
+    String query =
+        """
+        select price, repeat('x', 500) as slow from item, generate_series(1, 3000) where id = 1
+          union all select 10, pg_sleep(5)::text union all select price, '' from plain
+        """;
+    run(reader, begin);
+    Future<List<String>> seen = threads.submit(() -> rows(reader, query));
+    awaitSleep();
+
+    run(writer, "update item set price = 11; update plain set price = 11");
+
+    assertThat(seen.get().stream().map(row -> row.substring(0, 2)).distinct())
+        .containsExactly("10");
+  }
+
+  @Test
+  void aWriteDoesNotBlockATableThatOnlySharesAChild() throws Exception {
+    run(writer, "alter table line add plain int references plain on delete cascade");
+    run(writer, "begin", "update item set price = 11");
+
+    run(reader, "set lock_timeout = '2s'", "update plain set price = 12", "delete from plain");
+
+    assertThat(rows(reader, "select * from plain")).isEmpty();
+  }
+
+  @Test
+  void aChildThatATriggerInsertsAtReadCommittedOutlivesAWrite() throws Exception {
+    run(
+        writer,
+        """
+        create function copy() returns trigger language plpgsql as
+          $$ begin insert into line values (new.id, 2, null); return new; end $$;
+        create trigger copy before insert on plain for each row execute function copy()
+        """);
+    isCached(PRICE, "10");
+    run(reader, "begin isolation level read committed", "insert into plain values (2, 0)");
+    Future<?> write = inBackground(writer, "update item set price = 11");
+    awaitFence();
+    Eventually.holds("the write's end or its wait", PATIENCE, () -> write.isDone() || isWaiting());
+
+    run(reader, "commit");
+
+    write.get();
+    assertThat(rows(reader, "select item from line")).containsExactly("2");
+  }
+
+  private boolean isWaiting() throws SQLException {
+    try (Connection probe = Jdbc.connect(cluster)) {
+      return !rows(
+              probe, "select 1 from pg_stat_activity where cardinality(pg_blocking_pids(pid)) > 0")
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void aChildIsInsertedAtASnapshotFromBeforeAWrite() throws Exception {
+    run(reader, "begin isolation level repeatable read", PRICE, PRICE);
+    run(writer, "update item set price = 11 where id = 1", "delete from item where id = 3");
+
+    run(reader, "insert into line values (1, 2, null)", "savepoint s");
+
+    failsWith("40001", () -> run(reader, "insert into line values (2, 3, null)"));
+    run(reader, "rollback to s", "commit");
+    assertThat(rows(reader, "select item from line")).containsExactly("2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"read committed", "repeatable read"})
+  void aWriteEndsWithItsSavepoint(String level) throws Exception {
+    run(writer, "begin isolation level " + level, "update plain set price = 1", "savepoint s");
+    run(writer, "update item set price = 11 where id = 1", "rollback to s");
+
+    run(reader, "set lock_timeout = '10s'", "insert into line values (1, 2, null)");
+    run(reader, "update item set price = 12 where id = 1");
+
+    run(writer, "commit");
+    isCached(PRICE, "12");
+  }
+
+  @Test
+  void aWriteAfterARollbackToASavepointIsSeen() throws Exception {
+    run(writer, "begin", "savepoint s", "update item set price = 11", "rollback to s");
+    isCached(PRICE, "10");
+
+    run(writer, "update item set price = 12", "savepoint t", "update item set price = 13");
+    run(writer, "rollback to t", "commit");
+
+    isCached(PRICE, "12");
+  }
+
+  @Test
+  void aLockingClauseOnAnotherTableDoesNotBlockAWrite() throws Exception {
+    run(
+        reader,
+        "begin isolation level read committed",
+        "select from plain join item using (id) for update of plain");
+
+    run(writer, "set lock_timeout = '10s'", "update item set price = 11");
+
+    assertThat(rows(reader, PRICE)).containsExactly("11");
+  }
+
+  @Test
   void aSerializableReadFromTheCacheIsValidated() throws Exception {
     run(reader, "begin isolation level serializable", "select from line", PRICE);
     run(

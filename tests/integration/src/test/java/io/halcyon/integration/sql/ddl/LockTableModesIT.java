@@ -128,6 +128,39 @@ class LockTableModesIT {
     assertThat(waiting.get()).isEqualTo("0");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ACCESS SHARE",
+        "ROW EXCLUSIVE",
+        "SHARE UPDATE EXCLUSIVE",
+        "SHARE",
+        "ACCESS EXCLUSIVE"
+      })
+  void aLockEndsWithItsSavepoint(String mode) {
+    first.ok("CREATE TABLE other (n int)");
+    first.ok(BEGIN + "LOCK TABLE other; INSERT INTO other VALUES (1); SAVEPOINT s; " + lock(mode));
+
+    first.ok("ROLLBACK TO s");
+
+    second.ok(BEGIN + lock("ACCESS EXCLUSIVE") + " NOWAIT; " + APPEND + "; COMMIT");
+    assertThat(second.run(BEGIN + "LOCK TABLE other IN ACCESS SHARE MODE NOWAIT"))
+        .isEqualTo("!55P03");
+    first.ok("COMMIT");
+    assertThat(first.run("TABLE other")).isEqualTo("1");
+  }
+
+  @Test
+  void aRollbackToASavepointKeepsTheEarlierLocks() {
+    first.ok(
+        BEGIN + lock("EXCLUSIVE") + "; SAVEPOINT s; " + lock("ACCESS EXCLUSIVE") + "; " + APPEND);
+
+    first.ok("ROLLBACK TO s");
+
+    assertThat(MODES.stream().map(this::tryLock).collect(Collectors.joining()))
+        .isEqualTo(".XXXXXXX");
+  }
+
   @Test
   void aWaitingWriterSeesWhatTheHolderHasWritten() throws Exception {
     second.ok(BEGIN + "TABLE receipt");

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The tables and privileges that a transaction depends on, which must stay usable until its commit
 /// (docs/adr/0048). Owned by the session's thread.
-final class TableDependencies {
+final class UsedTables {
   private final int database;
   private final ReadVersions readVersions;
   private final Set<Integer> used = new HashSet<>();
@@ -28,7 +28,7 @@ final class TableDependencies {
   private final FinishedReads finishedReads = new FinishedReads();
   private final ActingRoles roles = new ActingRoles();
 
-  TableDependencies(int database, ReadVersions readVersions) {
+  UsedTables(int database, ReadVersions readVersions) {
     this.database = database;
     this.readVersions = readVersions;
   }
@@ -47,6 +47,19 @@ final class TableDependencies {
 
   boolean hasWritten() {
     return !written.isEmpty();
+  }
+
+  boolean isUsed(int table) {
+    return used.contains(table);
+  }
+
+  Set<Integer> written() {
+    return Set.copyOf(written);
+  }
+
+  /// Records that all writes of a table have been undone.
+  void forgetWrites(int table) {
+    written.remove(table);
   }
 
   boolean isWritten(int table) {
