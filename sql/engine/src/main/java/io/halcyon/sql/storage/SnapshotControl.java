@@ -11,7 +11,8 @@ public interface SnapshotControl extends StorageReads {
 
   /// Like {@link #newSnapshot}, but lets the caller restore the previous snapshot.
   ///
-  /// @param to a snapshot that this method returned earlier; 0 for a new one
+  /// @param to a snapshot that this method returned earlier; 0 for a new one. At every isolation
+  ///   level, it may also be the timestamp for a snapshot that has none yet
   /// @return the snapshot that was replaced
   long swapSnapshot(long to);
 
@@ -26,9 +27,9 @@ public interface SnapshotControl extends StorageReads {
 
   /// Like {@link #peek}, but under `READ_COMMITTED` reads the latest committed values. The
   /// statement keeps its snapshot.
-  default List<byte @Nullable []> peekLatest(List<byte[]> keys) {
+  default List<byte @Nullable []> peekLatest(StorageReads from, List<byte[]> keys) {
     long snapshot = swapSnapshot(0);
-    List<byte @Nullable []> values = peek(keys);
+    List<byte @Nullable []> values = from.peek(keys);
     var _ = swapSnapshot(snapshot);
     return values;
   }
