@@ -43,6 +43,7 @@ final class ExtendedQuery {
   private final NamedObjectMap<Parsed> statements;
   private final NamedObjectMap<Portal> portals;
   private final PipelinedBatch pipelinedBatch;
+  private final SyncLookAhead lookAhead;
   private String text = "";
 
   /// The unnamed statement, from its Parse until it is described or a transaction ends.
@@ -120,6 +121,7 @@ final class ExtendedQuery {
     this.statements = session.named().createProtocolStatements(Parsed::shown);
     this.portals = session.named().createPortals(portal -> close(portal));
     this.pipelinedBatch = new PipelinedBatch(session, reader);
+    this.lookAhead = new SyncLookAhead(reader);
     session.utilityStatements().fetchAlsoFrom(this::cursorOf);
     client.onDone(this::afterStatement);
   }
@@ -402,15 +404,28 @@ final class ExtendedQuery {
         && !portal.finished
         && (maxRows <= 0 || !prepared.onlyReads())
         && session.state() == SessionState.IDLE
-        && reader.isNext('S')) {
+        && isLastBeforeSync(portal)) {
       // The statement is alone in its transaction, so it can be retried.
       client.suspendAfter(maxRows, null);
       session.runAutocommit(prepared, portal.parameters, described, client);
+      // A Describe that follows must not fail after the commit.
+      lastParsed = portal.parsed;
     } else {
       try (var _ = session.startStatementTimeout()) {
         run(portal, prepared, maxRows <= 0 ? Long.MAX_VALUE : maxRows, described);
       }
     }
+  }
+
+  /// Waits for the Sync only outside a transaction, where it makes an autocommit statement.
+  private boolean isLastBeforeSync(Portal portal) throws IOException {
+    return lookAhead.isSyncNext(
+        session.state() == SessionState.IDLE,
+        describe ->
+            portal.parsed.prepared() != null
+                && (readIsStatement(describe)
+                    ? portal.parsed.equals(statements.get(describe.text()))
+                    : portal.equals(find(describe.text()))));
   }
 
   private void runSessionStatement(Portal portal, Statement statement, int maxRows)
@@ -428,7 +443,7 @@ final class ExtendedQuery {
               types,
               portal.parameters,
               client,
-              reader.isNext('S'));
+              isLastBeforeSync(portal));
       return;
     }
     session.requireNotAborted();

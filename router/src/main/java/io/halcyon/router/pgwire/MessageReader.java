@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,13 +17,14 @@ import org.jspecify.annotations.Nullable;
 /// the message. Owned by the connection's thread.
 final class MessageReader {
   private static final int LENGTH_BYTES = 4;
-  private static final int HEADER_BYTES = 1 + LENGTH_BYTES;
+  static final int HEADER_BYTES = 1 + LENGTH_BYTES;
   private static final int STARTUP_BYTES_MAX = 10_000;
   private static final int BUFFER_BYTES = 16 * 1024;
 
   /// The maximum look-ahead into a batch that has already arrived.
   private static final int AHEAD_BYTES_MAX = 64 * 1024;
 
+  private final AwaitableInput input;
   private final Buffer buffered;
   private final DataInputStream in;
   private final ClientStallMonitor stallMonitor;
@@ -49,8 +51,9 @@ final class MessageReader {
               encoding);
     }
 
-    /// Buffers the bytes available on the socket, up to the look-ahead limit. Never blocks.
-    void topUp() throws IOException {
+    /// Buffers the bytes available on the socket, up to the look-ahead limit, and returns whether
+    /// there were any. Never blocks.
+    boolean topUp() throws IOException {
       int unread = count - pos;
       int wanted = Math.min(in.available(), AHEAD_BYTES_MAX - unread);
       if (wanted > 0) {
@@ -60,6 +63,7 @@ final class MessageReader {
         count = unread;
         count += Math.max(0, in.read(buf, unread, wanted));
       }
+      return count - pos > unread;
     }
 
     byte[] drain() {
@@ -77,7 +81,8 @@ final class MessageReader {
 
   MessageReader(InputStream in, ClientStallMonitor stallMonitor, int bytesMax) {
     this.stallMonitor = stallMonitor;
-    this.buffered = new Buffer(stallMonitor.watch(in));
+    this.input = new AwaitableInput(in);
+    this.buffered = new Buffer(stallMonitor.watch(input));
     this.in = new DataInputStream(buffered);
     this.bytesMax = bytesMax;
   }
@@ -136,6 +141,21 @@ final class MessageReader {
     int next = buffered.read();
     buffered.reset();
     return next;
+  }
+
+  /// Returns the message that begins `offset` bytes ahead, and leaves it unread. Returns null if it
+  /// lies beyond the look-ahead limit, or if the client pauses for `timeout` before its end.
+  @Nullable Message peekAt(int offset, Duration timeout) throws IOException {
+    while (true) {
+      Message message = buffered.peek(offset, encoding);
+      if (message != null) {
+        return message;
+      }
+      if (!buffered.topUp()
+          && !(timeout.isPositive() && input.await(timeout) && buffered.topUp())) {
+        return null;
+      }
+    }
   }
 
   /// Removes and returns the buffered bytes that have not been parsed as a message yet.

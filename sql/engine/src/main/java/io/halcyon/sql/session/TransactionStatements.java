@@ -56,7 +56,7 @@ final class TransactionStatements {
         client.done("ROLLBACK");
       }
       case TransactionStatement.SetModes set -> setModes(set);
-      case TransactionStatement.TwoPhase two -> throw SqlError.unsupported(two.step(), two.at());
+      case TransactionStatement.TwoPhase two -> refuse(two);
       case TransactionStatement.SetSnapshot set -> setSnapshot(set);
     }
   }
@@ -122,6 +122,20 @@ final class TransactionStatements {
       transaction.beginExplicit(was);
     }
     client.done(tag);
+  }
+
+  /// `PREPARE TRANSACTION` ends the transaction even if it fails, so drivers send no `ROLLBACK`. As
+  /// in PostgreSQL, it is no error where there is nothing to prepare.
+  private void refuse(TransactionStatement.TwoPhase statement) {
+    if (statement.prepares()) {
+      SessionState before = transaction.state();
+      if (before == SessionState.IDLE || before == SessionState.FAILED) {
+        end(false, false);
+        return;
+      }
+      transaction.rollback();
+    }
+    throw SqlError.unsupported(statement.step(), statement.at());
   }
 
   private void setModes(TransactionStatement.SetModes set) {

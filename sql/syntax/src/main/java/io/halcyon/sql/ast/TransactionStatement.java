@@ -30,7 +30,11 @@ public sealed interface TransactionStatement extends Statement {
   /// `PREPARE TRANSACTION`, `COMMIT PREPARED`, `ROLLBACK PREPARED`.
   ///
   /// @param step the words before the identifier
-  record TwoPhase(Position at, String step, String id) implements TransactionStatement {}
+  record TwoPhase(Position at, String step, String id) implements TransactionStatement {
+    public boolean prepares() {
+      return step.equals("PREPARE TRANSACTION");
+    }
+  }
 
   /// `SET TRANSACTION`, `SET SESSION CHARACTERISTICS AS TRANSACTION`.
   record SetModes(Position at, SessionStatement.Scope scope, boolean session, List<Mode> modes)

@@ -66,6 +66,59 @@ class WireProtocolIT {
     return Jdbc.connect(cluster, "prepareThreshold=-1");
   }
 
+  /// Only an autocommit statement builds the index of a large table as a job.
+  @Test
+  void aStatementIsAloneWhateverCannotFailBeforeItsSync() throws IOException {
+    byte[] close = message('C', (byte) 'P', "");
+    byte[] describe = bytes(message('D', (byte) 'P', ""), message('D', (byte) 'S', ""));
+    try (RawSession session = raw()) {
+      var _ = session.ask(query("create table lone as select generate_series(1, 6000) a"));
+      for (byte[] between : List.of(FLUSH, close, describe, bytes(describe, FLUSH, close, FLUSH))) {
+        byte[] create = parse("create index on lone (a)");
+        assertThat(session.ask(create, bind("", false), execute("", 0), between, SYNC))
+            .contains("C")
+            .noneMatch(answer -> answer.startsWith("E"));
+      }
+      assertThat(session.ask(query("show jobs")))
+          .filteredOn(row -> row.contains("succeeded lone"))
+          .hasSize(4);
+    }
+  }
+
+  @Test
+  void aMessageThatFailsBeforeSyncRollsTheStatementBack() throws IOException {
+    byte[] insert = bytes(parse("insert into undone values (1)"), bind("", false), execute("", 0));
+    byte[] describe = message('D', (byte) 'P', "");
+    try (RawSession session = raw()) {
+      var _ = session.ask(query("create table undone (a int)"));
+      for (byte[] failing :
+          List.of(
+              message('D', (byte) 'S', "missing"),
+              message('C', (byte) '?', ""),
+              bytes(message('C', (byte) 'P', ""), describe))) {
+        assertThat(session.ask(insert, failing, SYNC)).anyMatch(answer -> answer.startsWith("E"));
+      }
+      session.send(insert, FLUSH);
+      assertThat(session.until("C")).containsExactly("1", "2", "C");
+      assertThat(session.ask(parse("nonsense"), SYNC)).containsExactly("E 42601", "Z");
+      assertThat(session.ask(query("select count(*) from undone"))).contains("D 0");
+    }
+  }
+
+  @Test
+  void aRefusedPrepareTransactionEndsTheTransaction() throws IOException {
+    byte[] prepare = query("prepare transaction 'one'");
+    try (RawSession session = raw()) {
+      var _ = session.ask(query("begin; create table unprepared (a int); savepoint s"));
+      assertThat(session.ask(prepare)).containsExactly("E 0A000", "Z");
+      assertThat(session.ask(query("table unprepared"))).containsExactly("E 42P01", "Z");
+      assertThat(session.askTags(prepare)).containsExactly("N", "CROLLBACK\0", "Z");
+      var _ = session.ask(query("begin; select 1 / 0"));
+      assertThat(session.askTags(prepare)).containsExactly("CROLLBACK\0", "Z");
+      assertThat(session.ask(query("select 1"))).contains("D 1");
+    }
+  }
+
   @Test
   void textIsConvertedFromAndToTheClientsEncoding() throws IOException {
     byte[] latin = {'R', (byte) 0xe9};
