@@ -3,7 +3,6 @@ package io.halcyon.router.notify;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.failure.SqlState;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +41,7 @@ public final class ClusterNotifications implements NotificationFeed {
   private final Watches watches;
   private final LongSupplier now;
   private final Set<Listener> listeners = ConcurrentHashMap.newKeySet();
+  private final AtomicLong acknowledged = new AtomicLong();
   private final Object lock = new Object();
 
   @GuardedBy("lock")
@@ -85,6 +86,16 @@ public final class ClusterNotifications implements NotificationFeed {
     }
   }
 
+  @Override
+  public void onCommit(long timestamp) {
+    acknowledged.accumulateAndGet(timestamp, Math::max);
+  }
+
+  @Override
+  public long acknowledged() {
+    return acknowledged.get();
+  }
+
   /// Restarts a watch that has ended, if no notification is lost by doing so.
   private void resume(Subscription ended, Failure failure) {
     synchronized (lock) {
@@ -106,11 +117,7 @@ public final class ClusterNotifications implements NotificationFeed {
       }
       log.atWarn().addKeyValue("problem", failure).log("notifications are lost to their listeners");
       SqlError why =
-          new SqlError(
-                  SqlState.ADMIN_SHUTDOWN,
-                  "terminating connection because notifications may have been lost")
-              .withDetail(String.valueOf(new HalcyonException(failure).getMessage()))
-              .withHint("Reconnect and LISTEN again, then query for changes that you missed.");
+          Listener.possiblyLost(String.valueOf(new HalcyonException(failure).getMessage()));
       listeners.forEach(listener -> listener.fail(why));
       listeners.clear();
     }

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The channels of one session, and the queue of notifications for its client. The queue is
 /// bounded: a client that falls too far behind loses its connection, and so knows that it has
 /// missed notifications.
 ///
-/// Thread-safe; only {@link #awaitOwn} blocks.
+/// Thread-safe; only {@link #awaitOwn} and {@link #stopAfter} block.
 public final class Listener {
   private final int database;
   private final long bytesMax;
@@ -28,13 +29,25 @@ public final class Listener {
   private final Map<String, Long> channels = new HashMap<>();
   private final Deque<Waiting> queue = new ArrayDeque<>();
   private long bytes;
-  private @Nullable SelfNotification own;
+  private long resolved;
+  // The session's last notification to itself, and the last that precedes its `UNLISTEN`.
+  private @Nullable Awaited own;
+  private @Nullable Awaited leaving;
   private @Nullable SqlError failure;
 
   private record Waiting(long timestamp, Notification notification) {}
 
-  /// The session's last notification to itself, which it waits to receive.
-  private record SelfNotification(long timestamp, CountDownLatch delivered) {}
+  /// A timestamp up to which the session waits to receive notifications.
+  private record Awaited(long timestamp, CountDownLatch delivered) {
+    boolean await(Duration timeout) {
+      try {
+        return delivered.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return false;
+      }
+    }
+  }
 
   /// The notifications of one transaction, or a part of them.
   ///
@@ -63,20 +76,59 @@ public final class Listener {
   /// that listens and notifies gets its own notifications, as in PostgreSQL.
   synchronized void begin(Collection<String> fresh, long committed) {
     fresh.forEach(channel -> channels.put(channel, committed));
-    dropUnwanted();
+    drop(fresh, timestamp -> timestamp < committed);
   }
 
+  /// Stops listening to channels, and drops their queued notifications.
   synchronized void stop(Collection<String> left) {
     left.forEach(channels::remove);
-    dropUnwanted();
+    drop(left, _ -> true);
   }
 
-  private void dropUnwanted() {
+  /// Stops listening to channels once their notifications up to a timestamp have arrived, and keeps
+  /// those for the client. The listener fails if they do not arrive in time.
+  void stopAfter(Collection<String> left, long last, Duration timeout) {
+    Awaited awaited = new Awaited(last, new CountDownLatch(1));
+    boolean behind;
+    synchronized (this) {
+      behind =
+          failure == null
+              && resolved < last
+              && left.stream().map(channels::get).anyMatch(from -> from != null && from <= last);
+      leaving = behind ? awaited : null;
+    }
+    if (behind && !awaited.await(timeout)) {
+      fail(possiblyLost("Those sent before UNLISTEN did not arrive in time."));
+    }
+    synchronized (this) {
+      leaving = null;
+      left.forEach(channels::remove);
+      drop(left, timestamp -> timestamp > last);
+    }
+  }
+
+  /// Returns the error that ends the connection of a listener that may have missed notifications.
+  public static SqlError possiblyLost(String detail) {
+    return new SqlError(
+            SqlState.ADMIN_SHUTDOWN,
+            "terminating connection because notifications may have been lost")
+        .withDetail(detail)
+        .withHint("Reconnect and LISTEN again, then query for changes that you missed.");
+  }
+
+  private void drop(Collection<String> ofChannels, LongPredicate timestamps) {
     queue.removeIf(item -> {
-      boolean unwanted = !wants(item.notification(), item.timestamp());
+      boolean unwanted =
+          ofChannels.contains(item.notification().channel()) && timestamps.test(item.timestamp());
       bytes -= unwanted ? item.notification().bytes() : 0;
       return unwanted;
     });
+  }
+
+  private void release(@Nullable Awaited awaited) {
+    if (awaited != null && (failure != null || resolved >= awaited.timestamp())) {
+      awaited.delivered().countDown();
+    }
   }
 
   private boolean wants(Notification notification, long timestamp) {
@@ -102,9 +154,9 @@ public final class Listener {
       if (bytes > bytesMax) {
         finish(tooSlow());
       }
-      if (own != null && resolved >= own.timestamp()) {
-        own.delivered().countDown();
-      }
+      this.resolved = Math.max(this.resolved, resolved);
+      release(own);
+      release(leaving);
     }
     if (wakes) {
       onArrival.run();
@@ -132,9 +184,8 @@ public final class Listener {
       failure = why;
       queue.clear();
       bytes = 0;
-      if (own != null) {
-        own.delivered().countDown();
-      }
+      release(own);
+      release(leaving);
     }
   }
 
@@ -155,24 +206,21 @@ public final class Listener {
 
   /// Records that the session has notified one of its own channels at a timestamp.
   synchronized void expectOwn(long timestamp) {
-    own = failure == null ? new SelfNotification(timestamp, new CountDownLatch(1)) : null;
+    own = new Awaited(timestamp, new CountDownLatch(1));
+    release(own);
   }
 
   /// Waits briefly for the session's notifications to itself, because PostgreSQL clients expect
   /// them right after the response to their `NOTIFY`.
   public void awaitOwn(Duration timeout) {
-    SelfNotification last;
+    Awaited last;
     synchronized (this) {
       last = own;
     }
     if (last == null) {
       return;
     }
-    try {
-      var _ = last.delivered().await(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    var _ = last.await(timeout);
     synchronized (this) {
       own = null;
     }

@@ -14,6 +14,14 @@ public interface NotificationFeed {
 
         @Override
         public void unsubscribe(Listener listener) {}
+
+        @Override
+        public void onCommit(long timestamp) {}
+
+        @Override
+        public long acknowledged() {
+          return 0;
+        }
       };
 
   /// Subscribes a listener. It receives, in commit order, the notifications of all transactions
@@ -24,4 +32,10 @@ public interface NotificationFeed {
 
   /// Unsubscribes a listener. Does nothing if it is not subscribed.
   void unsubscribe(Listener listener);
+
+  /// Records that a session of this process has committed notifications.
+  void onCommit(long timestamp);
+
+  /// Returns the latest timestamp that {@link #onCommit} has recorded; 0 if there is none.
+  long acknowledged();
 }

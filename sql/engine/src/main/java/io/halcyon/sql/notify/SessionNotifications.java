@@ -10,6 +10,7 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,6 +33,9 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
   private static final int PAYLOAD_BYTES_MAX = 7_999;
   private static final int TRIES = 10;
 
+  /// How long `UNLISTEN` waits for earlier notifications. It outlasts a failover of their shard.
+  private static final Duration UNLISTEN_TIMEOUT = Duration.ofSeconds(30);
+
   private final Storage storage;
   private final NotificationFeed feed;
   private final int database;
@@ -50,6 +54,8 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
   // includes the row.
   private Set<String> wanted = Set.of();
   private boolean storedInTransaction;
+  // The timestamp up to which the channels that the commit leaves are still delivered.
+  private long lastHeard;
 
   /// `LISTEN` or `UNLISTEN`.
   ///
@@ -168,6 +174,7 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
       }
     }
     wanted = after;
+    lastHeard = after.containsAll(channels) ? 0 : feed.acknowledged();
     Listener client = listener;
     if (client != null && !newChannels().isEmpty()) {
       client.expect(newChannels());
@@ -202,12 +209,15 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
       return;
     }
     long at = storedInTransaction || !needsRow() ? committed : store();
+    if (!notified.isEmpty()) {
+      feed.onCommit(at);
+    }
     Listener client = listener;
     if (client != null) {
       Set<String> left = new LinkedHashSet<>(channels);
       left.removeAll(wanted);
       client.begin(newChannels(), at);
-      client.stop(left);
+      client.stopAfter(left, lastHeard, UNLISTEN_TIMEOUT);
       channels = wanted;
       if (notified.stream().anyMatch(own -> channels.contains(own.channel()))) {
         client.expectOwn(at);
@@ -260,11 +270,11 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
     }
   }
 
-  /// Stops listening to all channels immediately. No transaction may be in progress.
+  /// Stops listening to all channels, as a committed `UNLISTEN *`. No transaction may be in
+  /// progress.
   public void unlistenAll() {
-    Listener client = listener;
-    if (client != null) {
-      client.stop(channels);
+    if (listener != null && !channels.isEmpty()) {
+      listener.stopAfter(channels, feed.acknowledged(), UNLISTEN_TIMEOUT);
     }
     channels = new LinkedHashSet<>();
     unsubscribe();
@@ -272,6 +282,11 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
 
   @Override
   public void close() {
-    unlistenAll();
+    Listener client = listener;
+    if (client != null) {
+      client.stop(channels);
+    }
+    channels = new LinkedHashSet<>();
+    unsubscribe();
   }
 }

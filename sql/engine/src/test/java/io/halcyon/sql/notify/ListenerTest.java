@@ -89,4 +89,21 @@ class ListenerTest {
     listener.awaitOwn(Duration.ofDays(1));
     assertThatThrownBy(listener::next).hasMessage("lost");
   }
+
+  @Test
+  void unlistenKeepsTheNotificationsBeforeIt() {
+    listener.begin(List.of("a", "b"), 1);
+    listener.deliver(List.of(told(2, "a", "before"), told(3, "a", "after")), 3);
+    listener.stopAfter(List.of("a"), 2, NO_TIME);
+    listener.stop(List.of("b"));
+    listener.deliver(List.of(told(4, "a", "later")), 4);
+    assertThat(rest()).containsExactly("before");
+  }
+
+  @Test
+  void unlistenFailsTheListenerIfEarlierNotificationsDoNotArrive() {
+    listener.begin(List.of("a"), 1);
+    listener.stopAfter(List.of("a"), 2, NO_TIME);
+    assertThatThrownBy(listener::next).hasMessageContaining("may have been lost");
+  }
 }

@@ -192,6 +192,19 @@ class NotificationsIT {
   }
 
   @Test
+  void unlistenDeliversTheNotificationsAcknowledgedBeforeIt() throws Exception {
+    try (Connection listener = first();
+        Connection notifier = first()) {
+      for (String ending : List.of("unlisten a", "unlisten *", "discard all")) {
+        run(listener, "listen a");
+        run(notifier, "notify a, 'last'");
+        run(listener, ending);
+        assertThat(orNone(listener.unwrap(PGConnection.class).getNotifications())).hasSize(1);
+      }
+    }
+  }
+
+  @Test
   void noNotificationArrivesAfterUnlisten() throws Exception {
     try (Connection listener = first();
         Connection notifier = other()) {
