@@ -38,6 +38,8 @@ public final class Executor implements EvaluationContext.Subqueries {
   private final PlanCache plans;
   private final ExecutorState state;
   private final @Nullable ExecutionProfile profile;
+  // The results of a search with `SKIP LOCKED` are not validated, so no other reader may use them.
+  private @Nullable Subplans searchSubplans;
   private @Nullable BoundQuery statement;
   private boolean rowByRow;
   private int opening;
@@ -135,12 +137,13 @@ public final class Executor implements EvaluationContext.Subqueries {
   @Override
   public IntFunction<List<@Nullable Object[]>> rows(
       BoundExpression.Subquery subquery, Batch outer, EvaluationContext context) {
-    return subplans.rows(subquery, outer, context);
+    return subplans(context).rows(subquery, outer, context);
   }
 
   @Override
   public boolean hasAnswered(BoundExpression.Subquery subquery) {
-    return subplans.hasAnswered(subquery);
+    return subplans.hasAnswered(subquery)
+        || (searchSubplans != null && searchSubplans.hasAnswered(subquery));
   }
 
   /// Reserves memory for rows that the caller retains.
@@ -177,8 +180,14 @@ public final class Executor implements EvaluationContext.Subqueries {
     return optimizer;
   }
 
-  Subplans subplans() {
-    return subplans;
+  Subplans subplans(EvaluationContext context) {
+    if (!SkipLockedSearch.coversAll(context)) {
+      return subplans;
+    }
+    if (searchSubplans == null) {
+      searchSubplans = new Subplans(this, withQueries::changesByRound);
+    }
+    return searchSubplans;
   }
 
   WithQueries withQueries() {

@@ -4,10 +4,10 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
-import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.plan.logical.LockPlan;
+import io.halcyon.sql.plan.logical.SearchValidation;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.value.BatchSource;
@@ -73,13 +73,14 @@ public final class LockRows {
   BatchSource open(PhysicalPlan plan, PhysicalOperator.Lock lock, EvaluationContext outer) {
     EvaluationContext context =
         Lists.any(lock.locks().inputs(), LockPlan.Input::skipsLockedRows)
-            ? search().enter(outer, lock.searchesAll())
+            ? search().enter(outer, lock.validation() != SearchValidation.DIRECT)
             : outer;
     LockDemand lockDemand = new LockDemand();
     LockingSource rows =
         new LockingSource(
             executor,
             lock.locks(),
+            lock.validation() == SearchValidation.RECHECK ? search() : null,
             executor.open(lock.input(), lockDemand.enter(lock.input(), context)),
             lockDemand,
             plan.columns(),
@@ -88,15 +89,6 @@ public final class LockRows {
             context);
     resultLocker = plan == belowResult ? rows : resultLocker;
     return rows;
-  }
-
-  /// Returns the context of a scan. If it locks with `SKIP LOCKED` as it reads, the subqueries in
-  /// its predicates are its search.
-  EvaluationContext contextOf(PhysicalOperator.Scan scan, EvaluationContext outer) {
-    RowLock lock = scan.access().lock();
-    return lock != null && !lock.deferred() && LockPlan.skips(lock)
-        ? search().enter(outer, true)
-        : outer;
   }
 
   private SkipLockedSearch search() {

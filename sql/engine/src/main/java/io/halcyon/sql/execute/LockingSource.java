@@ -10,6 +10,7 @@ import io.halcyon.sql.execute.operator.BatchSources;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.SpillFile;
 import io.halcyon.sql.plan.logical.LockPlan;
+import io.halcyon.sql.plan.rule.SearchConditions;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Locks the candidate rows of a {@link LockPlan}, and returns those that still satisfy its query.
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class LockingSource implements BatchSource {
   private final Executor executor;
   private final LockPlan plan;
+  private final @Nullable SkipLockedSearch search;
   private final List<@Nullable RowLocker> lockers = new ArrayList<>();
   private final List<OutputColumn> columns;
   private final BitSet needed;
@@ -36,12 +39,14 @@ final class LockingSource implements BatchSource {
   private @Nullable Batch ahead;
   private int from;
 
+  /// @param search null unless its conditions must be read again for each chosen row
   /// @param columns the columns of the plan's query
   /// @param needed the columns that are used
   /// @param wanted how many rows will be consumed, as far as is known
   LockingSource(
       Executor executor,
       LockPlan plan,
+      @Nullable SkipLockedSearch search,
       BatchSource candidates,
       LockDemand lockDemand,
       List<OutputColumn> columns,
@@ -50,6 +55,7 @@ final class LockingSource implements BatchSource {
       EvaluationContext context) {
     this.executor = executor;
     this.plan = plan;
+    this.search = search;
     this.candidates = candidates;
     this.lockDemand = lockDemand;
     this.columns = columns;
@@ -140,12 +146,15 @@ final class LockingSource implements BatchSource {
       changed.or(locked.changed());
     }
     Batch own = new Batch(rows.size(), rows.columns().subList(0, columns.size()));
-    if (changed.isEmpty()) {
+    boolean unvalidated = search != null && search.hasSnapshot();
+    if (own.size() == 0 || (changed.isEmpty() && !unvalidated)) {
       return own;
     }
     List<Batch> parts = new ArrayList<>();
     for (int row = 0; row < own.size(); row++) {
-      parts.add(changed.get(row) ? rechecked(inputs, row) : own.between(row, row + 1));
+      if (!unvalidated || satisfiesConditions(inputs, row)) {
+        parts.add(changed.get(row) ? rechecked(inputs, row) : own.between(row, row + 1));
+      }
     }
     return Batches.concat(parts, columns);
   }
@@ -158,10 +167,32 @@ final class LockingSource implements BatchSource {
     return selected;
   }
 
+  /// Reads the search's conditions for a chosen row in the transaction, whose commit validates
+  /// them.
+  private boolean satisfiesConditions(List<Batch> inputs, int row) {
+    BoundQuery query =
+        SearchConditions.of(plan, Lists.map(inputs, input -> input.between(row, row + 1)));
+    EvaluationContext validated = SkipLockedSearch.leave(context);
+    try (BatchSource rows =
+        executor.open(executor.optimizer().once(query, new BitSet(), validated), validated)) {
+      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+        if (batch.size() > 0) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
   /// Re-evaluates the query on one row of each input. Returns one row or none.
   private Batch rechecked(List<Batch> inputs, int row) {
     BoundQuery query =
-        plan.recheck().apply(Lists.map(inputs, input -> input.between(row, row + 1)).iterator());
+        plan.recheck()
+            .apply(
+                IntStream.range(0, inputs.size())
+                    .mapToObj(
+                        i -> plan.inputs().get(i).replacedBy(inputs.get(i).between(row, row + 1)))
+                    .iterator());
     return BatchSources.readAsOneBatch(
         executor.open(executor.optimizer().once(query, needed, context), context), columns);
   }

@@ -59,8 +59,7 @@ final class OperatorFactory {
     return switch (plan.operator()) {
       case PhysicalOperator.Source(var leaf) -> source(leaf, context);
       case PhysicalOperator.Scan scan ->
-          new ScanOperators(executor, plan, executor.locks().contextOf(scan, context))
-              .open(scan, null);
+          new ScanOperators(executor, plan, context).open(scan, null);
       case PhysicalOperator.IndexUnion union ->
           BatchSources.chain(Lists.map(union.inputs(), input -> executor.open(input, context)));
       case PhysicalOperator.Append(var inputs) -> append(inputs, context);
@@ -113,7 +112,7 @@ final class OperatorFactory {
       case PhysicalOperator.LateralJoin(var input, var join) ->
           new LateralJoin(
               executor.open(input, context),
-              rows -> executor.subplans().lateral(join.right(), rows, context),
+              rows -> executor.subplans(context).lateral(join.right(), rows, context),
               join,
               context);
       case PhysicalOperator.TopNJoin join -> new TopNOperators(executor, context).open(join);

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The searches of one statement for rows to lock with `SKIP LOCKED`. Any candidate may be skipped,
 /// so they read a separate snapshot, which the commit does not validate. Otherwise all consumers of
-/// a queue would conflict with each other.
+/// a queue would conflict with each other. {@link LockingSource} reads their conditions on other
+/// rows again, in the transaction.
 ///
 /// An evaluation context tells the scans below a locking operator, including those of its
 /// subqueries, that they belong to a search. Owned by the statement's thread.
@@ -39,11 +40,16 @@ public final class SkipLockedSearch {
   }
 
   EvaluationContext enter(EvaluationContext context, boolean whole) {
-    return context.with(SLOT, new Scope(this, whole || coversAll(context)));
+    return context.with(SLOT, new Scope(this, whole));
   }
 
   static EvaluationContext leave(EvaluationContext context) {
     return scopeOf(context) == null ? context : context.with(SLOT, null);
+  }
+
+  /// Returns whether anything has been read in the separate snapshot.
+  boolean hasSnapshot() {
+    return snapshot != null;
   }
 
   /// Returns the snapshot, which `begin` supplies when it is first needed.

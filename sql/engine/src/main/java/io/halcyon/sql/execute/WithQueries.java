@@ -82,9 +82,8 @@ final class WithQueries {
     OperatorMemory memory = executor.memory(plan);
     List<@Nullable Object[]> outerRows =
         OuterReferences.in(scan.table().query()) ? context.outerRows() : List.of();
-    // Another reader may need the rows to be validated.
-    EvaluationContext own =
-        scan.table().references() > 1 ? SkipLockedSearch.leave(context) : context;
+    // Another reader, or the recheck of a search, needs the rows to be validated.
+    EvaluationContext own = SkipLockedSearch.leave(context);
     return BatchSources.lazily(() -> rows(scan.table(), outerRows, memory, own).read());
   }
 

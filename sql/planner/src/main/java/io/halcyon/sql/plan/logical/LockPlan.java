@@ -35,20 +35,26 @@ import org.jspecify.annotations.Nullable;
 /// over the new version and the same rows of the other inputs.
 ///
 /// @param candidates the query's rows, unlocked, with extra columns appended
-/// @param recheck builds the query over one row of each input, in input order
+/// @param recheck builds the query over a replacement for each input, in input order
 public record LockPlan(
-    BoundQuery candidates, List<Input> inputs, Function<Iterator<Batch>, BoundQuery> recheck) {
+    BoundQuery candidates, List<Input> inputs, Function<Iterator<BoundQuery>, BoundQuery> recheck) {
   /// @param places for each input column, its index in the candidate rows; -1 if it is not needed
   /// @param locked the table, its lock and the columns that are read; null if the input is not
   ///   locked
-  public record Input(List<OutputColumn> columns, int[] places, @Nullable TableAccess locked) {
+  public record Input(BoundQuery query, int[] places, @Nullable TableAccess locked) {
+    /// Returns a query of given rows of this input.
+    public BoundQuery replacedBy(Batch rows) {
+      return new BoundQuery.TransitionTable("", query.columns(), List.of(rows));
+    }
+
     public boolean skipsLockedRows() {
       return locked != null && skips(locked.lock());
     }
 
     /// Returns this input's rows that produced the candidates.
     public Batch of(Batch candidates) {
-      List<Vector> own = new ArrayList<>(Batches.nulls(columns, candidates.size()).columns());
+      List<Vector> own =
+          new ArrayList<>(Batches.nulls(query.columns(), candidates.size()).columns());
       for (int i = 0; i < places.length; i++) {
         if (places[i] >= 0) {
           own.set(i, candidates.columns().get(places[i]));
@@ -59,9 +65,7 @@ public record LockPlan(
 
     private Input moved(IntUnaryOperator to) {
       return new Input(
-          columns,
-          IntStream.of(places).map(at -> at < 0 ? at : to.applyAsInt(at)).toArray(),
-          locked);
+          query, IntStream.of(places).map(at -> at < 0 ? at : to.applyAsInt(at)).toArray(), locked);
     }
   }
 
@@ -177,10 +181,7 @@ public record LockPlan(
     private static LockPlan input(BoundQuery query, BitSet needed, @Nullable TableAccess locked) {
       List<OutputColumn> columns = query.columns();
       int[] places = IntStream.range(0, columns.size()).map(i -> needed.get(i) ? i : -1).toArray();
-      return new LockPlan(
-          query,
-          List.of(new Input(columns, places, locked)),
-          rows -> new BoundQuery.TransitionTable("", columns, List.of(rows.next())));
+      return new LockPlan(query, List.of(new Input(query, places, locked)), Iterator::next);
     }
 
     private LockPlan scan(BoundQuery.Scan scan, BitSet needed) {

@@ -8,9 +8,11 @@ import io.halcyon.sql.bound.BoundQuery.Project;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.LockPlan;
+import io.halcyon.sql.plan.logical.SearchValidation;
 import io.halcyon.sql.plan.physical.Cost;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
+import io.halcyon.sql.plan.rule.SearchConditions;
 import io.halcyon.sql.plan.rule.SubqueryToSemiJoin;
 import java.util.BitSet;
 import java.util.List;
@@ -45,7 +47,9 @@ record LockPlanner(Planner planner) {
     // Without a limit, the other inputs may be those of an enclosing query that has no locking
     // clause.
     boolean searchesAll =
-        (required.underLimit() || locks.inputs().stream().allMatch(LockPlan.Input::skipsLockedRows))
+        Lists.any(locks.inputs(), LockPlan.Input::skipsLockedRows)
+            && (required.underLimit()
+                || locks.inputs().stream().allMatch(LockPlan.Input::skipsLockedRows))
             && LockPlan.returnsOnlyLockedValues(node, required.needed());
     return new PhysicalPlan(
         new PhysicalOperator.Lock(
@@ -53,7 +57,7 @@ record LockPlanner(Planner planner) {
             locks,
             required.needed(),
             required.rowsWanted(candidates.sorted()),
-            searchesAll),
+            searchesAll ? SearchConditions.validationOf(locks) : SearchValidation.DIRECT),
         node.columns(),
         candidates.rows(),
         candidates.width(),

@@ -13,6 +13,7 @@ import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.JoinKey;
 import io.halcyon.sql.plan.logical.JoinKind;
 import io.halcyon.sql.plan.logical.LockPlan;
+import io.halcyon.sql.plan.logical.SearchValidation;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -148,10 +149,13 @@ public sealed interface PhysicalOperator {
 
   /// Locks candidate rows and rechecks those that have changed.
   ///
-  /// @param searchesAll whether the reads of rows that are not locked belong to a search with `SKIP
-  ///   LOCKED`, and so are not validated
+  /// @param validation how the reads of rows that are not locked are validated
   record Lock(
-      PhysicalPlan input, LockPlan locks, BitSet needed, long rowsWanted, boolean searchesAll)
+      PhysicalPlan input,
+      LockPlan locks,
+      BitSet needed,
+      long rowsWanted,
+      SearchValidation validation)
       implements Unary {}
 
   /// Matches the left rows against right rows that it holds in memory.

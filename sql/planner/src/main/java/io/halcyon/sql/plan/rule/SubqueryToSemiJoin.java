@@ -61,6 +61,16 @@ public record SubqueryToSemiJoin(
   /// references the outer row. The result is not a semi join, but the compared value can then be a
   /// correlation key.
   public static BoundExpression withExistsForIn(BoundExpression conjunct) {
+    return conjunct instanceof BoundExpression.QuantifiedArray
+            && asExists(conjunct) instanceof Subquery exists
+            && Unnesting.of(exists.query()) == null
+            && Unnesting.withSubqueries(exists.query()) != null
+        ? exists
+        : conjunct;
+  }
+
+  /// Rewrites an `IN` conjunct to `EXISTS`, and returns any other as it is.
+  static BoundExpression asExists(BoundExpression conjunct) {
     if (conjunct instanceof BoundExpression.QuantifiedArray in
         && !in.all()
         && Operators.isEquality(in.function().id())
@@ -69,9 +79,7 @@ public record SubqueryToSemiJoin(
         && hasRowForEachElement(in, subquery)
         && DeterminismAnalyzer.isDeterministic(subquery.query())) {
       BoundQuery matches = member(in, subquery.query());
-      if (Unnesting.of(matches) == null && Unnesting.withSubqueries(matches) != null) {
-        return new Subquery(in.at(), Types.BOOL, -1, SubqueryKind.EXISTS, matches);
-      }
+      return new Subquery(in.at(), Types.BOOL, -1, SubqueryKind.EXISTS, matches);
     }
     return conjunct;
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.integration.sql.JdbcSession;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,6 +36,7 @@ class SkipLockedSearchIT {
       session.ok(
           """
           CREATE TABLE task (id int PRIMARY KEY, rank int, lane text, taken bool DEFAULT false);
+          CREATE INDEX ON task (lane);
           CREATE TABLE lane (name text PRIMARY KEY, open bool DEFAULT true);
           CREATE VIEW ready AS SELECT * FROM task WHERE lane IN (SELECT name FROM lane WHERE open)
           """);
@@ -68,14 +70,14 @@ class SkipLockedSearchIT {
     return Stream.of(
         "SELECT id FROM task t WHERE " + FREE + FIRST,
         "SELECT id FROM task t WHERE " + FREE + " FOR UPDATE SKIP LOCKED",
-        "SELECT id FROM task t WHERE id = (SELECT id FROM task ORDER BY rank LIMIT 1)" + FIRST,
-        "SELECT id FROM task t WHERE rank <= (SELECT min(rank) FROM task)" + FIRST,
+        "SELECT id FROM task t WHERE NOT taken" + FIRST,
+        "SELECT id FROM task t WHERE lane IN (SELECT name FROM lane FOR UPDATE SKIP LOCKED)"
+            + FIRST,
+        "SELECT id FROM task t ORDER BY (SELECT count(*) FROM lane), rank LIMIT 1 FOR UPDATE SKIP LOCKED",
         "SELECT id FROM task t JOIN lane ON name = lane || '' WHERE open" + FIRST,
-        "SELECT id FROM task t, LATERAL (SELECT count(*) n FROM lane WHERE name >= lane) l WHERE n > 0"
+        "SELECT id FROM task t, LATERAL (SELECT count(*) n FROM lane WHERE name = lane) l WHERE n > 0"
             + FIRST,
         "SELECT id FROM ready t" + FIRST,
-        "WITH l AS MATERIALIZED (TABLE lane) SELECT id FROM task t WHERE lane IN (SELECT name FROM l)"
-            + FIRST,
         "WITH l AS (TABLE lane), c AS (SELECT id FROM task t JOIN l ON name = lane"
             + FIRST
             + ") TABLE c");
@@ -89,7 +91,7 @@ class SkipLockedSearchIT {
 
   @ParameterizedTest
   @MethodSource("searches")
-  void aClaimCommitsWhateverIsAddedToTheTablesOfItsSearch(String search) {
+  void aClaimCommitsWhateverIsAddedBesideTheRowsOfItsConditions(String search) {
     String claim = "UPDATE task SET taken = true WHERE id = (" + search + ") RETURNING id";
     assertThat(first.run(SERIALIZABLE + claim)).isEqualTo("1");
     produce();
@@ -97,6 +99,22 @@ class SkipLockedSearchIT {
     first.ok("COMMIT");
 
     assertThat(second.run("SELECT id FROM task WHERE taken")).isEqualTo("1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT id FROM task t WHERE id = (SELECT id FROM task ORDER BY rank LIMIT 1)",
+        "SELECT id FROM task t WHERE rank <= (SELECT min(rank) FROM task)",
+        "SELECT id FROM task t, LATERAL (SELECT count(*) n FROM lane WHERE name >= lane) l WHERE n > 0",
+        "WITH l AS MATERIALIZED (TABLE lane) SELECT id FROM task t WHERE lane IN (SELECT name FROM l)"
+      })
+  void aClaimFailsIfTheRowsOfItsConditionsChange(String search) {
+    String claim = "UPDATE task SET taken = true WHERE id = (" + search + FIRST + ") RETURNING id";
+    assertThat(first.run(SERIALIZABLE + claim)).isEqualTo("1");
+    produce();
+
+    assertThat(first.run("COMMIT")).isEqualTo("!40001");
   }
 
   @ParameterizedTest
@@ -132,6 +150,35 @@ class SkipLockedSearchIT {
     second.ok("UPDATE lane SET open = NULL");
 
     assertThat(first.run("UPDATE lane SET open = false; COMMIT")).isEqualTo("!40001");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT id FROM task t WHERE " + FREE + FIRST,
+        "SELECT id FROM task t WHERE id = ? AND " + FREE + " FOR UPDATE SKIP LOCKED",
+        "SELECT id FROM task t WHERE lane NOT IN (SELECT lane FROM task WHERE taken)" + FIRST,
+        "SELECT id FROM task t WHERE (SELECT count(*) FROM task WHERE taken) < 1" + FIRST,
+        "SELECT id FROM task t WHERE (SELECT count(*) + random() FROM task WHERE taken) < 1"
+            + FIRST,
+        "SELECT t.id FROM task t LEFT JOIN task o ON o.lane = t.lane AND o.taken WHERE o.id IS NULL"
+            + " ORDER BY t.rank LIMIT 1 FOR UPDATE OF t SKIP LOCKED",
+        "SELECT id FROM task t, LATERAL (SELECT count(*) n FROM task WHERE lane = t.lane AND taken) l"
+            + " WHERE n = 0"
+            + FIRST,
+        "WITH busy AS MATERIALIZED (SELECT lane FROM task WHERE taken)"
+            + " SELECT id FROM task t WHERE lane NOT IN (TABLE busy)"
+            + FIRST
+      })
+  void aConditionOnOtherRowsHoldsForOnlyOneWorker(String search) {
+    first.ok("INSERT INTO task VALUES (2, 6, 'a')");
+    assertThat(first.run(SERIALIZABLE + search.replace("?", "1"))).isEqualTo("1");
+    assertThat(second.run(SERIALIZABLE + search.replace("?", "2"))).isEqualTo("2");
+
+    String one = first.run("UPDATE task SET taken = true WHERE id = 1; COMMIT");
+    String other = second.run("UPDATE task SET taken = true WHERE id = 2; COMMIT");
+
+    assertThat(List.of(one, other)).containsOnlyOnce("!40001");
   }
 
   @Test
