@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +40,6 @@ public final class ClusterNotifications implements NotificationFeed {
   private final Watches watches;
   private final LongSupplier now;
   private final Set<Listener> listeners = ConcurrentHashMap.newKeySet();
-  private final AtomicLong acknowledged = new AtomicLong();
   private final Object lock = new Object();
 
   @GuardedBy("lock")
@@ -87,13 +85,8 @@ public final class ClusterNotifications implements NotificationFeed {
   }
 
   @Override
-  public void onCommit(long timestamp) {
-    acknowledged.accumulateAndGet(timestamp, Math::max);
-  }
-
-  @Override
   public long acknowledged() {
-    return acknowledged.get();
+    return now.getAsLong();
   }
 
   /// Restarts a watch that has ended, if no notification is lost by doing so.

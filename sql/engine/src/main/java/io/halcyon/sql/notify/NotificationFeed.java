@@ -16,9 +16,6 @@ public interface NotificationFeed {
         public void unsubscribe(Listener listener) {}
 
         @Override
-        public void onCommit(long timestamp) {}
-
-        @Override
         public long acknowledged() {
           return 0;
         }
@@ -33,9 +30,6 @@ public interface NotificationFeed {
   /// Unsubscribes a listener. Does nothing if it is not subscribed.
   void unsubscribe(Listener listener);
 
-  /// Records that a session of this process has committed notifications.
-  void onCommit(long timestamp);
-
-  /// Returns the latest timestamp that {@link #onCommit} has recorded; 0 if there is none.
+  /// Returns a timestamp at or above all acknowledged notifications. Blocks.
   long acknowledged();
 }

@@ -209,9 +209,6 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
       return;
     }
     long at = storedInTransaction || !needsRow() ? committed : store();
-    if (!notified.isEmpty()) {
-      feed.onCommit(at);
-    }
     Listener client = listener;
     if (client != null) {
       Set<String> left = new LinkedHashSet<>(channels);

@@ -194,7 +194,7 @@ class NotificationsIT {
   @Test
   void unlistenDeliversTheNotificationsAcknowledgedBeforeIt() throws Exception {
     try (Connection listener = first();
-        Connection notifier = first()) {
+        Connection notifier = other()) {
       for (String ending : List.of("unlisten a", "unlisten *", "discard all")) {
         run(listener, "listen a");
         run(notifier, "notify a, 'last'");
