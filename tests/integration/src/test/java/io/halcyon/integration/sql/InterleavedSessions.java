@@ -9,6 +9,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -26,6 +28,7 @@ final class InterleavedSessions implements AutoCloseable {
   private final Tables tables;
   private final Connection observer;
   private final List<Session> sessions = new ArrayList<>();
+  private final SortedSet<Integer> waitingSteps = new TreeSet<>();
 
   /// @param reset statements of PL/pgSQL that restore the first rows
   /// @param allRows a query for the rows of all tables
@@ -135,6 +138,7 @@ final class InterleavedSessions implements AutoCloseable {
   /// Takes the steps of at most one transaction for each session, from the first rows on.
   Outcome play(String isolation, List<Step> steps) throws Exception {
     reset();
+    waitingSteps.clear();
     for (Session session : sessions) {
       session.failed = false;
       run(session.connection, "DELETE FROM scratch");
@@ -148,6 +152,9 @@ final class InterleavedSessions implements AutoCloseable {
       for (Session each : sessions) {
         awaitRest(each);
       }
+      if (!session.last.isDone()) {
+        waitingSteps.add(answers.size() - 1);
+      }
     }
     List<Answered> answered = new ArrayList<>();
     for (int i = 0; i < steps.size(); i++) {
@@ -159,6 +166,11 @@ final class InterleavedSessions implements AutoCloseable {
   private void reset() throws SQLException {
     // In one message, and so one transaction that is run again should it lose.
     run(observer, "DO $$ BEGIN " + tables.reset() + "; END $$");
+  }
+
+  /// Returns the positions of those of the last steps that have waited for another session.
+  SortedSet<Integer> waitingSteps() {
+    return waitingSteps;
   }
 
   /// Queries the rows that the last steps have left.

@@ -125,7 +125,7 @@ class ReplayIT {
       holder.ok("UPDATE totals SET n = n + 10 WHERE id = 1; COMMIT");
 
       assertThat(waiting.get()).doesNotStartWith("!");
-      assertThat(number("SELECT n FROM totals WHERE id = 1")).isEqualTo(11);
+      assertThat(number("SELECT n FROM totals JOIN fees USING (id, n)")).isEqualTo(11);
     }
   }
 
