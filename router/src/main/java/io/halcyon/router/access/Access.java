@@ -40,7 +40,8 @@ import org.slf4j.LoggerFactory;
 /// trusted, because none could prove its identity.
 ///
 /// The roles are reloaded periodically ({@link #startRefreshing}). While reloading fails, the
-/// cached roles apply, so admitted clients keep working whatever has happened to the catalog.
+/// cached roles apply for long enough to outlast an election. They then allow nothing, because a
+/// revocation may have been missed.
 ///
 /// Methods may block. Thread-safe.
 public final class Access {
@@ -51,6 +52,10 @@ public final class Access {
 
   /// A revoked privilege must soon take effect, even on a router that lacks CPU.
   private static final int SLOWDOWN_MAX = 5;
+
+  /// Twice the longest interval between reloads.
+  private static final long ROLES_AGE_MAX_NANOS =
+      ROLES_REFRESH_INTERVAL.multipliedBy(2 * SLOWDOWN_MAX).toNanos();
 
   private static final int VERIFIED_PASSWORDS_MAX = 10_000;
 
@@ -137,8 +142,19 @@ public final class Access {
     }
   }
 
-  /// Returns the cached roles. They are recent enough to grant access, but not to deny it.
-  private CachedRoles cachedRoles() {
+  /// Returns roles that are recent enough to grant access, but not to deny it.
+  private CachedRoles recentRoles() {
+    CachedRoles last = lastRoles();
+    return isRecent(last) ? last : loadRoles();
+  }
+
+  private boolean isRecent(CachedRoles roles) {
+    return clock.monotonicNanos() - roles.atNanos() <= ROLES_AGE_MAX_NANOS;
+  }
+
+  /// Returns the roles that were read last, of any age. Blocks only until they are first loaded,
+  /// which happens before any client is admitted.
+  private CachedRoles lastRoles() {
     CachedRoles last = cached;
     return last == null ? loadRoles() : last;
   }
@@ -182,12 +198,21 @@ public final class Access {
         || (user.equals(RoleDescriptor.FIRST.name()) && PeerRole.isMember(commonName));
   }
 
+  /// Admits a node or router as the bootstrap superuser. It can access all data anyway, so it needs
+  /// no recent roles, and lets operators examine a cluster whose catalog is unavailable.
+  public Caller admitMember(String from) {
+    String user = RoleDescriptor.FIRST.name();
+    return mayLogIn(lastRoles().catalog().role(user))
+        ? new Caller(user, true, from)
+        : admit(user, from);
+  }
+
   /// Admits an authenticated user.
   ///
   /// @param from the client's address
   /// @throws SqlError 28000 if the role does not exist or may not log in
   public Caller admit(String user, String from) {
-    if (mayLogIn(cachedRoles().catalog().role(user))) {
+    if (mayLogIn(recentRoles().catalog().role(user))) {
       return new Caller(user, true, from);
     }
     RoleDescriptor role = loadRoles().catalog().role(user);
@@ -242,8 +267,8 @@ public final class Access {
     if (PasswordHashes.isHash(login.password())) {
       throw needsNewPassword(user, "a password hash is not a password");
     }
-    if (!matches(login, cachedRoles().catalog()) && !matches(login, loadRoles().catalog())) {
-      throw verifier(user, cachedRoles().catalog())
+    if (!matches(login, recentRoles().catalog()) && !matches(login, loadRoles().catalog())) {
+      throw verifier(user, lastRoles().catalog())
               .matches(PasswordHashes.md5(user, login.password()))
           ? needsNewPassword(user, "the password was imported as an MD5 hash")
           : wrongPassword(user);
@@ -292,7 +317,7 @@ public final class Access {
   /// @throws SqlError 53300 if the role has reached its limit
   public SessionSlot acquireSessionSlot(Caller caller) {
     String user = caller.name();
-    RoleDescriptor role = caller.authenticated() ? cachedRoles().catalog().role(user) : null;
+    RoleDescriptor role = caller.authenticated() ? lastRoles().catalog().role(user) : null;
     int most =
         role == null
                 || role.connections() == RoleDescriptor.UNLIMITED
@@ -322,7 +347,9 @@ public final class Access {
   ///
   /// @throws SqlError 42501 if the caller is not
   public void require(Caller caller, RequestCategory category) {
-    if (!isAuthorized(caller, category, cachedRoles())
+    // The bootstrap superuser cannot lose that attribute.
+    boolean bootstrap = caller.name().equals(RoleDescriptor.FIRST.name());
+    if (!isAuthorized(caller, category, bootstrap ? lastRoles() : recentRoles())
         && !isAuthorized(caller, category, loadRoles())) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
@@ -388,7 +415,7 @@ public final class Access {
   ///
   /// @return the failure if the limit is exceeded, otherwise null
   @Nullable Failure checkRateLimit(Caller caller) {
-    RoleDescriptor role = cachedRoles().catalog().role(caller.name());
+    RoleDescriptor role = lastRoles().catalog().role(caller.name());
     if (role == null || role.requests() == 0 || role.is(Attribute.SUPERUSER)) {
       return null;
     }
@@ -407,10 +434,11 @@ public final class Access {
     }
   }
 
-  /// Returns a caller's key privileges from the cached roles. Blocks only until the roles are first
-  /// loaded, which happens before any client is admitted.
-  KeyPrivileges cachedKeyPrivileges(Caller caller) {
-    return cachedRoles().keys(caller);
+  /// Returns a caller's key privileges from the cached roles; null if those are too old to allow
+  /// anything. Does not block once a client has been admitted.
+  @Nullable KeyPrivileges cachedKeyPrivileges(Caller caller) {
+    CachedRoles last = lastRoles();
+    return isRecent(last) ? last.keys(caller) : null;
   }
 
   KeyPrivileges currentKeyPrivileges(Caller caller) {

@@ -48,6 +48,9 @@ public final class KeyGuard {
       return List.of();
     }
     KeyPrivileges keyPrivileges = accessControl.cachedKeyPrivileges(caller);
+    if (keyPrivileges == null) {
+      return uses.get();
+    }
     if (keyPrivileges.allowsAll() && !accessControl.isAudited()) {
       return List.of();
     }
@@ -93,8 +96,20 @@ public final class KeyGuard {
     }
   }
 
-  /// Returns the failure for a denied access.
-  public static Failure denied(KeyAccess access) {
+  /// Returns why a stream must end; null while the cached privileges allow its accesses. A stream
+  /// that ends because they are too old can be resumed.
+  public @Nullable Failure checkStream(Supplier<List<KeyAccess>> uses) {
+    List<KeyAccess> refused = findDenied(uses);
+    if (accessControl == null || refused.isEmpty()) {
+      return null;
+    }
+    KeyPrivileges known = accessControl.cachedKeyPrivileges(caller);
+    return known == null || known.allows(refused.getFirst())
+        ? new Failure.Unavailable("this router has not been able to read the privileges")
+        : denied(refused.getFirst());
+  }
+
+  private static Failure denied(KeyAccess access) {
     return new Failure.Denied(KeyPrivileges.denied(access).message());
   }
 

@@ -20,7 +20,6 @@ import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.GrpcSecurity;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.PeerRole;
-import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.error.SqlError;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -118,7 +117,7 @@ final class AuthInterceptor implements ServerInterceptor {
           "authentication required: present a client certificate, or a user name and "
               + "password");
     }
-    return access.admit(PeerRole.isMember(name) ? RoleDescriptor.FIRST.name() : name, from);
+    return PeerRole.isMember(name) ? access.admitMember(from) : access.admit(name, from);
   }
 
   private static String commonName(SSLSession session) {

@@ -3,6 +3,7 @@ package io.halcyon.router.rpc;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.AcquireRequest;
 import io.halcyon.proto.v1.AcquireResponse;
@@ -76,9 +77,9 @@ final class LocksService extends LocksGrpc.LocksImplBase {
 
           @Override
           public boolean offer(LockHolder holder) {
-            List<KeyAccess> refused = guard.findDenied(uses);
-            if (!refused.isEmpty()) {
-              throw new HalcyonException(KeyGuard.denied(refused.getFirst()));
+            Failure denied = guard.checkStream(uses);
+            if (denied != null) {
+              throw new HalcyonException(denied);
             }
             if (observer instanceof ServerCallStreamObserver<LockHolder> call && !call.isReady()) {
               return false;

@@ -11,8 +11,6 @@ import io.halcyon.router.watch.StreamStart;
 import io.halcyon.router.watch.WatchSink;
 import io.halcyon.router.watch.WatchTarget;
 import io.halcyon.rpc.Failures;
-import io.halcyon.sql.auth.privilege.KeyAccess;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +28,8 @@ record ObserverSink(
 
   @Override
   public @Nullable Failure refusal() {
-    List<KeyAccess> refused = guard.findDenied(target::keyAccesses);
-    return refused.isEmpty()
-        ? start.refusal(cluster.get(), ADVICE)
-        : KeyGuard.denied(refused.getFirst());
+    Failure denied = guard.checkStream(target::keyAccesses);
+    return denied == null ? start.refusal(cluster.get(), ADVICE) : denied;
   }
 
   @Override

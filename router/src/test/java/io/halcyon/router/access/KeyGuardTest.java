@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.rpc.tls.Login;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.error.SqlError;
@@ -65,11 +66,52 @@ class KeyGuardTest {
   }
 
   @Test
-  void whatWasKnownCountsWhileTheRolesCannotBeRead() {
+  void whatWasKnownCountsThroughAnElection() {
     assertThat(judged()).isEqualTo("allowed");
     roles.breakBy(new HalcyonException(new Failure.Unavailable("no leader")));
     assertThat(judged()).isEqualTo("allowed");
     assertThat(roles.access.admit("alice", "10.0.0.1")).isEqualTo(Roles.ALICE);
     assertThatThrownBy(() -> roles.access.admit("bob", "10.0.0.1")).hasMessage("no leader");
+  }
+
+  @Test
+  void nothingIsAllowedOnceTheRolesHaveBeenUnreadableForLong() {
+    Login login = new Login("alice", "secret");
+    roles.password("secret", Duration.ofDays(1));
+    assertThat(roles.access.admit(login, "10.0.0.1")).isEqualTo(Roles.ALICE);
+    roles.breakBy(new HalcyonException(new Failure.Unavailable("no leader")));
+    roles.clock.advanceMillis(10_001);
+
+    assertThat(judged()).isEqualTo("Unavailable[detail=no leader]");
+    assertThatThrownBy(() -> roles.access.admit(login, "10.0.0.1")).hasMessage("no leader");
+    assertThatThrownBy(() -> roles.access.admit("alice", "10.0.0.1")).hasMessage("no leader");
+    assertThatThrownBy(() -> roles.access.require(Roles.ALICE, RequestCategory.KEY_VALUE))
+        .hasMessage("no leader");
+    assertThat(guard.checkRateLimit()).isNull();
+    assertThat(guard.checkStream(() -> READ)).isInstanceOf(Failure.Unavailable.class);
+  }
+
+  @Test
+  void aRoutersCertificateAdministersWithoutTheCatalog() {
+    Caller operator = roles.access.admitMember("10.0.0.1");
+    roles.breakBy(new HalcyonException(new Failure.Unavailable("no leader")));
+    roles.clock.advanceMillis(10_001);
+
+    assertThat(roles.access.admitMember("10.0.0.1")).isEqualTo(operator);
+    roles.access.require(operator, RequestCategory.ADMINISTRATION);
+    assertThatThrownBy(() -> roles.access.admit(operator.name(), "10.0.0.1"))
+        .hasMessage("no leader");
+  }
+
+  @Test
+  void oldRolesAreReadAgainBeforeTheyAllowAnything() {
+    assertThat(judged()).isEqualTo("allowed");
+    roles.clock.advanceMillis(10_001);
+    assertThat(judged()).isEqualTo("allowed");
+
+    roles.set("a/");
+    roles.clock.advanceMillis(10_001);
+    assertThat(judged()).startsWith("Denied");
+    assertThat(guard.checkStream(() -> READ)).isInstanceOf(Failure.Denied.class);
   }
 }
