@@ -8,6 +8,7 @@ import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.bound.Policies.Command;
 import io.halcyon.sql.bound.ReferenceListener;
 import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -492,7 +494,12 @@ public final class CatalogView implements Catalog {
 
   @Override
   public CustomNames customNames() {
-    return CustomResolver.of(this, null, trusted, (_, _) -> {});
+    return customNames((_, _) -> {});
+  }
+
+  /// @param listener see {@link CustomNames#chosen}
+  public CustomNames customNames(BiConsumer<CustomObject, Position> listener) {
+    return CustomResolver.of(this, null, trusted, listener);
   }
 
   @Override

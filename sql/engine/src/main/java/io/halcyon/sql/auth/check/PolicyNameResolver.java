@@ -11,6 +11,7 @@ import io.halcyon.sql.bound.Policies.Command;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
@@ -34,7 +35,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param dmlChecker the statement's privilege checker
 record PolicyNameResolver(
-    DmlPrivilegeChecker dmlChecker, CatalogView names, PrivilegeChecker reader) implements Catalog {
+    DmlPrivilegeChecker dmlChecker,
+    CatalogView names,
+    PrivilegeChecker reader,
+    TableDescriptor policed)
+    implements Catalog {
   /// Returns the table's policies that apply to the reader.
   static Policies policies(
       TableDescriptor table,
@@ -54,7 +59,8 @@ record PolicyNameResolver(
                             dmlChecker,
                             SystemTables.viewForStoredSql(catalog)
                                 .inside(each.asView(table, catalog)),
-                            reader),
+                            reader,
+                            table),
                         !each.names().isEmpty()));
         rules.add(
             new Policies.Rule(
@@ -87,8 +93,28 @@ record PolicyNameResolver(
         : error;
   }
 
+  /// A read of the past would evaluate the policy on the rows of that time, such as a membership
+  /// that has since been removed.
+  private void requirePresent() {
+    if (names.snapshot().present() != null) {
+      throw new SqlError(
+              SqlState.INSUFFICIENT_PRIVILEGE,
+              "permission denied for table %s as of an earlier time".formatted(policed.name()))
+          .withDetail("Its row-level security depends on rows that may have changed since then.");
+    }
+  }
+
+  private void onCall(int function) {
+    if (names.snapshot().present() != null
+        && names.snapshot().find(function) instanceof FunctionDescriptor
+        && names.snapshot().routines().of(function).reach() != FunctionDescriptor.Reach.NONE) {
+      requirePresent();
+    }
+  }
+
   @Override
   public @Nullable RelationDescriptor relation(List<String> name) {
+    requirePresent();
     return dmlChecker.recordIndirectRead(reader, names.relation(name));
   }
 
@@ -146,6 +172,7 @@ record PolicyNameResolver(
 
   @Override
   public List<Function> functions(List<String> name) {
+    names.userFunctions(name).forEach(each -> onCall(each.id()));
     names.userFunctions(name).stream().findFirst().ifPresent(dmlChecker::recordCall);
     return names.functions(name);
   }
@@ -162,7 +189,7 @@ record PolicyNameResolver(
 
   @Override
   public CustomNames customNames() {
-    return names.customNames();
+    return names.customNames((object, _) -> object.needs().forEach(this::onCall));
   }
 
   @Override

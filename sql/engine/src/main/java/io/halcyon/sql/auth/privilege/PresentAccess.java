@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record PresentAccess(CatalogSnapshot past, CatalogSnapshot present, PrivilegeChecker user) {
   /// Returns whether the user still has a privilege on an object of the past. If that has been
   /// dropped or redefined, no grant shows who may use it, so only its owner and the predefined
-  /// roles may.
+  /// roles may. The same holds for one that would decide by old rows what the user sees.
   ///
   /// @param granted tests the privilege on the present object
   boolean allows(Privilege privilege, int object, Predicate<PrivilegeChecker> granted) {
@@ -34,7 +34,7 @@ record PresentAccess(CatalogSnapshot past, CatalogSnapshot present, PrivilegeChe
       return true;
     }
     Descriptor now = present.find(object);
-    if (now != null && !isRedefined(then, now)) {
+    if (now != null && !isRedefined(then, now) && !guardsRows(then)) {
       return granted.test(user);
     }
     return owns(object) || user.hasAnyRole(role -> PredefinedRole.implies(role, privilege, then));
@@ -49,6 +49,18 @@ record PresentAccess(CatalogSnapshot past, CatalogSnapshot present, PrivilegeChe
 
   private boolean isTemporary(int object) {
     return object == SchemaDescriptor.TEMPORARY.id() || past.temporarySchemaOf(object) != null;
+  }
+
+  /// Returns whether an object shows a part of its owner's rows, which other rows may select.
+  private boolean guardsRows(Descriptor object) {
+    return switch (object) {
+      case ViewDescriptor view ->
+          view.has(ViewDescriptor.BARRIER) && !view.has(ViewDescriptor.INVOKER);
+      case FunctionDescriptor function ->
+          function.definer()
+              && past.routines().of(function.id()).reach() != FunctionDescriptor.Reach.NONE;
+      default -> false;
+    };
   }
 
   /// The old definition of a view or function may reveal what the new one hides.

@@ -29,9 +29,6 @@ final class PastCatalog {
   }
 
   CatalogSnapshot link(CatalogSnapshot catalog) {
-    if (catalog.version() == present.version()) {
-      return catalog;
-    }
     if (linked == null || !catalog.equals(past)) {
       past = catalog;
       linked = catalog.asPastOf(present);

@@ -435,7 +435,7 @@ class SessionsIT {
           create table secured as table t; alter table secured enable row level security;
           create policy p on secured using (true); grant select on t, v, secured to $r;
           create table owned as table t; alter table owned owner to $r;
-          create function f() returns int security definer language sql as 'select n from $r.t'\
+          create function f() returns int language sql as 'select n from $r.t'\
           """
               .replace("$r", role));
       run(admin, "begin isolation level repeatable read");
@@ -460,6 +460,85 @@ class SessionsIT {
         }
         run(reader, "rollback", take);
       }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          1 | tenant in (select tenant from members) | 42501
+          2 | exists (select from member_view m where m.tenant = docs.tenant) | 42501
+          3 | is_member(tenant) | 42501
+          4 | calls_is_member(tenant) | 42501
+          5 | @@@ tenant | 42501
+          6 | tenant = (select from_setting()) | 1
+          """)
+  void aPolicyDoesNotDecideByRowsOfThePast(int n, String policy, String expected) throws Exception {
+    String role = "member" + n;
+    try (Connection admin = Jdbc.connect(cluster);
+        Connection reader = Jdbc.connect(cluster)) {
+      run(
+          admin,
+          """
+          create role $r; create schema $r; grant usage on schema $r to $r; set search_path = $r;
+          create table docs as select 1 as tenant; create table members as table docs;
+          create view member_view as table members; grant select on docs, members, member_view to $r;
+          create function is_member(t int) returns boolean stable language sql
+            as 'select t in (table members)';
+          create function calls_is_member(t int) returns boolean language plpgsql
+            as 'begin return is_member(t); end';
+          create operator @@@ (rightarg = int, function = is_member);
+          create function from_setting() returns int stable language sql
+            as $$ select current_setting('app.tenant')::int $$;
+          alter table docs enable row level security; create policy p on docs using ($p)\
+          """
+              .replace("$r", role)
+              .replace("$p", policy));
+      run(admin, "insert into members values (2)");
+      String past =
+          " as of system time '"
+              + momentThatShows(admin, "select count(*) from members", "2")
+              + "'";
+      String read = "select count(*) from docs";
+      run(reader, "set search_path = %1$s; set role %1$s; set app.tenant = 1".formatted(role));
+      run(reader, "prepare q as " + read);
+      assertThat(ask(reader, "execute q")).isEqualTo("1");
+
+      run(admin, "delete from members");
+      assertThat(ask(admin, read + past)).isEqualTo("1");
+      for (String each : List.of(read + past, "execute q")) {
+        if (expected.equals("1")) {
+          assertThat(ask(reader, each)).isEqualTo("1");
+        } else {
+          fails(reader, each, expected);
+        }
+        run(reader, "rollback", "begin" + past);
+      }
+    }
+  }
+
+  @Test
+  void viewsAndFunctionsThatGuardRowsDoNotDecideByRowsOfThePast() throws Exception {
+    try (Connection one = Jdbc.connect(cluster)) {
+      run(
+          one,
+          """
+          create role removed; create table guarded as select 1 as tenant; create table admitted (tenant int);
+          create view guard with (security_barrier) as select * from guarded natural join admitted;
+          create function guard() returns bigint security definer language sql as 'select count(*) from guard';
+          grant select on guard to removed; insert into admitted values (1)\
+          """);
+      String past =
+          " as of system time '" + momentThatShows(one, "select count(*) from guard", "1") + "'";
+      run(one, "delete from admitted", "set role removed");
+
+      assertThat(ask(one, "select guard()")).isEqualTo("0");
+      fails(one, "select count(*) from guard" + past, "42501");
+      run(one, "begin" + past);
+      fails(one, "select guard()", "42501");
     }
   }
 
