@@ -2,6 +2,7 @@ package io.halcyon.router.kv;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.hlc.Staleness;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.key.StoredKey;
@@ -88,7 +89,7 @@ public final class KvRequestHandler {
   private void send(OpRequest request, long role, AdmittedOperation admitted) {
     long token = StoredKey.token(request.buffer(), request.keyOffset(), request.keyLength());
     Operation operation = operation(request, admitted);
-    if (request.kind() == OpKind.GET && request.maxStalenessMillis() > 0) {
+    if (request.kind() == OpKind.GET && Staleness.ageMaxMillis(request.maxStalenessMillis()) > 0) {
       operation.fromAnyReplica();
     }
     if (request.kind().writes()) {

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.Staleness;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.command.Reply;
 import io.halcyon.node.replica.mode.LeaderModes;
@@ -142,8 +143,9 @@ public final class Reads {
       ShardStore store = data.store();
       long closed = data.closedTimestamp();
       long wanted = query.readAt();
-      if (wanted == 0 && query.maxStalenessMillis() > 0) {
-        long oldest = clock.physical().millis() - query.maxStalenessMillis();
+      long ageMax = Staleness.ageMaxMillis(query.maxStalenessMillis());
+      if (wanted == 0 && ageMax > 0) {
+        long oldest = clock.physical().millis() - ageMax;
         wanted = closed >= HlcTimestamp.packMillis(oldest) ? closed : 0;
       }
       if (wanted == 0 || wanted > closed) {

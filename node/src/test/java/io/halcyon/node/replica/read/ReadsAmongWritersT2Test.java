@@ -179,7 +179,7 @@ class ReadsAmongWritersT2Test {
       long at = random.nextBoolean() ? 0 : past;
       switch (random.nextInt(9)) {
         case 0, 1 -> read("get", node, Requests.getAt(KEY, at), Run::got);
-        case 2, 3 -> read("stale get", node, Requests.getStale(KEY, 1_000), Run::got);
+        case 2, 3 -> read("stale get", node, Requests.getStale(KEY, 3_000), Run::got);
         case 4, 5 -> read("multi-get", node, Requests.multiGet(at, KEY), Run::gotAll);
         case 6, 7 -> read("scan", node, Requests.scan(at), Run::scanned);
         default -> {

@@ -83,13 +83,13 @@ class ClosedTimestampPolicyTest {
       shard.elapse(6_000);
       shard.write(1, put("a", "1"));
       shard.elapse(200);
-      assertThat(shard.read(2, getStale("a", 1_000)).failure())
+      assertThat(shard.read(2, getStale("a", 3_000)).failure())
           .isInstanceOf(Failure.NotLeader.class);
 
-      assertThat(shard.read(1, getStale("a", 1_000)).value()).isEqualTo("1");
+      assertThat(shard.read(1, getStale("a", 3_000)).value()).isEqualTo("1");
       shard.write(1, put("b", "1"));
 
-      assertThat(shard.read(2, getStale("a", 1_000)).value()).isEqualTo("1");
+      assertThat(shard.read(2, getStale("a", 3_000)).value()).isEqualTo("1");
     }
   }
 }

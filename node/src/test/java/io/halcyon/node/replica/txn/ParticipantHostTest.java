@@ -264,11 +264,12 @@ class ParticipantHostTest {
       shard.transact(1, prepare(txn("elsewhere"), set("a", "1")));
       // Advance past the first term's low-water mark and the closed timestamp lag.
       shard.elapse(1_500);
-      shard.read(1, getStale("b", 2_000));
+      shard.read(1, getStale("b", 3_500));
       shard.write(1, put("b", "1"));
       shard.write(1, put("b", "2"));
-      assertThat(shard.read(2, getStale("b", 2_000)).value()).isNotNull();
-      assertThat(shard.read(2, getStale("a", 500)).failure()).isInstanceOf(Failure.NotLeader.class);
+      assertThat(shard.read(2, getStale("b", 3_500)).value()).isNotNull();
+      assertThat(shard.read(2, getStale("a", 3_000)).failure())
+          .isInstanceOf(Failure.NotLeader.class);
     }
   }
 

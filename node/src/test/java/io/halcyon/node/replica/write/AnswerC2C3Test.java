@@ -146,9 +146,12 @@ class AnswerC2C3Test {
       assertThat(closed).isGreaterThanOrEqualTo(second.timestamp());
       assertThat(shard.read(2, getAt("a", first.timestamp())).value()).isEqualTo("1");
       assertThat(shard.read(2, getAt("a", second.timestamp())).value()).isEqualTo("2");
-      assertThat(shard.read(2, getStale("a", 100)).value()).isEqualTo("2");
-      shard.pass(2_000);
-      assertThat(shard.read(2, getStale("a", 5)).failure()).isInstanceOf(Failure.NotLeader.class);
+      assertThat(shard.read(2, getStale("a", 3_000)).value()).isEqualTo("2");
+      assertThat(shard.read(2, getStale("a", 2_999)).failure())
+          .isInstanceOf(Failure.NotLeader.class);
+      shard.pass(3_000);
+      assertThat(shard.read(2, getStale("a", 3_000)).failure())
+          .isInstanceOf(Failure.NotLeader.class);
       assertThat(shard.read(2, getAt("a", closed + 1)).failure())
           .isInstanceOf(Failure.NotLeader.class);
       assertThat(shard.read(2, get("a")).failure()).isInstanceOf(Failure.NotLeader.class);

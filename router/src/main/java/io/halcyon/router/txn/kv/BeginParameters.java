@@ -2,6 +2,7 @@ package io.halcyon.router.txn.kv;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.Staleness;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.proto.v1.TxnBegin;
 import io.halcyon.proto.v1.TxnIsolation;
@@ -88,7 +89,8 @@ public record BeginParameters(
     return switch (readOnly.getSnapshotCase()) {
       case AT_TIMESTAMP -> transactions.checkReadTimestamp(readOnly.getAtTimestamp());
       case MAX_STALENESS_MILLIS ->
-          transactions.staleTimestamp(requireNonNegative(readOnly.getMaxStalenessMillis()));
+          transactions.staleTimestamp(
+              Staleness.ageMaxMillis(requireNonNegative(readOnly.getMaxStalenessMillis())));
       case SNAPSHOT_NOT_SET -> 0;
     };
   }

@@ -381,14 +381,30 @@ class SessionTest {
   @Test
   void boundedStalenessNeverWaitsForAWriter() {
     write(a, "1");
-    harness.loop.pass(2_000);
-    VirtualSession session = router.session();
-    TxnBegin.Builder begin =
-        TxnBegin.newBuilder().setReadOnly(TxnReadOnly.newBuilder().setMaxStalenessMillis(1_000));
-    session.say(VirtualSession.begin(begin));
+    harness.loop.pass(4_000);
+    VirtualSession session = staleSession(3_000);
     write(a, "2");
 
     assertThat(shown(session.say(get(a)))).containsExactly("1");
+  }
+
+  private VirtualSession staleSession(long boundMillis) {
+    VirtualSession session = router.session();
+    TxnReadOnly.Builder stale = TxnReadOnly.newBuilder().setMaxStalenessMillis(boundMillis);
+    session.say(VirtualSession.begin(TxnBegin.newBuilder().setReadOnly(stale)));
+    return session;
+  }
+
+  /// A write may be 1.5 s older than its timestamp says.
+  @Test
+  void boundedStalenessAllowsForTimestampsThatRunAhead() {
+    write(a, "1");
+    harness.loop.pass(10_000);
+    write(a, "2");
+    assertThat(shown(staleSession(2_999).say(get(a)))).containsExactly("2");
+
+    harness.loop.pass(3_600);
+    assertThat(shown(staleSession(5_000).say(get(a)))).containsExactly("2");
   }
 
   @Test

@@ -132,8 +132,7 @@ class DistantRouterIT {
                       "--in=" + archive,
                       "--rounds=1");
       case FOLLOWER_READS -> {
-        SqlClient stale =
-            client.sql().with(SqlOptions.DEFAULT.with("halcyon.max_staleness", "400ms"));
+        SqlClient stale = client.sql().with(SqlOptions.DEFAULT.with("halcyon.max_staleness", "3s"));
         yield () -> assertThat(stale.query("SELECT * FROM unrelated")).isEmpty();
       }
     };
