@@ -202,10 +202,7 @@ public final class ConstraintBuilder {
   }
 
   private void validateKey(Constraint constraint, Constraint.Key key) {
-    var placement = new TablePlacement(editor);
-    if (!placement.ignores(key.parameters().tablespace())) {
-      placement.requireOfTable(table, key.parameters(), constraint.at());
-    }
+    new TablePlacement(editor).requireOfTable(table, key.parameters(), constraint.at());
     LocalOption.refuseForConstraint(key.parameters());
     AccessMethod.BTREE.requireParameters(key.parameters());
     if (key.index() != null) {

@@ -401,9 +401,7 @@ public final class CreateTableExecutor {
         withStorageId(
             view == null ? plain : plain.materializing(view),
             parameters,
-            new TablePlacement(editor).ignores(parameters.tablespace())
-                ? null
-                : parameters.tablespace(),
+            parameters.tablespace(),
             !parameters.distributeBy().isEmpty(),
             null);
     ConstraintBuilder builder =

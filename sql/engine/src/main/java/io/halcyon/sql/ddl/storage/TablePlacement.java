@@ -37,7 +37,7 @@ public record TablePlacement(CatalogEditor editor) {
       return parent.group();
     }
     String preset = editor.session().services().settings().find("default_tablespace");
-    if (preset != null && !preset.isEmpty() && !ignores(preset)) {
+    if (preset != null && !preset.isEmpty()) {
       if (tablespaces().named(preset) == null
           && !preset.equals(TablespaceDescriptor.DEFAULT_NAME)) {
         throw TablespaceDescriptor.missing(preset)
@@ -53,19 +53,6 @@ public record TablePlacement(CatalogEditor editor) {
           .withHint("Say where its rows may be stored with a TABLESPACE clause.");
     }
     return read.isEmpty() ? ofDatabase() : read.iterator().next();
-  }
-
-  /// Warns and returns true if a name is given while the cluster has no tablespace. For the clauses
-  /// that release 0.1.0 ignored, so that its programs and PostgreSQL's dumps keep working.
-  public boolean ignores(@Nullable String name) {
-    if (name == null
-        || name.equals(TablespaceDescriptor.DEFAULT_NAME)
-        || !tablespaces().all().isEmpty()) {
-      return false;
-    }
-    String warning = "tablespace \"%s\" does not exist, so the data is not pinned".formatted(name);
-    editor.session().services().notices().send(new SqlError(SqlState.WARNING, warning));
-    return true;
   }
 
   /// Returns a tablespace's group after checking privileges. As in PostgreSQL, only the database's

@@ -239,10 +239,10 @@ class TablespacesTest {
         "create materialized view x tablespace fast as select 1",
         "create table x (i int unique using index tablespace fast)"
       })
-  void whatTheFirstReleaseIgnoredWarnsUntilThereIsATablespace(String statement) {
-    SessionRunner plain = new SessionRunner();
-    plain.run(statement);
-    assertThat(plain.notices).anyMatch(each -> each.startsWith("WARNING: tablespace \"fast\""));
+  void anUnknownTablespaceIsAnErrorAlsoWhileThereIsNone(String statement) {
+    assertThatThrownBy(() -> new SessionRunner().run(statement))
+        .isInstanceOf(SqlError.class)
+        .hasMessageContaining("tablespace");
     assertThatThrownBy(() -> sql.run(statement)).hasMessageContaining("tablespace");
   }
 
@@ -298,7 +298,6 @@ class TablespacesTest {
     old.storage.level = FirstVersion.PLACEMENT - 1;
     assertThatThrownBy(() -> old.run("create tablespace x location ''"))
         .hasMessageContaining("newer cluster version");
-    old.run("set default_tablespace = x; create table x (i int)");
     assertThat(old.storage.placement().rules()).isEmpty();
   }
 
