@@ -161,7 +161,7 @@ final class DateTimeFunctions {
     table.three(
         "timestamptz_trunc_zone",
         (String unit, Long a, String zone) ->
-            DateTrunc.zoned(unit, a, io.halcyon.sql.text.TimeZones.find(zone)));
+            DateTrunc.zoned(unit, a, io.halcyon.sql.text.TimeZones.ofTruncation(zone)));
   }
 
   private static void parts(KernelTable table) {

@@ -115,7 +115,10 @@ public final class DateTimeInput {
     }
     // A zone whose offset varies needs a date to determine it.
     parts.errors.require(
-        parts.zone == null || parts.date.isComplete() || parts.zone.getRules().isFixedOffset());
+        parts.zone == null
+            || parts.zoneAbbreviated
+            || parts.date.isComplete()
+            || parts.zone.getRules().isFixedOffset());
     return parts;
   }
 

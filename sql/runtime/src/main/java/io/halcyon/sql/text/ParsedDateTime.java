@@ -29,6 +29,9 @@ final class ParsedDateTime {
 
   @Nullable ZoneId zone;
 
+  /// Whether {@link #zone} is that of an abbreviation, which a time may have without a date.
+  boolean zoneAbbreviated;
+
   /// A word such as `today` that stands for the date.
   DateTimeWords.@Nullable Kind special;
 
@@ -154,7 +157,9 @@ final class ParsedDateTime {
     if (abbreviated != null || word == null) {
       requireNoZone();
       offset = abbreviated;
-      zone = abbreviated == null ? TimeZones.named(text) : null;
+      ZoneId dynamic = DynamicAbbreviations.offsetsOf(text);
+      zoneAbbreviated = dynamic != null;
+      zone = abbreviated == null && dynamic == null ? TimeZones.named(text) : dynamic;
       errors.require(offset != null || zone != null);
       return;
     }

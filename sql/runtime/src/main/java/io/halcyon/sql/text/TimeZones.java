@@ -2,6 +2,7 @@ package io.halcyon.sql.text;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.text.scalar.Spaces;
 import java.time.DateTimeException;
 import java.time.ZoneId;
@@ -21,54 +22,52 @@ public final class TimeZones {
   private static final Pattern DIGITS = Pattern.compile("\\d{1,9}");
   private static final Pattern CLOCK = Pattern.compile("\\d{1,9}(:\\d{1,9}){1,2}");
 
-  /// PostgreSQL's default abbreviations with their current offsets, in seconds east of Greenwich.
-  /// The list below gives quarter hours.
+  /// PostgreSQL's abbreviations that have a fixed offset, in seconds east of Greenwich. The list
+  /// below gives quarter hours.
   private static final Map<String, Integer> ABBREVIATIONS = new HashMap<>();
 
   private static final Map<String, ZoneId> NAMES = new HashMap<>();
 
   static {
-    abbreviations(-44, "nut");
-    abbreviations(-40, "ckt hst taht");
+    abbreviations(-40, "hst taht");
     abbreviations(-38, "mart");
     abbreviations(-36, "akst gamt");
     abbreviations(-32, "akdt pst");
     abbreviations(-28, "mst pdt");
     abbreviations(-24, "cst galt mdt");
-    abbreviations(-20, "act cdt cot easst east est pet");
-    abbreviations(-16, "amt ast bot edt gyt vet");
+    abbreviations(-20, "act cdt cot est pet");
+    abbreviations(-16, "amt ast bot edt");
     abbreviations(-14, "nft nst");
-    abbreviations(-12, "adt arst art bra brt clst clt fkst fkt gft pmst pyst");
-    abbreviations(-12, "pyt uyt wgt");
+    abbreviations(-12, "adt bra brt clst gft pmst pyst");
+    abbreviations(-12, "uyt wgt");
     abbreviations(-10, "ndt");
     abbreviations(-8, "brst fnt pmdt uyst wgst");
     abbreviations(-4, "azot egt fnst");
     abbreviations(0, "azost egst gmt uct ut utc wet z zulu");
     abbreviations(4, "bst cet met mez wat west wetdst");
     abbreviations(8, "bdst cat cest cetdst eet ist mest mesz metdst sast");
-    abbreviations(12, "eat eest eetdst fet idt msk volt");
+    abbreviations(12, "eat eest eetdst fet idt");
     abbreviations(14, "irst irt");
-    abbreviations(16, "amst azst azt gest get gst msd mut ret sct");
+    abbreviations(16, "gst msd mut ret sct");
     abbreviations(18, "aft");
-    abbreviations(20, "mawt must mvt pkt tft tjt tmt uzt yekt");
-    abbreviations(22, "lkt slst");
+    abbreviations(20, "must mvt pkt tft tjt uzt");
+    abbreviations(22, "slst");
     abbreviations(23, "npt");
-    abbreviations(24, "almt bdt btt iot kgst kgt omsst omst pkst uzst xjt yekst");
+    abbreviations(24, "almt bdt btt kgst pkst uzst xjt yekst");
     abbreviations(26, "mmt");
-    abbreviations(28, "almst cxt davt ict krast krat novst novt wast wib");
-    abbreviations(32, "awst bnt bort cct hkt irkst irkt myt pht sgt ulat wadt");
+    abbreviations(28, "almst cxt ict wast wib");
+    abbreviations(32, "awst bnt bort cct hkt myt pht wadt");
     abbreviations(35, "acwst");
-    abbreviations(36, "awsst jayt jst kst pwt ulast wdt yakst yakt");
+    abbreviations(36, "awsst jayt jst kst pwt ulast wdt");
     abbreviations(38, "acst cast");
-    abbreviations(40, "aest chst chut ddut kdt ligt mpt pgt trut vlast vlat yapt");
+    abbreviations(40, "aest chst chut ddut kdt ligt mpt pgt trut yapt");
     abbreviations(42, "acdt acsst cadt lhst sadt");
-    abbreviations(44, "aedt aesst kost lhdt magst magt pont vut");
-    abbreviations(48, "anast anat fjt gilt idle mht nzst nzt petst pett tvt wakt");
+    abbreviations(44, "aedt aesst pont vut");
+    abbreviations(48, "fjt gilt idle mht nzst nzt tvt wakt");
     abbreviations(48, "wft");
     abbreviations(51, "chast");
-    abbreviations(52, "fjst nzdt tkt tot");
+    abbreviations(52, "fjst nzdt tot");
     abbreviations(55, "chadt");
-    abbreviations(56, "lint");
     for (String id : ZoneId.getAvailableZoneIds()) {
       if (!id.startsWith("SystemV/")) {
         NAMES.put(id.toLowerCase(Locale.ROOT), ZoneId.of(id));
@@ -84,12 +83,16 @@ public final class TimeZones {
     }
   }
 
-  /// Returns all abbreviations, in lower case, with their seconds east of Greenwich.
-  public static Map<String, Integer> allAbbreviations() {
-    return new TreeMap<>(ABBREVIATIONS);
+  /// Returns all abbreviations, in lower case, with their seconds east of Greenwich at an instant.
+  public static Map<String, Integer> allAbbreviations(long utcMicros) {
+    Map<String, Integer> all = new TreeMap<>(ABBREVIATIONS);
+    for (String name : DynamicAbbreviations.names()) {
+      all.put(name, Calendar.offsetSeconds(utcMicros, find(name)));
+    }
+    return all;
   }
 
-  /// Returns an abbreviation's seconds east of Greenwich, or null.
+  /// Returns a fixed abbreviation's seconds east of Greenwich, or null.
   static @Nullable Integer abbreviation(String name) {
     return ABBREVIATIONS.get(name);
   }
@@ -110,7 +113,8 @@ public final class TimeZones {
     if (seconds != null) {
       return ZoneOffset.ofTotalSeconds(seconds);
     }
-    @Nullable ZoneId zone = named(name);
+    ZoneId dynamic = DynamicAbbreviations.offsetsOf(name.toLowerCase(Locale.ROOT));
+    @Nullable ZoneId zone = dynamic == null ? named(name) : dynamic;
     if (zone != null) {
       return zone;
     }
@@ -119,6 +123,12 @@ public final class TimeZones {
       return posix;
     }
     throw unknown(name);
+  }
+
+  /// Resolves the zone argument of `date_trunc`, where a dynamic abbreviation stands for its zone.
+  public static ZoneId ofTruncation(String name) {
+    ZoneId zone = DynamicAbbreviations.zoneOf(name.toLowerCase(Locale.ROOT));
+    return zone == null ? find(name) : zone;
   }
 
   /// Resolves the zone argument of `make_timestamptz`. As in a timestamp's text, and unlike in `AT

@@ -27,7 +27,9 @@ final class PgSession {
         SystemTable.of("pg_catalog.pg_cursors", (_, session, rows) -> cursors(session, rows)),
         SystemTable.of(
             "pg_catalog.pg_prepared_statements", (_, session, rows) -> statements(session, rows)),
-        SystemTable.of("pg_catalog.pg_timezone_abbrevs", (_, _, rows) -> abbreviations(rows)),
+        SystemTable.of(
+            "pg_catalog.pg_timezone_abbrevs",
+            (_, session, rows) -> abbreviations(session.transactionMicros(), rows)),
         SystemTable.of("pg_catalog.pg_timezone_names", (_, session, rows) -> zones(session, rows)));
   }
 
@@ -75,8 +77,8 @@ final class PgSession {
     }
   }
 
-  private static void abbreviations(SystemRows rows) {
-    TimeZones.allAbbreviations()
+  private static void abbreviations(long nowMicros, SystemRows rows) {
+    TimeZones.allAbbreviations(nowMicros)
         .forEach((lower, seconds) -> {
           String name = lower.toUpperCase(Locale.ROOT);
           var _ =

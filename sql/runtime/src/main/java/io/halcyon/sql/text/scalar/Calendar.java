@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// Converts between dates and days or microseconds since 2000-01-01, in the proleptic Gregorian
 /// calendar.
 public final class Calendar {
+  /// Begins the ID of a zone that has the offsets of an abbreviation. A time in its gap already has
+  /// the abbreviation's new meaning.
+  public static final String ABBREVIATION_PREFIX = "Abbreviation/";
+
   public static final long MICROS_PER_SECOND = 1_000_000L;
   public static final long MICROS_PER_MINUTE = 60 * MICROS_PER_SECOND;
   public static final long MICROS_PER_HOUR = 60 * MICROS_PER_MINUTE;
@@ -108,7 +112,11 @@ public final class Calendar {
       return valid.getLast().getTotalSeconds();
     }
     @Nullable ZoneOffsetTransition gap = rules.getTransition(local);
-    return gap == null ? 0 : gap.getOffsetBefore().getTotalSeconds();
+    if (gap == null) {
+      return 0;
+    }
+    boolean abbreviated = zone.getId().startsWith(ABBREVIATION_PREFIX);
+    return (abbreviated ? gap.getOffsetAfter() : gap.getOffsetBefore()).getTotalSeconds();
   }
 
   /// Returns the local time of an instant.
