@@ -37,7 +37,6 @@ public final class CopyReader {
   // The line terminator, as detected on the first line; 0 before that.
   private byte lineEnd;
   private boolean ended;
-  private long ignoredFrom;
   // The line on which the current row begins.
   private long line = 1;
   private boolean inRows;
@@ -58,11 +57,6 @@ public final class CopyReader {
   /// Returns whether the data began with a byte-order mark.
   public boolean skippedMark() {
     return input.skippedMark();
-  }
-
-  /// Returns the first line with data after the end-of-data marker; 0 if there is none.
-  public long ignoredFrom() {
-    return ignoredFrom;
   }
 
   static void requireRowFits(long bytes) {
@@ -174,8 +168,10 @@ public final class CopyReader {
     int end = to > from && buffer[to - 1] == '\r' && !isEscaped(from, to - 1) ? to - 1 : to;
     if (!ended) {
       deliver(decode(from, end));
-    } else if (ignoredFrom == 0 && end > from) {
-      ignoredFrom = line;
+    } else if (end > from) {
+      // PostgreSQL drops the rest, although the marker may have been meant as a value.
+      throw malformed("data follows the end-of-data marker \\.")
+          .withHint("Remove the marker, or quote it if it is a value.");
     }
     int newline = lineEnd == 0 ? '\n' : lineEnd;
     int lines = 1;

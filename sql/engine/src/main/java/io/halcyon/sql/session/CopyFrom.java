@@ -114,18 +114,12 @@ final class CopyFrom {
     }
     reader.finish();
     if (reader.skippedMark()) {
-      sendNotice("NOTICE", "the byte-order mark at the start of the COPY data was skipped");
-    }
-    if (reader.ignoredFrom() > 0) {
-      sendNotice(
-          "WARNING",
-          "COPY data from line %d on was ignored: it follows the end-of-data marker \\."
-              .formatted(reader.ignoredFrom()));
+      sendNotice("the byte-order mark at the start of the COPY data was skipped");
     }
   }
 
-  private void sendNotice(String severity, String message) {
-    settings.notice(client, severity, new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
+  private void sendNotice(String message) {
+    settings.notice(client, "NOTICE", new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
   }
 
   private void requireNames(List<@Nullable String> names) {

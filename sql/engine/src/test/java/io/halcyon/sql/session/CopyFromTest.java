@@ -192,9 +192,17 @@ class CopyFromTest {
     assertThat(
             refusal("copy towns from stdin (format csv, header match)", "id,nom\n".getBytes(UTF_8)))
         .hasMessage("column name mismatch in header line field 2: got \"nom\", expected \"name\"");
+  }
 
-    copy(sql, "1,Ann\n\\.\n2,Bob\n".getBytes(UTF_8), 5);
-    assertThat(session.notices).singleElement().asString().contains("from line 3 on was ignored");
+  @Test
+  void dataAfterTheEndMarkerIsAnError() {
+    var _ = session.run(TOWNS);
+    String sql = "copy towns from stdin csv";
+    assertThat(refusal(sql, "1,Ann\n\\.\n2,Bob\n".getBytes(UTF_8)).sqlState()).isEqualTo("22P04");
+    assertThat(session.run("table towns")).isEmpty();
+
+    copy(sql, "1,Ann\n\\.\n\n".getBytes(UTF_8), 5);
+    assertThat(session.run("table towns")).hasSize(1);
   }
 
   @Test
