@@ -62,7 +62,7 @@ public record SchemaDescriptor(
   }
 
   public SchemaDescriptor withGrants(int relation, List<Grant> grants) {
-    return withAccess(relation, new TemporaryAccess(accessTo(relation).shared(), grants));
+    return withAccess(relation, new TemporaryAccess(grants));
   }
 
   /// Returns a new database's initial schema.

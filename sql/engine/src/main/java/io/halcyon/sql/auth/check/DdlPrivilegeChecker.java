@@ -26,10 +26,8 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
-import io.halcyon.sql.catalog.TemporaryAccess;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.catalog.store.CatalogEdit;
-import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import java.util.HashSet;
@@ -76,12 +74,6 @@ public final class DdlPrivilegeChecker {
       }
       if (before.find(current.id()) != null || !isOwned(current)) {
         continue;
-      }
-      SchemaDescriptor temporary = edit.snapshot().temporarySchemaOf(current.id());
-      if (temporary != null) {
-        // Objects that a SECURITY DEFINER function creates are not accessible to its callers.
-        boolean shared = SecurityContext.of(session).reason() != SecurityContext.Reason.DEFINER;
-        edit.put(temporary.withAccess(current.id(), new TemporaryAccess(shared, List.of())));
       }
       if (current instanceof SequenceDescriptor sequence
           && before.find(sequence.ownerTable()) instanceof TableDescriptor table) {

@@ -258,7 +258,6 @@ public final class PrivilegeChecker {
     return superuser
         || object == SchemaDescriptor.TEMPORARY.id()
         || Lists.any(effectiveRoles, each -> catalog.grantee(each, object).has(privilege, object))
-        || isShared(privilege, object)
         || isImplied(privilege, catalog.find(object));
   }
 
@@ -289,11 +288,6 @@ public final class PrivilegeChecker {
   public boolean mayUseType(int oid) {
     Descriptor definer = catalog.definerOf(oid);
     return definer == null || hasPrivilege(Privilege.USAGE, definer.id());
-  }
-
-  private boolean isShared(Privilege privilege, int object) {
-    SchemaDescriptor temporary = catalog.temporarySchemaOf(object);
-    return temporary != null && temporary.accessTo(object).allowsEverybody(privilege);
   }
 
   /// @throws SqlError 42501 if the user lacks the privilege

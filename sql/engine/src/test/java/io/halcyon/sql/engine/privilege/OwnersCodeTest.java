@@ -68,6 +68,7 @@ class OwnersCodeTest {
   @Test
   void aTemporaryTableOfADroppedRoleRunsItsTriggersAsPublic() {
     admin.run("set role bob; " + TABLES.formatted("temp") + "; reset role");
+    admin.run("grant all on parent, child to public");
     assertThat(cascade()).containsExactly("NOTICE: bob");
 
     new SessionRunner(admin.storage)
@@ -87,8 +88,9 @@ class OwnersCodeTest {
   }
 
   @Test
-  void rolesOfASessionShareTheRowsOfItsTemporaryTables() {
-    admin.run("create temp table t (id serial); set role ann; insert into t default values");
+  void aGrantOfRowsGivesNoOtherRightOnATemporaryTable() {
+    admin.run("create temp table t (id serial); grant select, insert on t to ann");
+    admin.run("set role ann; insert into t default values");
 
     assertThat(admin.run("table t")).containsExactly("1");
     assertThat(admin.ask("create temp table u (id int references t (id))").error()).isNotNull();
