@@ -88,6 +88,7 @@ final class DynamicAbbreviations {
   private static final class MoscowStandardTime extends ZoneRulesProvider {
     private static final String ID = Calendar.ABBREVIATION_PREFIX + "MSK";
 
+    @SuppressWarnings("InvalidZoneId") // valid once registered
     static ZoneId register() {
       registerProvider(new MoscowStandardTime());
       return ZoneId.of(ID);
