@@ -72,6 +72,7 @@ class MixedVersionsTest {
               new SqlPlacement(new PlacementRules(admin, harness.view)),
               () -> 0);
 
+      assertThat(storage.beginStale(2_999, true)).as("a bound that clocks may exceed").isNull();
       assertThat(storage.beginStale(5_000, true) != null)
           .isEqualTo(level == FirstVersion.PLACEMENT);
     }

@@ -1,5 +1,6 @@
 package io.halcyon.router.txn.sql;
 
+import io.halcyon.core.hlc.Staleness;
 import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
 import io.halcyon.core.version.FirstVersion;
@@ -151,7 +152,9 @@ public final class TransactionStorage implements Storage {
     BlockingTxnClient.awaitRing(shards);
     long most = transactions.config().stalenessMax().toMillis();
     int ageMillis = Math.clamp(Math.min(maxStalenessMillis, most) / 2, 0, Integer.MAX_VALUE);
-    if (ageMillis == 0 || bulk.clusterVersion() < FirstVersion.PLACEMENT) {
+    if (ageMillis == 0
+        || ageMillis > Staleness.ageMaxMillis(maxStalenessMillis)
+        || bulk.clusterVersion() < FirstVersion.PLACEMENT) {
       return null;
     }
     transactions.admit();

@@ -63,7 +63,7 @@ public interface EntryWrites {
     return false;
   }
 
-  /// Declares that rows release these keys of a unique index. Other transactions that want one
-  /// should wait for this transaction's outcome.
+  /// Declares that rows release these keys of a unique index or an exclusion constraint. Other
+  /// transactions that want one should wait for this transaction's outcome.
   default void releaseUniqueKeys(EntryLayout index, List<byte[]> keys) {}
 }

@@ -242,11 +242,10 @@ public final class DmlPrivilegeChecker implements Catalog {
     return catalog.checkOption(view);
   }
 
-  /// Returns the role as which a view reads its relations. Every role of the session may read a
-  /// temporary view, so such a view confers no privileges.
+  /// Returns the role as which a view reads its relations.
   public PrivilegeChecker readerOf(long view) {
     return catalog.snapshot().find((int) view) instanceof ViewDescriptor found
-            && (found.has(ViewDescriptor.INVOKER) || SchemaDescriptor.isTemporary(found))
+            && found.has(ViewDescriptor.INVOKER)
         ? Objects.requireNonNullElse(policyRole, privilegeChecker)
         : PrivilegeChecker.ofOwner(catalog.snapshot(), (int) view);
   }

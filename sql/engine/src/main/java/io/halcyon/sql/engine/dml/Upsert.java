@@ -145,7 +145,7 @@ final class Upsert {
       new PolicyChecks(checks.inserted(), context).accept(proposed);
       transaction.tableModifier().rows().requireValid(table, proposed);
       if (exclusions.isEmpty()) {
-        waitForDeletesIfFew(proposed);
+        lockKeysIfFew(proposed);
         transaction
             .tables()
             .locks()
@@ -158,10 +158,9 @@ final class Upsert {
     }
   }
 
-  /// A skipped row is not written, so the commit of an autocommit statement would not wait for a
-  /// transaction that deletes its key. The other parts of a statement may already have read rows
-  /// without locks.
-  private void waitForDeletesIfFew(Batch proposed) {
+  /// Locking the keys saves the request of {@link UniqueKeyLookup#awaitDeletes}. The other parts of
+  /// a statement may already have read rows without locks.
+  private void lockKeysIfFew(Batch proposed) {
     if (update == null
         && proposed.size() <= Prefetches.ROWS_MAX
         && !transaction.tableModifier().isMultiPart()) {
@@ -186,6 +185,9 @@ final class Upsert {
             ? null
             : lookup.forUpdate(arbiters.getFirst().number(), allKeys);
     List<byte @Nullable []> entries = found == null ? lookup.entries(allKeys) : found.entries();
+    if (update == null) {
+      lookup.awaitDeletes(allKeys, entries);
+    }
     lookup.requireNoCollision(arbiters, rows, allKeys, entries);
     findConflicts(rows, arbiterKeys, entries.iterator(), conflicts, keyOf);
     // A published table writes its inserts and updates in the order of the proposed rows.

@@ -13,6 +13,7 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.storage.ScanAccess;
+import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode.Isolation;
 import io.halcyon.sql.table.KeyText;
 import io.halcyon.sql.table.TableLayout;
@@ -20,6 +21,7 @@ import io.halcyon.sql.table.dml.ExclusionIndex.ConflictingKeys;
 import io.halcyon.sql.table.scan.DmlLockPolicy;
 import io.halcyon.sql.table.scan.EntrySource;
 import io.halcyon.sql.table.scan.RowSource;
+import io.halcyon.sql.table.scan.TableRowLocker;
 import io.halcyon.sql.table.scan.TransactionTables;
 import io.halcyon.sql.table.write.DeferredConstraints;
 import io.halcyon.sql.table.write.StatementWriteBuffer;
@@ -31,6 +33,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Enforces exclusion constraints in one transaction. New entries are checked at the end of their
@@ -45,6 +49,8 @@ public final class ExclusionConstraints {
 
   /// A statement that takes no locks waits at its commit for at most this many groups.
   private static final int AWAITED_GROUPS_MAX = 1_000;
+
+  private static final String SAVEPOINT = "exclusion check";
 
   private final TableModifier tableModifier;
   private final StatementWriteBuffer writes;
@@ -119,16 +125,51 @@ public final class ExclusionConstraints {
     if (key == null) {
       return false;
     }
+    return lastingConflict(table, () -> findConflictWith(table, index, key), List::of) != null;
+  }
+
+  private byte @Nullable [] findConflictWith(
+      TableDescriptor table, IndexDescriptor index, byte[] key) {
     if (!tableModifier.repeatsChecksAtCommit()) {
-      return entries(table, index, true).wouldConflict(key, writes);
+      return entries(table, index, true).findConflictWith(key, writes);
     }
     ExclusionIndex entries = entries(table, index, false);
     lockGroups(table, entries, List.of(key));
     // A new snapshot shows the rows of the transactions that held the lock.
     long snapshot = tableModifier.transaction().swapSnapshot(0);
-    boolean conflicts = entries.wouldConflict(key, writes);
+    byte[] conflict = entries.findConflictWith(key, writes);
     var _ = tableModifier.transaction().swapSnapshot(snapshot);
-    return conflicts;
+    return conflict;
+  }
+
+  /// Returns a conflict whose entries no open transaction is removing; null if there is none. It
+  /// waits without the locks of the search, because the remover may go on to write in the group.
+  ///
+  /// @throws SqlError 40001 if an entry has been removed, and the search cannot see that
+  private <C> @Nullable C lastingConflict(
+      TableDescriptor table, Supplier<@Nullable C> search, Function<C, List<byte[]>> keysOf) {
+    StorageTransaction transaction = tableModifier.transaction();
+    boolean repeatable = tableModifier.repeatsChecksAtCommit();
+    // Another round follows only the commit of another transaction.
+    while (true) {
+      if (repeatable) {
+        transaction.savepoint(SAVEPOINT);
+      }
+      C conflict = search.get();
+      if (repeatable) {
+        if (conflict != null) {
+          transaction.rollbackTo(SAVEPOINT);
+        }
+        transaction.release(SAVEPOINT);
+      }
+      if (conflict == null || !writes.awaitRemovals(table, keysOf.apply(conflict))) {
+        return conflict;
+      }
+      if (!repeatable) {
+        throw TableRowLocker.concurrentUpdate();
+      }
+      tableModifier.context().expressionMemory().checkNotCancelled();
+    }
   }
 
   private ExclusionIndex entries(TableDescriptor table, IndexDescriptor index, boolean validated) {
@@ -170,7 +211,11 @@ public final class ExclusionConstraints {
           && table.storage() == each.table().storage()) {
         for (IndexDescriptor index : table.indexes()) {
           if (index.id() == each.index().id() && index.storage() == each.index().storage()) {
-            requireNoConflictAt(table, index, each.keys(), entries(table, index, true));
+            requireNoConflict(
+                table,
+                index,
+                each.keys(),
+                findConflictAt(entries(table, index, true), each.keys()));
           }
         }
       }
@@ -181,8 +226,15 @@ public final class ExclusionConstraints {
     boolean repeats =
         tableModifier.repeatsChecksAtCommit() && repeatedCount + keys.size() <= REPEATED_MAX;
     ExclusionIndex entries = entries(table, index, !repeats);
-    lockGroups(table, entries, keys);
-    requireNoConflictAt(table, index, keys, entries);
+    ConflictingKeys conflict =
+        lastingConflict(
+            table,
+            () -> {
+              lockGroups(table, entries, keys);
+              return findConflictAt(entries, keys);
+            },
+            found -> List.of(found.first(), found.second()));
+    requireNoConflict(table, index, keys, conflict);
     if (repeats) {
       repeatedCount += keys.size();
       repeated
@@ -194,10 +246,16 @@ public final class ExclusionConstraints {
     }
   }
 
-  private void requireNoConflictAt(
-      TableDescriptor table, IndexDescriptor index, List<byte[]> keys, ExclusionIndex entries) {
+  private @Nullable ConflictingKeys findConflictAt(ExclusionIndex entries, List<byte[]> keys) {
     tableModifier.refreshSnapshot();
-    ConflictingKeys conflict = entries.findConflictAt(keys);
+    return entries.findConflictAt(keys);
+  }
+
+  private void requireNoConflict(
+      TableDescriptor table,
+      IndexDescriptor index,
+      List<byte[]> keys,
+      @Nullable ConflictingKeys conflict) {
     if (conflict == null) {
       return;
     }

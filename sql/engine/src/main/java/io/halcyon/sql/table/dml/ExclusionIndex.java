@@ -139,14 +139,14 @@ final class ExclusionIndex {
     return firstConflict(neighbours(last, written, reach), _ -> sweep);
   }
 
-  /// Returns whether an entry would conflict if it were written.
+  /// Returns the key of an entry that a new one would conflict with; null if there is none.
   ///
   /// @param writes the statement's buffered writes, which count although range scans do not see
   ///   them
-  boolean wouldConflict(byte[] key, StatementWriteBuffer writes) {
+  byte @Nullable [] findConflictWith(byte[] key, StatementWriteBuffer writes) {
     List<Entry> written = entries(Stream.of(key));
     if (written.isEmpty()) {
-      return false;
+      return null;
     }
     Entry wanted = written.getFirst();
     Function<List<byte[]>, @Nullable Entry> conflicting =
@@ -156,17 +156,18 @@ final class ExclusionIndex {
                 .findAny()
                 .orElse(null);
     byte[] group = wanted.group().array();
-    if (conflicting.apply(writes.bufferedKeys(group, false)) != null) {
-      return true;
+    Entry found = conflicting.apply(writes.bufferedKeys(group, false));
+    if (found == null) {
+      // A conflicting entry may lie beyond any number of neighbours whose deletion is buffered.
+      found =
+          disjoint && writes.bufferedKeys(group, true).isEmpty()
+              ? conflicting.apply(neighbours(null, written, _ -> wanted.span().upper()))
+              : read(
+                  groups(written),
+                  RangeReadOptions.ALL,
+                  keys -> conflicting.apply(Lists.filter(keys, each -> !writes.isBuffered(each))));
     }
-    // A conflicting entry may lie beyond any number of neighbours whose deletion is buffered.
-    return (disjoint && writes.bufferedKeys(group, true).isEmpty()
-            ? conflicting.apply(neighbours(null, written, _ -> wanted.span().upper()))
-            : read(
-                groups(written),
-                RangeReadOptions.ALL,
-                keys -> conflicting.apply(Lists.filter(keys, each -> !writes.isBuffered(each)))))
-        != null;
+    return found == null ? null : found.key();
   }
 
   /// Returns one lock key for each group of the entries. No entry that can conflict has such a key.

@@ -24,6 +24,7 @@ import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -209,6 +210,7 @@ public final class RowWriter {
               () -> foreignKeys.parentRows(table, rows),
               () -> tableModifier.writer(table).insert(rows));
       tableModifier.changes().onRows(tableModifier.layout(table.id()), null, rows);
+      moved.onKeysTaken(table, () -> tableModifier.layout(table.id()).primaryKeys(rows));
       count(table, Counter.INSERTED, rows);
       tableModifier.exclusions().onRowsWritten(table, null, rows);
       foreignKeys.onChildrenWritten(table, null, rows);
@@ -240,7 +242,15 @@ public final class RowWriter {
     if (rows.length > 0) {
       List<byte[]> keys = layout.primaryKeys(before.select(rows, rows.length));
       tableModifier.transaction().upgradeLocks(keys);
-      moved.record(table, keys, layout.primaryKeys(after.select(rows, rows.length)));
+      List<byte[]> newKeys = layout.primaryKeys(after.select(rows, rows.length));
+      moved.onKeysTaken(
+          table,
+          () ->
+              IntStream.range(0, rows.length)
+                  .filter(row -> !Arrays.equals(keys.get(row), newKeys.get(row)))
+                  .mapToObj(newKeys::get)
+                  .toList());
+      moved.record(table, keys, newKeys);
     }
   }
 
@@ -248,7 +258,7 @@ public final class RowWriter {
   private void deleteWithoutTriggers(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
       tableModifier.requireReplicaIdentity(table, true);
-      remove(table, rows);
+      moved.onDeleted(remove(table, rows));
       referentialActions.onParentsWritten(table, rows, null);
     }
   }
@@ -257,19 +267,18 @@ public final class RowWriter {
   /// them.
   void moveOut(TableDescriptor table, Batch rows) {
     tableModifier.requireReplicaIdentity(table, false);
-    remove(table, rows);
-    moved.record(
-        table,
-        tableModifier.layout(table.id()).primaryKeys(rows),
-        Collections.nCopies(rows.size(), new byte[0]));
+    moved.record(table, remove(table, rows), Collections.nCopies(rows.size(), new byte[0]));
   }
 
-  private void remove(TableDescriptor table, Batch rows) {
+  /// Returns the primary keys of the rows.
+  private List<byte[]> remove(TableDescriptor table, Batch rows) {
     tableModifier.beforeWrite(table, rows);
-    tableModifier.transaction().upgradeLocks(tableModifier.layout(table.id()).primaryKeys(rows));
+    List<byte[]> keys = tableModifier.layout(table.id()).primaryKeys(rows);
+    tableModifier.transaction().upgradeLocks(keys);
     tableModifier.writer(table).delete(rows);
     tableModifier.changes().onRows(tableModifier.layout(table.id()), rows, null);
     count(table, Counter.DELETED, rows);
+    return keys;
   }
 
   private void count(TableDescriptor table, Counter kind, Batch rows) {

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the rows of one table that have given unique keys, in order to modify them.
@@ -73,6 +74,25 @@ public final class UniqueKeyLookup {
   ///   snapshot
   public List<byte @Nullable []> entries(List<byte[]> keys) {
     return claim(keys, InsertLock.ABSENT);
+  }
+
+  /// Waits for the deletes that {@link #entries} has not waited for, because it took no locks. A
+  /// skipped row is not written, so the commit would not wait either.
+  ///
+  /// @param entries the values of `keys`
+  /// @throws io.halcyon.sql.error.SqlError 40001 if one has committed; a retry finds the key free
+  public void awaitDeletes(List<byte[]> keys, List<byte @Nullable []> entries) {
+    if (tableModifier.tables().locks().locksInsertedKeys(table, keys.size())) {
+      return;
+    }
+    List<byte[]> found =
+        IntStream.range(0, keys.size())
+            .filter(i -> entries.get(i) != null)
+            .mapToObj(keys::get)
+            .toList();
+    if (writes.awaitRemovals(table, found)) {
+      throw TableRowLocker.concurrentUpdate();
+    }
   }
 
   /// As {@link #entries}, for the arbiter of `DO UPDATE`.

@@ -15,6 +15,7 @@ import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.SnapshotControl;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.value.Bytes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -22,13 +23,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Records the new location of rows whose primary key was updated. A row is stored under its
 /// primary key, so without these records a `READ COMMITTED` statement that waited for the row would
-/// consider it deleted.
+/// consider it deleted. Nor could it tell a deleted row from its replacement.
 ///
 /// Key: `table 1 | index 17 | table id (4) | hash of the old key (16)`, distributed by the table
 /// id. Value: `transaction (8) | step (4) | new key`. A transaction that moves very many rows
@@ -42,12 +46,20 @@ public final class MovedRows {
   private static final String CANNOT_FOLLOW = "The primary key of a row was changed.";
 
   private static final int RECORDS_MAX = 10_000;
+
+  /// Few enough that replaced rows alone never cause the record for a whole table.
+  private static final int REPLACED_MAX = RECORDS_MAX / 2;
+
+  private static final byte[] NO_ROW = {0};
   private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
 
   private final StorageTransaction transaction;
   private long id;
   private int step;
   private int records;
+
+  // The keys of the rows that the transaction has deleted.
+  private final Set<Bytes> deleted = new HashSet<>();
 
   /// One change of a primary key.
   ///
@@ -86,6 +98,29 @@ public final class MovedRows {
       transaction.putWithTtl(key(table, from.get(row)), value(to.get(row)), TIME_TO_LIVE);
     }
     var _ = transaction.swapSnapshot(snapshot);
+  }
+
+  /// Notes deleted rows, in case other rows take their keys.
+  public void onDeleted(List<byte[]> keys) {
+    for (int row = 0; row < keys.size() && deleted.size() < REPLACED_MAX; row++) {
+      deleted.add(new Bytes(keys.get(row)));
+    }
+  }
+
+  /// Records that the deleted rows whose keys other rows have taken are gone, as moves to a key
+  /// that is never written. Their replacements would otherwise pass for their new versions.
+  /// Precedes the {@link #record} of the rows that move in.
+  public void onKeysTaken(TableDescriptor table, Supplier<List<byte[]>> taken) {
+    if (deleted.isEmpty() || records >= REPLACED_MAX) {
+      return;
+    }
+    List<byte[]> reused =
+        Lists.filter(
+            taken.get(),
+            key -> deleted.contains(new Bytes(key)) && !transaction.hasWritten(key(table, key)));
+    if (!reused.isEmpty()) {
+      record(table, reused, Collections.nCopies(reused.size(), key(table, NO_ROW)));
+    }
   }
 
   private byte[] value(byte[] to) {

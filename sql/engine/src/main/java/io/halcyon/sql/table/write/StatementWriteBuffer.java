@@ -192,6 +192,17 @@ public final class StatementWriteBuffer {
     return buffer != null && buffer.contains(key);
   }
 
+  /// Waits for the transactions that are removing entries which this one has found, and returns
+  /// whether one of those is gone. It locks none that stays.
+  public boolean awaitRemovals(TableDescriptor table, List<byte[]> keys) {
+    TableStorage stored = storage.storageOf(table);
+    List<byte[]> shared =
+        Lists.filter(keys, key -> !isBuffered(key) && !stored.hasWritten(key));
+    return !shared.isEmpty()
+        && stored.lockForInsert(shared, InsertLock.ABSENT).values().stream()
+            .anyMatch(value -> value == null);
+  }
+
   private List<byte @Nullable []> withBuffered(List<byte[]> keys, List<byte @Nullable []> stored) {
     List<byte @Nullable []> found = new ArrayList<>(stored);
     if (buffer != null) {
@@ -332,7 +343,9 @@ public final class StatementWriteBuffer {
     @Override
     public void releaseUniqueKeys(EntryLayout index, List<byte[]> keys) {
       DmlLockPolicy locks = tables.locks();
-      if (!index.index().primary() && locks.lockForUniqueKeys(keys.size()) != null) {
+      if (index.index().unique()
+          && !index.index().primary()
+          && locks.lockForUniqueKeys(keys.size()) != null) {
         var _ = stored.lock(keys, LockStrength.UPDATE, LockWait.WAIT);
       } else if (removalLocks + keys.size() <= REMOVAL_LOCKS_MAX
           && locks.locksInsertedKeys(index.table(), keys.size())) {

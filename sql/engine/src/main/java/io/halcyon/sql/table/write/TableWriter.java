@@ -232,7 +232,8 @@ public final class TableWriter {
         keys.add(key);
       }
     }
-    if (old.entries().layout().index().unique() && !keys.isEmpty()) {
+    IndexDescriptor index = old.entries().layout().index();
+    if ((index.unique() || index.excludes()) && !keys.isEmpty()) {
       writes.releaseUniqueKeys(old.entries().layout(), keys);
     }
   }

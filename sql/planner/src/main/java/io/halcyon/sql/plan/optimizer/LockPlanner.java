@@ -26,6 +26,10 @@ record LockPlanner(Planner planner) {
   /// belong there.
   @Nullable PhysicalPlan plan(BoundQuery node, RequiredProperties required) {
     LockPlan.Builder builder = new LockPlan.Builder(planner.context());
+    BoundQuery unlocked = node instanceof BoundQuery.Barrier ? withoutScanLock(node) : null;
+    if (unlocked != null && !builder.applies(node) && !locksOnRead(node, required.rowsMax())) {
+      return planner.plan(unlocked, required);
+    }
     if (node instanceof Project
         || !builder.applies(node)
         || locksOnRead(node, required.rowsMax())) {
@@ -65,6 +69,27 @@ record LockPlanner(Planner planner) {
             .cost()
             .plus(new Cost(CostModel.ROUND_TRIP, CostModel.ROUND_TRIP + candidates.rows(), 1)),
         candidates.sorted());
+  }
+
+  /// Leaves the rows of a scan to be locked by the commit. A transaction that does not defer its
+  /// locks would otherwise take them below a policy's filter, also on the rows that it hides.
+  ///
+  /// @return null if no scan locks as it reads
+  private static @Nullable BoundQuery withoutScanLock(BoundQuery node) {
+    return switch (node) {
+      case BoundQuery.Scan(var relation, var columns, var lock)
+          when lock != null && lock.namedOnly() && !lock.deferred() ->
+          new BoundQuery.Scan(relation, columns, lock.defer());
+      case Filter(var input, var condition) -> {
+        BoundQuery below = withoutScanLock(input);
+        yield below == null ? null : new Filter(below, condition);
+      }
+      case BoundQuery.Barrier(var input) -> {
+        BoundQuery below = withoutScanLock(input);
+        yield below == null ? null : new BoundQuery.Barrier(below);
+      }
+      default -> null;
+    };
   }
 
   /// Returns whether a node is one scan that checks all predicates and locks its rows itself.

@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,7 +43,8 @@ class UncommittedDeletesIT {
     try (JdbcSession session = open()) {
       session.ok(
           """
-          CREATE TABLE seat (id int PRIMARY KEY, place text UNIQUE, holder text)
+          CREATE TABLE seat (id int PRIMARY KEY, place text UNIQUE, holder text);
+          CREATE TABLE booking (id int PRIMARY KEY, during int4range, EXCLUDE USING gist (during WITH &&))
           """);
     }
   }
@@ -56,7 +59,8 @@ class UncommittedDeletesIT {
     second = open();
     first.ok(
         """
-        DELETE FROM seat; INSERT INTO seat VALUES (1, 'a', 'first')
+        DELETE FROM seat; INSERT INTO seat VALUES (1, 'a', 'first');
+        DELETE FROM booking; INSERT INTO booking VALUES (1, '[1,5)')
         """);
   }
 
@@ -115,6 +119,114 @@ class UncommittedDeletesIT {
 
     assertThat(waiting.get()).isEqualTo("1");
     assertThat(first.run("SELECT holder FROM seat")).isEqualTo("second");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"read committed", "repeatable read", "serializable"})
+  void anAutocommitStatementOfAnyShapeWaits(String level) throws Exception {
+    second.ok("SET default_transaction_isolation = '" + level + "'");
+    String one = "INSERT INTO seat VALUES (1) ON CONFLICT DO NOTHING";
+    for (String insert :
+        List.of(
+            "INSERT INTO seat SELECT generate_series(1, 300) ON CONFLICT DO NOTHING",
+            "INSERT INTO seat SELECT generate_series(2000, 1, -1) ON CONFLICT DO NOTHING",
+            "WITH other AS (DELETE FROM booking) " + one,
+            "WITH added AS (" + one + " RETURNING id) TABLE added")) {
+      first.ok(READ_COMMITTED + "DELETE FROM seat WHERE id = 1");
+      CompletableFuture<String> waiting = second.startWaiting(insert);
+      first.ok("COMMIT");
+
+      assertThat(waiting.get()).as(insert).doesNotStartWith("!");
+      assertThat(first.run("SELECT id FROM seat WHERE id = 1")).as(insert).isEqualTo("1");
+    }
+  }
+
+  static Stream<Arguments> exclusions() {
+    return Stream.of("", READ_COMMITTED, SERIALIZABLE)
+        .flatMap(begin ->
+            Stream.of(
+                Arguments.of(begin, "DELETE FROM booking", " ON CONFLICT DO NOTHING", "0"),
+                Arguments.of(begin, "UPDATE booking SET during = '[8,9)'", "", "!23P01")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("exclusions")
+  void anInsertWaitsForTheRemovalOfAnExcludingRow(
+      String begin, String removal, String clause, String ifKept) throws Exception {
+    String insert = begin + "INSERT INTO booking VALUES (2, '[2,3)')" + clause;
+    first.ok(READ_COMMITTED + removal);
+    CompletableFuture<String> waiting = second.startWaiting(insert);
+    first.ok("ROLLBACK");
+    assertThat(waiting.get()).isEqualTo(ifKept);
+    second.ok("ROLLBACK");
+
+    first.ok(SERIALIZABLE + removal);
+    waiting = second.startWaiting(insert);
+    first.ok("COMMIT");
+    assertThat(waiting.get()).isEqualTo("1");
+    second.ok("COMMIT");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SELECT FROM booking FOR UPDATE", "UPDATE booking SET during = during"})
+  void doingNothingDoesNotWaitForAnExcludingRowThatStays(String holder) {
+    first.ok(READ_COMMITTED + holder);
+    second.ok("SET lock_timeout = '5s'");
+
+    assertThat(second.run("INSERT INTO booking VALUES (2, '[2,3)') ON CONFLICT DO NOTHING"))
+        .isEqualTo("0");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          UPDATE seat SET holder = 'second' WHERE id = 1 | 0 | new
+          UPDATE seat SET holder = 'second' | 0 | new
+          DELETE FROM seat WHERE place = 'a' | 0 | new
+          SELECT count(*) FROM (SELECT FROM seat WHERE id = 1 FOR UPDATE) locked | 0 | new
+          INSERT INTO seat VALUES (1) ON CONFLICT (id) DO UPDATE SET holder = seat.holder | 1 | new
+          INSERT INTO seat VALUES (2, 'a') ON CONFLICT (place) DO UPDATE SET holder = 'second' | 1 | second
+          """)
+  void readCommittedDoesNotTakeANewRowForTheDeletedOne(
+      String statement, String count, String holder) throws Exception {
+    for (String replacement :
+        List.of(
+            "DELETE FROM seat; INSERT INTO seat VALUES (1, 'a', 'new')",
+            "INSERT INTO seat VALUES (5, 'e', 'new'); DELETE FROM seat WHERE id = 1;"
+                + " UPDATE seat SET id = 1, place = 'a' WHERE id = 5")) {
+      first.ok(READ_COMMITTED + replacement);
+      CompletableFuture<String> waiting = second.startWaiting(READ_COMMITTED + statement);
+      first.ok("COMMIT");
+
+      assertThat(waiting.get()).as(replacement).isEqualTo(count);
+      second.ok("COMMIT");
+      assertThat(first.run("SELECT holder FROM seat")).isEqualTo(holder);
+    }
+  }
+
+  @Test
+  void readCommittedFollowsARowToTheKeyOfADeletedOne() throws Exception {
+    first.ok("INSERT INTO seat VALUES (5, 'e', 'first')");
+    first.ok(READ_COMMITTED + "DELETE FROM seat WHERE id = 1; UPDATE seat SET id = 1");
+    CompletableFuture<String> waiting =
+        second.startWaiting(READ_COMMITTED + "UPDATE seat SET holder = 'second' WHERE place = 'e'");
+    first.ok("COMMIT");
+
+    assertThat(waiting.get()).isEqualTo("1");
+    assertThat(second.run("TABLE seat")).isEqualTo("1|e|second");
+  }
+
+  @Test
+  void aWaitingInsertLetsTheRemoverWriteInItsGroup() throws Exception {
+    first.ok(READ_COMMITTED + "DELETE FROM booking");
+    CompletableFuture<String> waiting =
+        second.startWaiting(READ_COMMITTED + "INSERT INTO booking VALUES (2, '[2,3)')");
+    first.ok("INSERT INTO booking VALUES (3, '[7,9)'); COMMIT");
+
+    assertThat(waiting.get()).isEqualTo("1");
+    second.ok("COMMIT");
   }
 
   @Test
