@@ -8,11 +8,13 @@ import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.sql.context.Client.ClientGone;
+import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.session.SessionState;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.settings.Settings;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLParameters;
@@ -256,9 +258,19 @@ final class PostgresConnection implements OpenSession.Control {
     boolean replicates = parameters.replicates();
     Caller caller =
         new Caller(parameters.user(), authenticated, accepted.getInetAddress().getHostAddress());
+    var connection =
+        new ClientConnection(
+            (InetSocketAddress) accepted.getRemoteSocketAddress(),
+            (InetSocketAddress) accepted.getLocalSocketAddress());
     try (var _ = sql.access().acquireSessionSlot(caller);
         OpenSession open =
-            sql.session(caller, parameters.database(), parameters.settings(), processId, this)) {
+            sql.session(
+                caller,
+                connection,
+                parameters.database(),
+                parameters.settings(),
+                processId,
+                this)) {
       SqlSession opened = open.session();
       session = opened;
       opened.settings().connectionsMax(server.config().connectionsMax());

@@ -119,7 +119,8 @@ public final class RouterServer implements AutoCloseable {
                     new ClientAddress()))
             .service(new LeasesService(blocking, new Leases(services.blocking())).bindService())
             .service(new LocksService(blocking, services.locks()).bindService())
-            .service(new SqlService(services.sql()).bindService())
+            .service(
+                ServerInterceptors.intercept(new SqlService(services.sql()), new ClientAddress()))
             .service(
                 new FeedsService(services.feeds(), services.admin(), ADMIN_TIMEOUT).bindService())
             .blocking(

@@ -11,7 +11,9 @@ import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.sql.GrpcSqlSession;
 import io.halcyon.router.sql.SqlResponseSink;
 import io.halcyon.router.sql.SqlSessions;
+import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.Failures;
+import io.halcyon.sql.context.ClientConnection;
 
 /// The public SQL service. Its methods run on event loops and never block; each session blocks on
 /// its own thread.
@@ -39,7 +41,11 @@ final class SqlService extends SqlGrpc.SqlImplBase {
       }
     });
     try {
-      opened[0] = sessions.open(new CallSink(call, responses), AuthInterceptor.caller());
+      opened[0] =
+          sessions.open(
+              new CallSink(call, responses),
+              AuthInterceptor.caller(),
+              new ClientConnection(ClientAddress.remote(), ClientAddress.local()));
     } catch (HalcyonException e) {
       observer.onError(Failures.exception(e.failure()));
       return new RequestListener(null);

@@ -16,6 +16,7 @@ import io.halcyon.router.access.Caller;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.Client.ClientGone;
+import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.parser.Scripts;
@@ -52,6 +53,7 @@ public final class GrpcSqlSession implements OpenSession.Control {
   private final int processId;
   private final int sessionsMax;
   private final Caller caller;
+  private final ClientConnection connection;
   // Bounded by the call's flow control. An empty element marks the end of the stream.
   private final BlockingQueue<Optional<SqlRequest>> requests = new LinkedBlockingQueue<>();
   private final LargeRequests large;
@@ -81,11 +83,13 @@ public final class GrpcSqlSession implements OpenSession.Control {
       SqlServices services,
       int processId,
       Caller caller,
+      ClientConnection connection,
       int sessionsMax,
       Consumer<String> errors) {
     this.sessionsMax = sessionsMax;
     this.errors = errors;
     this.caller = caller;
+    this.connection = connection;
     this.sink = sink;
     this.large = new LargeRequests(services.open().pool());
     this.services = services;
@@ -216,7 +220,8 @@ public final class GrpcSqlSession implements OpenSession.Control {
     try {
       TextValidation.require(open);
       openSession =
-          services.session(named, open.getDatabase(), open.getSettingsMap(), processId, this);
+          services.session(
+              named, connection, open.getDatabase(), open.getSettingsMap(), processId, this);
     } catch (SqlError e) {
       send(first.getId(), SqlEnd.newBuilder().setError(Errors.detail(e, "")).build());
       return;

@@ -9,11 +9,13 @@ import io.halcyon.router.peers.ClusterSessions;
 import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.context.AuditAndQuotaHook;
+import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.engine.SqlEngine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.session.SuperuserStatus;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.settings.SystemSettings;
@@ -46,6 +48,7 @@ public record SqlServices(
   /// @throws SqlError if the caller may not connect to that database, or a setting is invalid
   public OpenSession session(
       Caller caller,
+      ClientConnection connection,
       String database,
       Map<String, String> requestedSettings,
       int processId,
@@ -59,8 +62,15 @@ public record SqlServices(
     AuditAndQuotaHook auditHook = access.oversight(caller, found);
     Identity identity =
         new Identity(
-            caller.name(), found.name(), found.id(), processId, caller.authenticated(), auditHook);
+            caller.name(),
+            found.name(),
+            found.id(),
+            processId,
+            caller.authenticated(),
+            auditHook,
+            connection);
     SqlSession session = unlisted(settings, identity);
+    SuperuserStatus.follow(session, startup.catalog());
     session.statistics().countIn(engine.counters());
     return open.open(session, caller.from(), control);
   }

@@ -7,6 +7,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.rpc.CallGuard;
+import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.error.SqlError;
 import java.time.Duration;
 import java.util.Set;
@@ -35,7 +36,7 @@ public final class SqlSessions {
   ///
   /// @throws HalcyonException `Overloaded` if there are too many sessions, `Unavailable` during
   ///   shutdown
-  public GrpcSqlSession open(SqlResponseSink sink, Caller caller) {
+  public GrpcSqlSession open(SqlResponseSink sink, Caller caller, ClientConnection connection) {
     if (closed) {
       throw new HalcyonException(new Failure.Unavailable("the router is shutting down"));
     }
@@ -50,7 +51,8 @@ public final class SqlSessions {
     Access access = services.access();
     int number = services.processIds().getAsInt();
     GrpcSqlSession grpcSession =
-        new GrpcSqlSession(sink, services, number, caller, config.sessionsMax(), errors);
+        new GrpcSqlSession(
+            sink, services, number, caller, connection, config.sessionsMax(), errors);
     open.add(grpcSession);
     if (closed) {
       // `close` began after the check above, and may have missed this session.

@@ -1,6 +1,7 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.sql.context.AuditAndQuotaHook;
+import io.halcyon.sql.context.ClientConnection;
 
 /// The identity of a connection.
 ///
@@ -13,4 +14,16 @@ public record Identity(
     int databaseId,
     int processId,
     boolean authenticated,
-    AuditAndQuotaHook auditHook) {}
+    AuditAndQuotaHook auditHook,
+    ClientConnection connection) {
+  /// The identity of a session that has no client on the network.
+  public Identity(
+      String user,
+      String database,
+      int databaseId,
+      int processId,
+      boolean authenticated,
+      AuditAndQuotaHook auditHook) {
+    this(user, database, databaseId, processId, authenticated, auditHook, ClientConnection.local());
+  }
+}

@@ -14,7 +14,8 @@ import io.halcyon.sql.settings.Settings;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Counts a session's top-level statements, transactions and time. Owned by its thread.
+/// Counts a session's top-level statements, transactions and time, and tells its connection which
+/// statement is running. Owned by its thread.
 public final class SessionStatistics {
   private static final StatementText COMMIT = StatementText.of("COMMIT");
 
@@ -65,12 +66,13 @@ public final class SessionStatistics {
           case SessionStatement.Execute execute -> named.textOf(execute);
           case SessionStatement.Prepare _ -> null;
           default -> text;
-        });
+        },
+        text == null ? null : text.source());
   }
 
   /// Counts the commit at the end of a pipeline, which belongs to none of its statements.
   public void commit(Runnable work) {
-    new Execution(COMMIT).run(work);
+    new Execution(COMMIT, null).run(work);
   }
 
   /// Takes the current statement's row count from its command tag, and returns the tag.
@@ -149,6 +151,7 @@ public final class SessionStatistics {
   /// is not recorded, so the text of a misquoted password is never stored.
   public final class Execution {
     private final @Nullable StatementText text;
+    private final @Nullable String query;
     private final String user = settings.parsed().securityContext().user();
     private Stage stage = Stage.PAUSED;
     private long nanos;
@@ -157,7 +160,8 @@ public final class SessionStatistics {
     private int shards;
     private long requests;
 
-    private Execution(@Nullable StatementText text) {
+    private Execution(@Nullable StatementText text, @Nullable String query) {
+      this.query = query;
       this.text = text;
     }
 
@@ -174,6 +178,7 @@ public final class SessionStatistics {
     }
 
     public void resume() {
+      identity.connection().setQuery(query);
       if (target != null && stage == Stage.PAUSED) {
         stage = Stage.RUNNING;
         current = this;
@@ -183,6 +188,7 @@ public final class SessionStatistics {
     }
 
     public void pause() {
+      identity.connection().setQuery(null);
       if (stage == Stage.RUNNING) {
         stage = Stage.PAUSED;
         current = null;

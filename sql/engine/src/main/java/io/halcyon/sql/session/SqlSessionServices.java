@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.context.AuditAndQuotaHook;
+import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.context.ClusterActivity;
 import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.context.ClusterVersionCheck;
@@ -172,6 +173,11 @@ final class SqlSessionServices
   @Override
   public int processId() {
     return identity.processId();
+  }
+
+  @Override
+  public ClientConnection connection() {
+    return identity.connection();
   }
 
   @Override

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// thread.
 public final class Settings {
   static final String MAX_CONNECTIONS = "max_connections";
+  private static final String IS_SUPERUSER = "is_superuser";
 
   /// The settings that are reported to the client when it connects and whenever they change.
   private static final List<String> REPORTED =
@@ -39,7 +41,7 @@ public final class Settings {
           "application_name",
           "default_transaction_read_only",
           "in_hot_standby",
-          "is_superuser",
+          IS_SUPERUSER,
           "session_authorization",
           "DateStyle",
           "IntervalStyle",
@@ -50,6 +52,7 @@ public final class Settings {
   private final String user;
   // Overrides the session's security context while a function runs as another user.
   private @Nullable SecurityContext securityContextOverride;
+  private Predicate<SecurityContext> superuser = _ -> false;
   private final Map<String, String> initial = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   // The current values. Transactions copy this map, so it contains an ignored setting only once
   // that has been set.
@@ -115,6 +118,11 @@ public final class Settings {
   /// before the first statement.
   public void sources(Map<String, String> byName) {
     connectionSources = byName;
+  }
+
+  /// Derives `is_superuser` from a test of the session's role. Called before the first statement.
+  public void superuserIf(Predicate<SecurityContext> test) {
+    superuser = test;
   }
 
   public SystemSettings system() {
@@ -212,6 +220,10 @@ public final class Settings {
   }
 
   public @Nullable String find(String name) {
+    if (name.equalsIgnoreCase(IS_SUPERUSER)) {
+      // As in PostgreSQL, a SECURITY DEFINER function sees the status of its caller's session.
+      return superuser.test(ofSession()) ? "on" : "off";
+    }
     if (SystemSettingRules.isOfRouter(name) && !applied.ofRouter().isEmpty()) {
       return applied.ofRouter().get(name.toLowerCase(Locale.ROOT));
     }
@@ -250,9 +262,11 @@ public final class Settings {
   }
 
   private SecurityContext securityContext() {
-    if (securityContextOverride != null) {
-      return securityContextOverride;
-    }
+    return securityContextOverride == null ? ofSession() : securityContextOverride;
+  }
+
+  /// Returns the identities that apply outside of functions.
+  private SecurityContext ofSession() {
     String role = get(SetRole.SETTING);
     String sessionUser = get(SetRole.AUTHORIZATION);
     String current = role.equals(SetRole.NONE) ? sessionUser : role;
@@ -317,7 +331,8 @@ public final class Settings {
     all()
         .forEach((name, value) -> {
           boolean fixed = SettingValues.isFixed(name);
-          String reset = applied.ofRouter().getOrDefault(name, valueIn(initial, name));
+          String reset =
+              fixed ? value : applied.ofRouter().getOrDefault(name, valueIn(initial, name));
           list.add(
               new SessionSettings.Setting(
                   name, value, reset, fixed, source(name.toLowerCase(Locale.ROOT))));

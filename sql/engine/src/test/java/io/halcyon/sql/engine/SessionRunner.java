@@ -14,6 +14,7 @@ import io.halcyon.sql.monitor.StatisticsSource;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.ReusableStatement;
 import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.session.SuperuserStatus;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.text.TextFormats;
@@ -22,6 +23,7 @@ import io.halcyon.sql.value.Batch;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -33,6 +35,9 @@ public final class SessionRunner implements Client {
   private final List<List<@Nullable String>> texts = new ArrayList<>();
   public final List<String> notices = new ArrayList<>();
   public final InMemoryStorage storage;
+
+  /// The last value of each setting that has been reported.
+  public final Map<String, String> reported = new HashMap<>();
 
   /// What the next `COPY FROM` is given.
   public final Queue<byte[]> toCopy = new ArrayDeque<>();
@@ -137,6 +142,7 @@ public final class SessionRunner implements Client {
               }
             },
             memory);
+    SuperuserStatus.follow(session, storage.readSnapshot(CatalogStore::load));
     session.statistics().countIn(engine.counters());
   }
 
@@ -243,7 +249,9 @@ public final class SessionRunner implements Client {
   }
 
   @Override
-  public void setting(String name, String value) {}
+  public void setting(String name, String value) {
+    reported.put(name, value);
+  }
 
   @Override
   public void copyIn(int columns, boolean binary) {}

@@ -19,4 +19,9 @@ public record FixedIdentity(boolean authenticated, AuditAndQuotaHook auditHook)
   public int processId() {
     return 0;
   }
+
+  @Override
+  public ClientConnection connection() {
+    return ClientConnection.local();
+  }
 }

@@ -15,4 +15,6 @@ public interface SessionIdentity {
 
   /// Returns the process id that a client needs to cancel the session's statement.
   int processId();
+
+  ClientConnection connection();
 }

@@ -35,6 +35,7 @@ public final class Kernels {
     JsonFunctions.define(TABLE);
     JsonPathFunctions.define(TABLE);
     ToCharFunctions.define(TABLE);
+    ConnectionFunctions.define(TABLE);
     SessionFunctions.define(TABLE);
     PartitionFunctions.define(TABLE);
     CatalogFunctions.define(TABLE);

@@ -133,6 +133,7 @@ class FunctionsDocumentTest {
         section(
             "Sessions, sequences and catalogs",
             SessionFunctions::define,
+            ConnectionFunctions::define,
             CatalogFunctions::define,
             PartitionFunctions::define,
             CollationFunctions::define,

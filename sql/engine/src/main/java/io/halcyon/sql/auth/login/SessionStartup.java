@@ -14,9 +14,11 @@ import java.util.function.BiConsumer;
 
 /// The database and initial settings of a session that has been authorized to connect.
 ///
+/// @param catalog the catalog against which it was authorized
 /// @param stored the settings stored for its role and its database
 /// @param storedSources where each of those is stored, as `pg_settings.source` names it
 public record SessionStartup(
+    CatalogSnapshot catalog,
     DatabaseDescriptor database,
     Map<String, String> stored,
     Map<String, String> storedSources,
@@ -69,7 +71,7 @@ public record SessionStartup(
       add.accept("user", role.settings());
       add.accept("database user", database.settingsOf(role));
     }
-    return new SessionStartup(database, stored, sources, privilegeChecker.isSuperuser());
+    return new SessionStartup(catalog, database, stored, sources, privilegeChecker.isSuperuser());
   }
 
   /// Returns the session's initial settings.

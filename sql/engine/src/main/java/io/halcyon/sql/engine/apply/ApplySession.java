@@ -26,6 +26,7 @@ import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SilentClient;
 import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.session.SuperuserStatus;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -95,6 +96,7 @@ final class ApplySession implements AutoCloseable {
             Timeouts.NEVER,
             Sessions.NONE,
             PreparedMemory.ofHeap());
+    SuperuserStatus.follow(session, catalog);
   }
 
   /// @throws SqlError 42501 unless a subscription's owner is a superuser
