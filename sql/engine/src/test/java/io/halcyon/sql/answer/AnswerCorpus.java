@@ -155,6 +155,7 @@ public final class AnswerCorpus {
           "text-extensions",
           "cursors",
           "posix-zones",
+          "trigger-versions",
           "boundaries",
           "index-definitions",
           "failed-statements",

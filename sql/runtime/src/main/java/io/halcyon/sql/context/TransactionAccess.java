@@ -19,6 +19,9 @@ public interface TransactionAccess {
   /// Returns `xmin` or `xmax` of a row, given its stored value.
   long rowVersion(long table, Bytes stored, boolean xmax);
 
+  /// Returns whether the current transaction has written the rows that have this `xmin`.
+  boolean isOwnRowVersion(long xmin);
+
   /// Returns the hash by which a `ctid` tells a row from others that have had its key.
   long rowDigest(long table, Bytes stored);
 
@@ -41,6 +44,11 @@ public interface TransactionAccess {
         @Override
         public long rowVersion(long table, Bytes stored, boolean xmax) {
           throw SqlError.unsupported("a system column outside of a session");
+        }
+
+        @Override
+        public boolean isOwnRowVersion(long xmin) {
+          return false;
         }
 
         @Override

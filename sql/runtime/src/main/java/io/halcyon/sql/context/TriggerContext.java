@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param columns the visible columns of the table or view
 /// @param schema the name of the table's schema
 /// @param oldRow the visible columns of the old row; null if there is none
+/// @param oldVersion the stored `xmin` of the old row; null if there is none, as in a view
 /// @param newRow the visible columns of the new row; null if there is none
 /// @param transitions empty unless the trigger reads them
 /// @param role the role that the function runs as; null for the statement's role
@@ -23,6 +24,7 @@ public record TriggerContext(
     List<OutputColumn> columns,
     String schema,
     @Nullable Object @Nullable [] oldRow,
+    @Nullable Long oldVersion,
     @Nullable Object @Nullable [] newRow,
     Transitions transitions,
     @Nullable String role) {

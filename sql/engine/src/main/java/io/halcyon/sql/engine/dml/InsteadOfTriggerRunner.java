@@ -115,6 +115,7 @@ final class InsteadOfTriggerRunner {
               columns,
               schema,
               old,
+              null,
               newRow,
               TriggerContext.Transitions.NONE,
               null);

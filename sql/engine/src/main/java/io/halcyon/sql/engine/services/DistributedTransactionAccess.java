@@ -61,6 +61,12 @@ record DistributedTransactionAccess(
   }
 
   @Override
+  public boolean isOwnRowVersion(long xmin) {
+    clusterVersion.requireAtLeast(FirstVersion.ROW_VERSIONS);
+    return Objects.requireNonNull(statement.transaction()).rowVersion() == xmin;
+  }
+
+  @Override
   public long rowDigest(long table, Bytes stored) {
     clusterVersion.requireAtLeast(FirstVersion.ROW_VERSIONS);
     return RowVersions.digest(

@@ -53,13 +53,19 @@ public final class FunctionRunner {
   /// A parsed function body.
   ///
   /// @param block null for a SQL function
-  private record Body(Step.@Nullable Block block, Map<String, List<Statement>> statements) {
+  private record Body(
+      Step.@Nullable Block block,
+      Map<String, List<Statement>> statements,
+      TriggerSystemColumns systemColumns) {
     static Body of(FunctionDescriptor function) {
       Map<String, List<Statement>> statements = new ConcurrentHashMap<>();
       if (function.bound()) {
         statements.put(function.body(), Parser.storedScript(function.body()));
       }
-      return new Body(FunctionBodyParser.block(function), statements);
+      return new Body(
+          FunctionBodyParser.block(function),
+          statements,
+          TriggerSystemColumns.in(function.result() == Types.TRIGGER.oid() ? function.body() : ""));
     }
   }
 
@@ -234,6 +240,15 @@ public final class FunctionRunner {
     SqlType type = RowTypes.withoutFields((Descriptor) triggerContext.table());
     variables.declare("old", columns, triggerContext.oldRow()).named = type;
     variables.declare("new", columns, triggerContext.newRow()).named = type;
+    body.systemColumns()
+        .declare(
+            variables,
+            triggerContext,
+            question ->
+                sqlExecutor
+                    .environment()
+                    .session()
+                    .lookUp(context -> question.applyAsLong(context.services().transaction())));
     variables.declareTable(trigger.oldTable(), columns, triggerContext.transitions().oldRows());
     variables.declareTable(trigger.newTable(), columns, triggerContext.transitions().newRows());
     Map.of(

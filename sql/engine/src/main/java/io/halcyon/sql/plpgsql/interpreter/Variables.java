@@ -531,8 +531,14 @@ public final class Variables {
         return field;
       }
     }
-    if (!required) {
-      return null;
+    // See TriggerSystemColumns.
+    Variable system = level.variables().get(String.join(".", name));
+    if (system != null || !required) {
+      return system;
+    }
+    if (row.named.isComposite() && TriggerSystemColumns.exists(name.getLast())) {
+      throw SqlError.unsupported(
+          "system column \"%s\" of record \"%s\"".formatted(name.getLast(), name.getFirst()));
     }
     throw row.fields == null
         ? new SqlError(

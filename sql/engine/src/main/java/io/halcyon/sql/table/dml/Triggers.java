@@ -12,12 +12,14 @@ import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.TriggerContext;
+import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.table.write.DeferredConstraints;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -273,6 +275,7 @@ public final class Triggers {
                   named(table),
                   tableModifier.schemaOf(table),
                   previous.oldRow(),
+                  previous.oldVersion(),
                   previous.newRow(),
                   previous.transitions(),
                   previous.role()));
@@ -335,6 +338,9 @@ public final class Triggers {
         named(table),
         tableModifier.schemaOf(table),
         pick(old, shown),
+        old == null
+            ? null
+            : RowVersions.xmin((Bytes) Objects.requireNonNull(old[table.columns().size()]), table),
         pick(newValue, shown),
         transitions,
         tableModifier.currentStatement().cascading
