@@ -156,6 +156,7 @@ public final class AnswerCorpus {
           "cursors",
           "posix-zones",
           "trigger-versions",
+          "system-names",
           "boundaries",
           "index-definitions",
           "failed-statements",

@@ -14,6 +14,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.text.scalar.NumericText;
+import io.halcyon.sql.type.Domain;
+import io.halcyon.sql.type.InformationDomains;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
@@ -224,7 +226,7 @@ final class ExpressionBinder {
           new BoundExpression.Constant(at, Types.BIT, -1, new BitString(bits(at, digits, hex)));
       case Expression.TypedLiteral(Position at, var type, Position valueAt, String value) -> {
         BoundExpression literal = new BoundExpression.Constant(valueAt, Types.UNKNOWN, -1, value);
-        yield cast(literal, context.types.bind(type), at);
+        yield cast(literal, context.types.bindForCast(type), at);
       }
     };
   }
@@ -329,7 +331,7 @@ final class ExpressionBinder {
       case Expression.Row row -> values.row(row);
       case Expression.Case expression -> values.caseOf(expression);
       case Expression.Cast(Position at, Expression operand, var type) -> {
-        TypeBinder.Typed target = context.types.bind(type);
+        TypeBinder.Typed target = context.types.bindForCast(type);
         yield cast(values.operandOfCast(operand, target.type().declaredAs(null)), target, at);
       }
       case Expression.Default(Position at) ->
@@ -359,7 +361,11 @@ final class ExpressionBinder {
           "cannot cast type %s to %s".formatted(operand.type(), target.type()),
           at);
     }
-    return converted;
+    Domain domain = target.type().domain();
+    return domain != null && domain.schema().equals(InformationDomains.SCHEMA)
+        ? new BoundExpression.Relabel(
+            at, converted.type().declaredAs(null), target.modifier(), converted)
+        : converted;
   }
 
   private BoundExpression column(Expression.ColumnRef reference) {
@@ -417,20 +423,13 @@ final class ExpressionBinder {
       }
     } else if (!scope.hasSource(parts.get(parts.size() - 2))) {
       throw scope.noItem(parts.get(parts.size() - 2), at);
-    } else if (parts.size() == 2
-        && context.isOwnText()
-        && takesRow(parts.getFirst(), parts.getLast(), at)) {
-      Expression row = new Expression.ColumnRef(at, List.of(parts.getFirst()), true);
-      var arguments =
-          new Expression.Arguments(
-              Expression.CallQuantifier.NONE, List.of(row), false, List.of(), false);
-      var call =
-          new Expression.Call(
-              at, new QualifiedName(at, List.of(parts.getLast())), arguments, null, null);
-      if (forms != null) {
-        forms.replace(reference, call);
+    } else {
+      String item = parts.get(parts.size() - 2);
+      BoundExpression row = scope.wholeRow(item, at);
+      if (row != null && takesRow(parts.getLast(), row)) {
+        return computedField(
+            reference, new Expression.ColumnRef(at, List.of(item), true), parts.getLast());
       }
-      return calls.bind(call);
     }
     String name = parts.size() == 1 ? "\"" + parts.getFirst() + "\"" : String.join(".", parts);
     SqlError error =
@@ -441,11 +440,31 @@ final class ExpressionBinder {
         : error.withHint("Perhaps you meant to reference the column \"" + suggestion + "\".");
   }
 
-  /// Returns whether `item.function` is a function call with the item's row as its argument.
-  private boolean takesRow(String item, String function, Position at) {
-    BoundExpression row = scope.wholeRow(item, at);
-    return row != null
-        && row.type().isRow()
+  /// Binds `row.function`, a call with the row as its argument.
+  ///
+  /// @throws SqlError 0A000 in SQL that is stored as text, which must name the function's schema
+  BoundExpression computedField(Expression written, Expression row, String function) {
+    Position at = written.at();
+    if (!context.isOwnText()) {
+      throw SqlError.unsupported(
+              "a call of function \"%s\" in field notation in stored SQL".formatted(function), at)
+          .withHint("Write it as %s(row).".formatted(function));
+    }
+    var arguments =
+        new Expression.Arguments(
+            Expression.CallQuantifier.NONE, List.of(row), false, List.of(), false);
+    var call =
+        new Expression.Call(at, new QualifiedName(at, List.of(function)), arguments, null, null);
+    ExplicitForms forms = context.explicitForms();
+    if (forms != null) {
+      forms.replace(written, call);
+    }
+    return calls.bind(call);
+  }
+
+  /// Returns whether a function of this name takes a row as its only argument.
+  boolean takesRow(String function, BoundExpression row) {
+    return row.type().isRow()
         && Lists.any(
             context.catalog.overloads(List.of(function)),
             each ->

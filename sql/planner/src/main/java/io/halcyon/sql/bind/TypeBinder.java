@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.Domain;
+import io.halcyon.sql.type.InformationDomains;
 import io.halcyon.sql.type.IntervalFields;
 import io.halcyon.sql.type.NumericModifier;
 import io.halcyon.sql.type.SqlType;
@@ -49,9 +50,26 @@ public final class TypeBinder {
     }
     @Nullable SqlType type = catalog.type(name.name().parts());
     if (type == null) {
-      throw missing(name).at(name.at());
+      SqlType castOnly = InformationDomains.find(name.name().parts());
+      throw castOnly == null
+          ? missing(name).at(name.at())
+          : SqlError.unsupported(
+                  "domain %s outside a cast".formatted(String.join(".", name.name().parts())),
+                  name.at())
+              .withHint("Use its base type, %s.".formatted(castOnly.displayName()));
     }
     catalog.references().type(type, name.name().at());
+    return decorated(type, name);
+  }
+
+  /// Like {@link #bind}, but also resolves the {@link InformationDomains}.
+  public Typed bindForCast(TypeName name) {
+    SqlType castOnly = InformationDomains.find(name.name().parts());
+    return castOnly == null || name.percentType() ? bind(name) : decorated(castOnly, name);
+  }
+
+  /// Applies the modifiers and array bounds of a name.
+  private static Typed decorated(SqlType type, TypeName name) {
     Domain domain = type.domain();
     if (domain != null && type.isArray() && !name.arrayBounds().isEmpty()) {
       throw SqlError.unsupported(

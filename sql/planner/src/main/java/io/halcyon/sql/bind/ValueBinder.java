@@ -242,6 +242,10 @@ final class ValueBinder {
             RowFields.select(base, fields.get(names.indexOf(field)), names.indexOf(field)));
       }
     }
+    if (path.getFirst() instanceof Accessor.Field(String function)
+        && expressions.takesRow(function, base)) {
+      return expressions.computedField(indirection, indirection.base(), function);
+    }
     List<Accessor> subscripts = new ArrayList<>();
     for (Accessor accessor : indirection.path()) {
       switch (accessor) {

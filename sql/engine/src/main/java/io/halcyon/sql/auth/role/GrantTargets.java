@@ -185,10 +185,6 @@ record GrantTargets(CatalogView view) {
 
   private List<FunctionDescriptor> routines(
       QualifiedName schema, Predicate<FunctionDescriptor> wanted) {
-    if (schema.last().equals("pg_catalog")) {
-      throw SqlError.unsupported("privileges on all built-in functions", schema.at())
-          .withHint("Name the functions.");
-    }
     int id = schema(view.snapshot(), schema.last()).id();
     return Lists.filter(
         view.snapshot().routines().all(), each -> each.schema() == id && wanted.test(each));

@@ -10,6 +10,7 @@ import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.auth.role.GrantTargets.Target;
 import io.halcyon.sql.catalog.AclEntry;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.DefaultPrivilege.Kind;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
@@ -42,7 +43,9 @@ final class PrivilegeChanges {
   String run(GrantPrivileges grant) {
     requireOwnGrant(grant);
     PrivilegeChecker user = PrivilegeChecker.of(transaction.snapshot(), session);
-    List<Target> targets = new GrantTargets(transaction.view(session)).resolve(grant.target());
+    CatalogView view = transaction.view(session);
+    List<Target> targets =
+        new GrantTargets(view).resolve(new SystemGrants(grant, view, session).others());
     List<Integer> grantees =
         Lists.map(
             grant.grantees(), each -> grantee(grant, each, transaction.snapshot(), session).id());

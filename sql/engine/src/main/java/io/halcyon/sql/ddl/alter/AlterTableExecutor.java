@@ -78,7 +78,11 @@ public final class AlterTableExecutor {
     if (new IndexHints(editor).accept(alter)) {
       return tag;
     }
-    if (editor.view().find(alter.name().parts()) == null && alter.ifExists()) {
+    boolean missing = editor.view().find(alter.name().parts()) == null;
+    if (missing && editor.view().tableOfIndex(alter.name().parts()) != null) {
+      throw SqlError.unsupported("this form of %s on an index".formatted(tag), alter.at());
+    }
+    if (missing && alter.ifExists()) {
       SkipNotices.skip(DdlErrors.undefinedRelation(alter.name()), editor.session());
       return tag;
     }
@@ -284,7 +288,8 @@ public final class AlterTableExecutor {
       return;
     }
     new DropExecutor(editor).removeDependentsOf(table, column, drop.cascade());
-    if (table.primary().columns().contains(column.id())) {
+    if (table.primary().columns().contains(column.id())
+        || table.primary().include().contains(column.id())) {
       new KeyChanger(editor).drop(editor.snapshot().table(table.id()));
     }
     TableDescriptor changed = editor.snapshot().table(table.id());

@@ -63,19 +63,21 @@ public final class Renamer {
       renameSchema(name, rename);
       return tag;
     }
-    if (kind == ObjectKind.INDEX) {
-      renameIndex(name, rename);
-      return tag;
-    }
-    if (!RELATIONS.contains(kind)) {
+    if (kind != ObjectKind.INDEX && !RELATIONS.contains(kind)) {
       throw SqlError.unsupported(tag + " … RENAME", rename.at());
     }
     Relation found = editor.view().find(name.parts());
+    TableDescriptor indexed = editor.view().tableOfIndex(name.parts());
+    if (indexed != null && (kind == ObjectKind.INDEX || found == null)) {
+      renameIndex(indexed, name, kind, rename);
+      return tag;
+    }
     if (found == null) {
       editor.skipOrThrow(rename.ifExists(), DdlErrors.undefinedRelation(name));
       return tag;
     }
-    requireKind(found, kind);
+    // As in PostgreSQL, ALTER INDEX renames any relation.
+    requireKind(found, kind == ObjectKind.INDEX ? ObjectKind.TABLE : kind);
     if (rename.part() != null) {
       renamePart(found, rename.part(), rename);
       return tag;
@@ -127,11 +129,20 @@ public final class Renamer {
             found.id(), found.database(), rename.newName(), found.comment(), found.extensions()));
   }
 
-  private void renameIndex(QualifiedName name, ObjectStatement.Rename rename) {
-    TableDescriptor table = editor.view().tableOfIndex(name.parts());
-    if (table == null) {
-      editor.skipOrThrow(rename.ifExists(), DdlErrors.undefinedRelation(name));
-      return;
+  private static void requireNamesIndex(QualifiedName index, ObjectKind kind) {
+    if (kind != ObjectKind.INDEX && kind != ObjectKind.TABLE) {
+      throw new SqlError(
+          SqlState.WRONG_OBJECT_TYPE,
+          "\"%s\" is not a %s".formatted(index.last(), kind.words().toLowerCase(Locale.ROOT)));
+    }
+  }
+
+  private void renameIndex(
+      TableDescriptor table, QualifiedName name, ObjectKind kind, ObjectStatement.Rename rename) {
+    requireNamesIndex(name, kind);
+    if (rename.part() != null) {
+      throw SqlError.unsupported(
+          "RENAME of a %s of an index".formatted(rename.part().kind().words()), rename.at());
     }
     requireFree(table.schema(), rename.newName());
     IndexDescriptor index = Objects.requireNonNull(table.index(name.last()));
@@ -239,6 +250,13 @@ public final class Renamer {
       throw SqlError.unsupported("SET SCHEMA of this kind of object", move.at());
     }
     Relation found = editor.view().find(name.parts());
+    if (found == null && editor.view().tableOfIndex(name.parts()) != null) {
+      requireNamesIndex(name, kind);
+      throw new SqlError(
+              SqlState.WRONG_OBJECT_TYPE,
+              "cannot change schema of index \"%s\"".formatted(name.last()))
+          .withHint("Change the schema of the table instead.");
+    }
     if (found == null) {
       editor.skipOrThrow(move.ifExists(), DdlErrors.undefinedRelation(name));
       return "ALTER " + kind.words();

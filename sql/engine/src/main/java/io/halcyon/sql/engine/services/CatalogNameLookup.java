@@ -53,7 +53,7 @@ public record CatalogNameLookup(Supplier<CatalogView> current) implements NameLo
   @Override
   public @Nullable Long typeOid(String name) {
     try {
-      return (long) new TypeBinder(view()).bind(Scripts.typeName(name)).type().declaredOid();
+      return (long) new TypeBinder(view()).bindForCast(Scripts.typeName(name)).type().declaredOid();
     } catch (SqlError e) {
       if (e.sqlState().equals(SqlState.UNDEFINED_OBJECT)) {
         return SystemRowType.oidOf(Scripts.typeName(name), view());

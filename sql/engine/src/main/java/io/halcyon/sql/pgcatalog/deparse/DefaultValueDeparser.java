@@ -84,7 +84,9 @@ public final class DefaultValueDeparser {
 
   /// The catalog stores the names of types in `public` unqualified.
   private static SqlType named(TypeName name, CatalogSnapshot catalog) {
-    return new TypeBinder(new CatalogView(catalog, List.of("public"), Map.of())).bind(name).type();
+    return new TypeBinder(new CatalogView(catalog, List.of("public"), Map.of()))
+        .bindForCast(name)
+        .type();
   }
 
   /// Returns a constant as `pg_get_expr` shows it.

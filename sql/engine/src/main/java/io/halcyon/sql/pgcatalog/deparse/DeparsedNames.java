@@ -15,6 +15,8 @@ import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.pgcatalog.AclColumns;
 import io.halcyon.sql.pgcatalog.SystemRowType;
 import io.halcyon.sql.pgcatalog.SystemTables;
+import io.halcyon.sql.type.Domain;
+import io.halcyon.sql.type.InformationDomains;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import java.util.List;
@@ -53,6 +55,10 @@ public record DeparsedNames(Supplier<@Nullable CatalogView> catalog) implements 
   @Override
   public @Nullable String typeName(long oid, int modifier) {
     CatalogView seen = catalog.get();
+    Domain standard = InformationDomains.find(oid);
+    if (standard != null) {
+      return standard.schema() + "." + standard.name();
+    }
     SystemRowType system = SystemRowType.find(oid);
     if (system != null && seen != null) {
       return system.displayName(seen.searchPath());

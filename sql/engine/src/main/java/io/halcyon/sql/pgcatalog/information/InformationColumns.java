@@ -23,10 +23,12 @@ import io.halcyon.sql.pgcatalog.deparse.DeclaredType;
 import io.halcyon.sql.pgcatalog.deparse.DefaultValueDeparser;
 import io.halcyon.sql.pgcatalog.schema.PgCollations;
 import io.halcyon.sql.type.Domain;
+import io.halcyon.sql.type.InformationDomains;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.TypeLimits;
 import java.util.List;
+import java.util.Objects;
 
 /// Produces the `information_schema` views of columns, domains and composite types. Stateless.
 final class InformationColumns {
@@ -129,6 +131,16 @@ final class InformationColumns {
   }
 
   private void domains() {
+    for (SqlType type : InformationDomains.ALL) {
+      Domain domain = Objects.requireNonNull(type.domain());
+      var _ =
+          rows.next()
+              .qualified("domain", session, domain.schema(), domain.name())
+              .set("domain_default", domain.defaultText())
+              .set("dtd_identifier", "1");
+      type(type.declaredAs(null));
+      bounds(type, domain.modifier());
+    }
     for (Descriptor descriptor : InformationVisibility.NAME.visibleObjects(catalog, session)) {
       if (descriptor instanceof DomainDescriptor domain) {
         SqlType type = catalog.type(domain.type()).collated(domain.collation());

@@ -22,6 +22,8 @@ import io.halcyon.sql.pgcatalog.SystemTable;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DefaultValueDeparser;
 import io.halcyon.sql.pgcatalog.deparse.InstalledExtensions;
+import io.halcyon.sql.type.Domain;
+import io.halcyon.sql.type.InformationDomains;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails.Label;
 import io.halcyon.sql.type.Types;
@@ -67,6 +69,20 @@ final class PgTypes {
             .set("typbasetype", Types.CUBE.oid())
             .set("typarray", DomainDescriptor.arrayOf(Types.EARTH.declaredOid()));
     arrayOfDomain(rows, Types.EARTH.declaredOid(), "earth", earthSchema, SystemOids.OWNER, catalog);
+    for (SqlType type : InformationDomains.ALL) {
+      Domain domain = Objects.requireNonNull(type.domain());
+      type(rows, type, SystemOids.schemaId(domain.schema(), catalog), SystemOids.OWNER);
+      TypeStorage.ofDomain(rows);
+      var _ =
+          rows.set("oid", domain.oid())
+              .set("typname", domain.name())
+              .set("typtype", "d")
+              .set("typispreferred", false)
+              .set("typbasetype", type.oid())
+              .set("typtypmod", domain.modifier())
+              .all(domain.defaultText(), "typdefault", "typdefaultbin")
+              .all(0, "typelem", "typarray");
+    }
     for (SystemTable table : SystemTables.all()) {
       long schema = SystemOids.schemaId(table.relation().schema(), catalog);
       withArray(rows, table.rowType(), schema, SystemOids.OWNER, table.relation().id(), null);
