@@ -3,14 +3,18 @@ package io.halcyon.sql.session;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.statement.Prepared;
+import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.text.scalar.Calendar;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates `AS OF SYSTEM TIME`, whose argument is a timestamp or an interval relative to now,
@@ -48,6 +52,36 @@ final class AsOfSystemTime {
     }
     throw new SqlError(
         SqlState.INVALID_PARAMETER_VALUE, "AS OF SYSTEM TIME: \"%s\"".formatted(text), time.at());
+  }
+
+  /// Binds a statement against the catalog of the time that it reads, and leaves the session's
+  /// transaction as it was.
+  static Prepared binding(
+      SessionExecutor executor,
+      SessionTransaction transaction,
+      Statement statement,
+      Supplier<Prepared> prepare) {
+    Expression time = statement instanceof Query query ? query.asOf() : null;
+    boolean idle = transaction.state() == SessionState.IDLE;
+    if (time == null || !(idle || (transaction.state().isImplicit() && !transaction.hasRead()))) {
+      // In a transaction that has its snapshot, the statement fails when it runs.
+      return prepare.get();
+    }
+    transaction.beginImplicit();
+    TransactionMode before = transaction.mode();
+    try {
+      transaction.changeMode(before.asOf(timestamp(executor, time)));
+      Prepared prepared = prepare.get();
+      transaction.changeMode(before);
+      if (idle) {
+        transaction.commit();
+      }
+      return prepared;
+    } finally {
+      if (idle && transaction.state() != SessionState.IDLE) {
+        transaction.rollback();
+      }
+    }
   }
 
   /// Sets the transaction's read timestamp if the statement has `AS OF SYSTEM TIME`.

@@ -4,12 +4,10 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.context.Client;
-import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.monitor.StatementText;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.parser.Scripts;
-import io.halcyon.sql.statement.EngineSession;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
@@ -136,7 +134,7 @@ public final class ReusableStatement {
     if (!UtilityStatements.isUtility(statement)) {
       session.runAsMessage(
           () -> {
-            Prepared now = prepared(session.engine(), session.context());
+            Prepared now = prepared(session);
             return new Invocation(now, parameters.apply(now.parameters()), false);
           },
           text,
@@ -155,10 +153,10 @@ public final class ReusableStatement {
     }
   }
 
-  private Prepared prepared(EngineSession engine, SessionContext context) {
+  private Prepared prepared(SqlSession session) {
     Prepared known = prepared;
-    if (known == null || !engine.isCurrent(known, context)) {
-      known = engine.prepare(statement, declared, context);
+    if (known == null || !session.engine().isCurrent(known, session.context())) {
+      known = session.executor().prepare(statement, declared);
       prepared = known;
     }
     return known;

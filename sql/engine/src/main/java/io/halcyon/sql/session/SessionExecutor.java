@@ -43,7 +43,8 @@ final class SessionExecutor {
 
   /// See {@link StatementExecutor#prepare}.
   Prepared prepare(Statement statement, List<SqlType> declared) {
-    return engine.prepare(statement, declared, context());
+    return AsOfSystemTime.binding(
+        this, transaction, statement, () -> engine.prepare(statement, declared, context()));
   }
 
   /// See {@link ReusableBinding#in}.
