@@ -13,40 +13,49 @@ public final class TransactionModes {
   private static final String ISOLATION = "transaction_isolation";
   private static final String READ_ONLY = "transaction_read_only";
   private static final String DEFERRABLE = "transaction_deferrable";
+  private static final String UNCOMMITTED = "read uncommitted";
 
   private TransactionModes() {}
 
   public static TransactionMode with(TransactionMode base, List<Mode> modes) {
-    Isolation isolation = base.isolation();
-    boolean readOnly = base.readOnly();
-    boolean deferrable = base.deferrable();
+    TransactionMode changed = base;
     for (Mode mode : modes) {
-      switch (mode) {
-        case ISOLATION_LEVEL_READ_UNCOMMITTED, ISOLATION_LEVEL_READ_COMMITTED ->
-            isolation = Isolation.READ_COMMITTED;
-        case ISOLATION_LEVEL_REPEATABLE_READ -> isolation = Isolation.SNAPSHOT;
-        case ISOLATION_LEVEL_SERIALIZABLE -> isolation = Isolation.SERIALIZABLE;
-        case READ_ONLY -> readOnly = true;
-        case READ_WRITE -> readOnly = false;
-        case DEFERRABLE -> deferrable = true;
-        case NOT_DEFERRABLE -> deferrable = false;
-      }
+      Property property = Property.of(mode);
+      changed = withProperty(changed, property.name(), property.value());
     }
-    return new TransactionMode(isolation, readOnly, deferrable, base.readAt());
+    return changed;
+  }
+
+  /// A mode as the value of a setting.
+  private record Property(String name, String value) {
+    static Property of(Mode mode) {
+      return switch (mode) {
+        case ISOLATION_LEVEL_READ_UNCOMMITTED -> new Property(ISOLATION, UNCOMMITTED);
+        case ISOLATION_LEVEL_READ_COMMITTED -> new Property(ISOLATION, "read committed");
+        case ISOLATION_LEVEL_REPEATABLE_READ -> new Property(ISOLATION, "repeatable read");
+        case ISOLATION_LEVEL_SERIALIZABLE -> new Property(ISOLATION, "serializable");
+        case READ_ONLY -> new Property(READ_ONLY, "on");
+        case READ_WRITE -> new Property(READ_ONLY, "off");
+        case DEFERRABLE -> new Property(DEFERRABLE, "on");
+        case NOT_DEFERRABLE -> new Property(DEFERRABLE, "off");
+      };
+    }
   }
 
   static TransactionMode ofSettings(Settings settings) {
+    String level = settings.get(DEFAULT_ISOLATION);
     return new TransactionMode(
-        isolation(settings.get(DEFAULT_ISOLATION)),
+        isolation(level),
         settings.get("default_transaction_read_only").equals("on"),
         settings.get("default_transaction_deferrable").equals("on"),
-        null);
+        null,
+        level.equals(UNCOMMITTED));
   }
 
   private static Isolation isolation(String text) {
     return switch (text) {
       case "repeatable read" -> Isolation.SNAPSHOT;
-      case "read committed", "read uncommitted" -> Isolation.READ_COMMITTED;
+      case "read committed", UNCOMMITTED -> Isolation.READ_COMMITTED;
       default -> Isolation.SERIALIZABLE;
     };
   }
@@ -64,7 +73,7 @@ public final class TransactionModes {
       return switch (mode.isolation()) {
         case SERIALIZABLE -> "serializable";
         case SNAPSHOT -> "repeatable read";
-        case READ_COMMITTED -> "read committed";
+        case READ_COMMITTED -> mode.namedUncommitted() ? UNCOMMITTED : "read committed";
       };
     }
     boolean on = name.equalsIgnoreCase(READ_ONLY) ? mode.readOnly() : mode.deferrable();
@@ -77,25 +86,15 @@ public final class TransactionModes {
         name.equalsIgnoreCase(ISOLATION) ? isolation(value) : base.isolation(),
         name.equalsIgnoreCase(READ_ONLY) ? value.equals("on") : base.readOnly(),
         name.equalsIgnoreCase(DEFERRABLE) ? value.equals("on") : base.deferrable(),
-        base.readAt());
+        base.readAt(),
+        name.equalsIgnoreCase(ISOLATION) ? value.equals(UNCOMMITTED) : base.namedUncommitted());
   }
 
   /// Makes the modes the session's defaults for later transactions.
   public static void setSessionDefaults(Settings settings, List<Mode> modes) {
     for (Mode mode : modes) {
-      switch (mode) {
-        case ISOLATION_LEVEL_READ_UNCOMMITTED,
-            ISOLATION_LEVEL_READ_COMMITTED,
-            ISOLATION_LEVEL_REPEATABLE_READ,
-            ISOLATION_LEVEL_SERIALIZABLE -> {
-          String words = mode.name().substring("ISOLATION_LEVEL_".length()).replace('_', ' ');
-          settings.set(DEFAULT_ISOLATION, words.toLowerCase(java.util.Locale.ROOT));
-        }
-        case READ_ONLY -> settings.set("default_transaction_read_only", "on");
-        case READ_WRITE -> settings.set("default_transaction_read_only", "off");
-        case DEFERRABLE -> settings.set("default_transaction_deferrable", "on");
-        case NOT_DEFERRABLE -> settings.set("default_transaction_deferrable", "off");
-      }
+      Property property = Property.of(mode);
+      settings.set("default_" + property.name(), property.value());
     }
   }
 }

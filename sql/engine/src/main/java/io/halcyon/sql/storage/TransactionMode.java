@@ -6,8 +6,19 @@ import org.jspecify.annotations.Nullable;
 /// The characteristics of a transaction.
 ///
 /// @param readAt the packed timestamp of the snapshot; null to read current data
+/// @param namedUncommitted whether the client asked for `READ_COMMITTED` as `READ UNCOMMITTED`,
+///   which changes only how the level is shown
 public record TransactionMode(
-    Isolation isolation, boolean readOnly, boolean deferrable, @Nullable Long readAt) {
+    Isolation isolation,
+    boolean readOnly,
+    boolean deferrable,
+    @Nullable Long readAt,
+    boolean namedUncommitted) {
+  public TransactionMode(
+      Isolation isolation, boolean readOnly, boolean deferrable, @Nullable Long readAt) {
+    this(isolation, readOnly, deferrable, readAt, false);
+  }
+
   public static final TransactionMode DEFAULT =
       new TransactionMode(Isolation.SERIALIZABLE, false, false, null);
 
@@ -22,7 +33,7 @@ public record TransactionMode(
 
   /// Returns this mode, read-only and as of a packed timestamp.
   public TransactionMode asOf(long timestamp) {
-    return new TransactionMode(isolation, true, deferrable, timestamp);
+    return new TransactionMode(isolation, true, deferrable, timestamp, namedUncommitted);
   }
 
   /// The isolation level. PostgreSQL's repeatable read is `SNAPSHOT`; read uncommitted is
@@ -38,6 +49,6 @@ public record TransactionMode(
   }
 
   public TransactionMode withReadOnly(boolean only) {
-    return new TransactionMode(isolation, only, deferrable, readAt);
+    return new TransactionMode(isolation, only, deferrable, readAt, namedUncommitted);
   }
 }

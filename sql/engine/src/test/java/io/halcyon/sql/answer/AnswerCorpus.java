@@ -155,6 +155,7 @@ public final class AnswerCorpus {
           "text-extensions",
           "cursors",
           "posix-zones",
+          "session-status",
           "trigger-versions",
           "system-names",
           "boundaries",

@@ -3,26 +3,19 @@ package io.halcyon.sql.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.engine.SessionRunner;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Compares all system relations, their helper functions and the settings with those that {@link
 /// CatalogSurvey} has recorded from PostgreSQL 15. `differences.txt` explains each finding.
 class CatalogComparisonTest {
-  private static final Pattern ALTERNATIVES = Pattern.compile("\\{([^{}]*)}");
-
   /// The findings, each with the values that differ.
   private final Map<String, String> findings = new TreeMap<>();
 
@@ -39,17 +32,7 @@ class CatalogComparisonTest {
         (name, expected) -> compare(name, expected, Objects.requireNonNull(ours.get(name))));
     findUnprobed(ours);
 
-    Map<String, String> unexplained = new TreeMap<>(findings);
-    List<String> problems = new ArrayList<>();
-    for (String entry : explanations()) {
-      Predicate<String> covers =
-          Pattern.compile(Pattern.quote(entry).replace("*", "\\E.*\\Q")).asMatchPredicate();
-      if (!unexplained.keySet().removeIf(covers)) {
-        problems.add("stale: " + entry);
-      }
-    }
-    unexplained.forEach((finding, values) -> problems.add(finding + values));
-    assertThat(problems).withFailMessage(() -> String.join("\n", problems)).isEmpty();
+    KnownDifferences.requireExactly("differences.txt", findings);
   }
 
   private static Map<String, Probe> parse(List<String> lines) {
@@ -123,26 +106,5 @@ class CatalogComparisonTest {
         findings.put("unprobed " + function, "");
       }
     }
-  }
-
-  private static List<String> explanations() {
-    List<String> paragraphs = List.of(CatalogSurvey.resource("differences.txt").split("\n\n"));
-    assertThat(paragraphs)
-        .as("entries follow their reason")
-        .allMatch(each -> each.startsWith("# "));
-    return paragraphs.stream()
-        .flatMap(String::lines)
-        .filter(line -> !line.startsWith("#"))
-        .flatMap(CatalogComparisonTest::expanded)
-        .toList();
-  }
-
-  private static Stream<String> expanded(String entry) {
-    Matcher group = ALTERNATIVES.matcher(entry);
-    return group.find()
-        ? Stream.of(group.group(1).split(",", -1))
-            .flatMap(each ->
-                expanded(entry.substring(0, group.start()) + each + entry.substring(group.end())))
-        : Stream.of(entry);
   }
 }

@@ -40,16 +40,23 @@ final class CatalogSurvey {
           + "ts_config.cfg ts_dict.dict ts_template.tmpl collation.coll";
 
   private final Function<String, Answer> server;
-  private final Map<String, String> names = new HashMap<>();
+  private final Map<String, String> names;
   private final List<String> lines = new ArrayList<>();
 
-  private CatalogSurvey(Function<String, Answer> server) {
+  private CatalogSurvey(Function<String, Answer> server, Map<String, String> names) {
+    this.names = names;
     this.server = server;
   }
 
   /// Records PostgreSQL's catalogs. Takes the file to write and the port of a new PostgreSQL 15
   /// that trusts user postgres on loopback.
   public static void main(String[] arguments) throws IOException {
+    record(arguments, CatalogSurvey::of);
+  }
+
+  /// Writes what a survey finds in PostgreSQL. The arguments are those of {@link #main}.
+  static void record(String[] arguments, Function<Function<String, Answer>, List<String>> survey)
+      throws IOException {
     int port = Integer.parseInt(arguments[1]);
     try (PostgresSession admin = new PostgresSession(port)) {
       var _ =
@@ -62,7 +69,7 @@ final class CatalogSurvey {
         }
         Files.write(
             Path.of(arguments[0]),
-            of(sql -> {
+            survey.apply(sql -> {
               try {
                 return session.ask(sql);
               } catch (IOException gone) {
@@ -71,7 +78,7 @@ final class CatalogSurvey {
             }));
       } finally {
         var _ = admin.ask("drop database halcyon");
-        var _ = admin.ask("drop role app_clerk, app_staff");
+        var _ = admin.ask("drop role if exists app_clerk, app_staff, app_root");
       }
     }
   }
@@ -85,9 +92,20 @@ final class CatalogSurvey {
   }
 
   static List<String> of(Function<String, Answer> server) {
-    CatalogSurvey survey = new CatalogSurvey(server);
+    return create(server).read(server);
+  }
+
+  /// Creates the schema.
+  static CatalogSurvey create(Function<String, Answer> server) {
+    CatalogSurvey survey = new CatalogSurvey(server, new HashMap<>());
     Stream.of(resource("schema.sql").split(";\n")).map(String::strip).forEach(survey::rows);
     survey.learnNames();
+    return survey;
+  }
+
+  /// Runs all probes through a session of the server that has the schema.
+  List<String> read(Function<String, Answer> session) {
+    CatalogSurvey survey = new CatalogSurvey(session, names);
     survey.relations();
     resource("probes.txt")
         .replace("\n ", "")
@@ -168,7 +186,7 @@ final class CatalogSurvey {
   }
 
   /// @param column its name and type
-  private String normalized(String column, @Nullable String value) {
+  String normalized(String column, @Nullable String value) {
     if (value != null && column.matches("oid oid|.* (pg_node_tree|xid)|\\w+_time .*")) {
       // Only its presence can be compared. Node trees are probed through pg_get_expr.
       return "set";

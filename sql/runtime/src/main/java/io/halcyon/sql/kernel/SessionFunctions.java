@@ -1,6 +1,7 @@
 package io.halcyon.sql.kernel;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionRandom;
@@ -147,6 +148,12 @@ final class SessionFunctions {
           List<String> path = existing(session);
           if (Boolean.TRUE.equals(a[0]) && !path.contains("pg_catalog")) {
             path.addFirst("pg_catalog");
+          }
+          String temporary = SchemaDescriptor.TEMPORARY.name();
+          if (Boolean.TRUE.equals(a[0])
+              && !path.contains(temporary)
+              && session.services().nameLookup().isSearchable(temporary)) {
+            path.addFirst(temporary);
           }
           return SqlArray.of(Types.NAME, path);
         });

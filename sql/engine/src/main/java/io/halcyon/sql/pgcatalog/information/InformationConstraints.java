@@ -168,6 +168,9 @@ final class InformationConstraints {
     IndexDescriptor index =
         key == null ? null : catalog.table(key.table()).indexNumbered(key.index());
     for (int i = 0; i < columns.size(); i++) {
+      if (!InformationVisibility.isColumnVisibleTo(user, table.id(), columns.get(i))) {
+        continue;
+      }
       var _ = named(table, name);
       var _ =
           ofTable(table)

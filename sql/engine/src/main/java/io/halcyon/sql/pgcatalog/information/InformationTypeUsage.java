@@ -2,12 +2,15 @@ package io.halcyon.sql.pgcatalog.information;
 
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemRow;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
+import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DeclaredType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -40,11 +43,28 @@ final class InformationTypeUsage {
         SystemTable.of("information_schema.element_types", InformationTypeUsage::elements));
   }
 
+  /// Returns the rows of a view whose types the user owns.
   private static SystemTable projection(String name, String source) {
     return SystemTable.of(
         "information_schema." + name,
-        (catalog, session, rows) ->
-            SystemRow.of(source, catalog, session).forEach(row -> rows.next().copy(row)));
+        (catalog, session, rows) -> {
+          PrivilegeChecker user = PrivilegeChecker.of(catalog, session);
+          CatalogView names = SystemTables.viewForStoredSql(catalog);
+          for (SystemRow row : SystemRow.of(source, catalog, session)) {
+            if (user.isSuperuser() || ownsTypeOf(row, user, names)) {
+              var _ = rows.next().copy(row);
+            }
+          }
+        });
+  }
+
+  private static boolean ownsTypeOf(SystemRow row, PrivilegeChecker user, CatalogView names) {
+    SqlType type = names.type(List.of(row.text("udt_schema"), row.text("udt_name")));
+    Descriptor definer =
+        type == null
+            ? null
+            : names.snapshot().definerOf(type.isArray() ? type.elementOid() : type.oid());
+    return definer != null && user.owns(definer.id());
   }
 
   private static void domains(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {

@@ -51,7 +51,6 @@ final class RoleRows {
   }
 
   private static SystemRows role(RoleDescriptor role, String name, SystemRows rows) {
-    boolean everything = role.is(Attribute.SUPERUSER);
     return rows.next()
         .set("oid", role.id())
         .set("rolname", name)
@@ -59,11 +58,16 @@ final class RoleRows {
         .set("rolvaliduntil", role.validUntil())
         .set("rolinherit", !role.is(Attribute.NO_INHERIT))
         .set("rolcanlogin", role.is(Attribute.LOGIN))
-        .set("rolsuper", everything)
-        .set("rolcreaterole", everything || role.is(Attribute.CREATE_ROLE))
-        .set("rolcreatedb", everything || role.is(Attribute.CREATE_DATABASE))
+        .set("rolsuper", role.is(Attribute.SUPERUSER))
+        .set("rolcreaterole", role.is(Attribute.CREATE_ROLE))
+        .set("rolcreatedb", createsDatabases(role))
         .set("rolbypassrls", role.is(Attribute.BYPASS_ROW_SECURITY))
         .set("rolreplication", role.is(Attribute.REPLICATION));
+  }
+
+  /// The first role is stored without the attribute, which PostgreSQL's has.
+  private static boolean createsDatabases(RoleDescriptor role) {
+    return role.is(Attribute.CREATE_DATABASE) || role.id() == RoleDescriptor.FIRST.id();
   }
 
   static void users(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -75,9 +79,7 @@ final class RoleRows {
                 .set("usesysid", role.id())
                 .set("passwd", HIDDEN)
                 .set("valuntil", role.validUntil())
-                .set(
-                    "usecreatedb",
-                    role.is(Attribute.SUPERUSER) || role.is(Attribute.CREATE_DATABASE))
+                .set("usecreatedb", createsDatabases(role))
                 .set("useconfig", DatabaseRows.config(role.settings()))
                 .set("usesuper", role.is(Attribute.SUPERUSER))
                 .set("usebypassrls", role.is(Attribute.BYPASS_ROW_SECURITY))
