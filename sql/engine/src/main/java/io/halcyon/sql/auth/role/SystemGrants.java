@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 
 /// `GRANT` and `REVOKE` on the system's schemas and relations, which store no privileges. `PUBLIC`
-/// may use and read them for good, so a statement is accepted if it would change no role's access,
+/// may always use and read them, so a statement is accepted if it would change no role's access,
 /// and refused otherwise.
 record SystemGrants(GrantPrivileges grant, CatalogView view, SessionContext session) {
   private static final Set<String> SCHEMAS = Set.of("pg_catalog", "information_schema");
