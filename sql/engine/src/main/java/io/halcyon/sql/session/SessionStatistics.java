@@ -3,6 +3,7 @@ package io.halcyon.sql.session;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.monitor.Counter;
 import io.halcyon.sql.monitor.Counters;
@@ -52,6 +53,10 @@ public final class SessionStatistics {
       accountedNanos = router.clock().monotonicNanos();
       count(Counter.SESSIONS);
     }
+  }
+
+  ClientConnection connection() {
+    return identity.connection();
   }
 
   /// Returns null if the session is not counted.

@@ -63,12 +63,14 @@ final class TransactionReplay {
   }
 
   /// @param text null if the step is no statement of the client
+  /// @param query the value of `current_query()`
   /// @param micros when it arrived
   record Step(
       @Nullable StatementText text,
       Consumer<Client> action,
       ReplayClient client,
       RecordedInputs.Recording inputs,
+      @Nullable String query,
       long micros) {}
 
   /// The most that one transaction retains for its replay.
@@ -186,6 +188,7 @@ final class TransactionReplay {
         action,
         new ReplayClient(client, contexts, log),
         new RecordedInputs.Recording(),
+        statistics.connection().query(),
         transaction.times().arrivalMicros());
   }
 
@@ -372,6 +375,7 @@ final class TransactionReplay {
   private @Nullable SqlError attempt(Step step) {
     step.client().begin();
     inputs.begin(step.inputs());
+    statistics.connection().setQuery(step.query());
     return errorOf(() -> step.action().accept(step.client()));
   }
 

@@ -278,18 +278,6 @@ public final class TableLayout {
     return indexed;
   }
 
-  /// Returns whether an index is known to contain all rows that satisfy a predicate. A null
-  /// predicate matches all rows.
-  public boolean hasAllRows(int index, @Nullable BoundExpression condition) {
-    List<BoundExpression> conditions =
-        switch (condition) {
-          case null -> List.of();
-          case BoundExpression.And(_, var operands) -> operands;
-          default -> List.of(condition);
-        };
-    return indexNumbered(index).containsAllRows(conditions);
-  }
-
   /// Returns whether an index's keys consist of exactly the given columns and expressions, in any
   /// order.
   public boolean isOn(int index, List<BoundExpression> elements) {

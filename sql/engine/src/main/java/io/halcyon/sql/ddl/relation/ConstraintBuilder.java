@@ -121,7 +121,7 @@ public final class ConstraintBuilder {
     String name =
         DefaultObjectNames.relation(
             editor.snapshot(), table.schema(), usedNames(), table.name(), List.of(), "$rows");
-    setPrimary(name, false, List.of(part(key)), 1, List.of());
+    setPrimary(name, false, List.of(part(key)), List.of(), 1, List.of());
   }
 
   private static IndexDescriptor.Part part(ColumnDescriptor column) {
@@ -161,14 +161,20 @@ public final class ConstraintBuilder {
         name,
         true,
         columns.stream().map(ConstraintBuilder::part).toList(),
+        included(constraint, key),
         Math.max(1, distributeBy.size()),
         written.equals(columns) ? List.of() : Lists.map(written, ColumnDescriptor::id));
+  }
+
+  private List<Integer> included(Constraint constraint, Constraint.Key key) {
+    return Lists.map(key.parameters().include(), name -> column(name, constraint.at()).id());
   }
 
   private void setPrimary(
       String name,
       boolean constraint,
       List<IndexDescriptor.Part> parts,
+      List<Integer> include,
       int distribution,
       List<Integer> declared) {
     IndexDescriptor primary =
@@ -180,7 +186,7 @@ public final class ConstraintBuilder {
             constraint,
             false,
             parts,
-            List.of(),
+            include,
             null,
             0,
             distribution,
@@ -233,10 +239,7 @@ public final class ConstraintBuilder {
     for (String name : key.columns()) {
       parts.add(part(column(name, constraint.at())));
     }
-    List<Integer> include = new ArrayList<>();
-    for (String name : key.parameters().include()) {
-      include.add(column(name, constraint.at()).id());
-    }
+    List<Integer> include = included(constraint, key);
     String name =
         name(
             constraint,

@@ -2,6 +2,7 @@ package io.halcyon.sql.ddl.relation;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -107,7 +108,12 @@ public final class KeyChanger {
     }
     editor.transaction().catalogChanged();
     List<String> columns = index.columns().stream().map(id -> table.columnById(id).name()).toList();
-    Constraint.Key spelled = new Constraint.Key(true, false, columns, null, key.parameters());
+    var parameters =
+        new Constraint.IndexParameters(
+            Lists.map(index.include(), id -> table.columnById(id).name()),
+            key.parameters().options(),
+            key.parameters().tablespace());
+    Constraint.Key spelled = new Constraint.Key(true, false, columns, null, parameters);
     add(
         editor.snapshot().table(table.id()),
         new Constraint(constraint.at(), name, spelled, constraint.attributes()),

@@ -33,7 +33,8 @@ public record PartitionIndexes(CatalogEditor editor) {
             false,
             names(table, table.primary().writtenColumns()),
             null,
-            Constraint.IndexParameters.NONE),
+            new Constraint.IndexParameters(
+                names(table, table.primary().include()), List.of(), null)),
         Constraint.Attributes.NONE);
   }
 

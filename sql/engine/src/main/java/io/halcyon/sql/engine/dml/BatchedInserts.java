@@ -164,7 +164,11 @@ public record BatchedInserts(
   /// another. `RETURNING` rows could not be attributed to their executions.
   private static boolean upsertsInAnyOrder(
       BoundDml.Insert insert, BoundDml.Conflict conflict, TableDescriptor table) {
-    if (insert.returning().given() || table.partitioned()) {
+    BoundExpression predicate = conflict.predicate();
+    // With a parameter, each execution may infer another index.
+    if (insert.returning().given()
+        || table.partitioned()
+        || (predicate != null && BoundTrees.has(predicate, BoundExpression.Parameter.class))) {
       return false;
     }
     if (conflict.update() == null) {

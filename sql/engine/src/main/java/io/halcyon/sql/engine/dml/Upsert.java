@@ -13,6 +13,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.Folding;
+import io.halcyon.sql.index.Implication;
 import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.dml.RowWriter;
@@ -100,18 +102,40 @@ final class Upsert {
     List<IndexDescriptor> found =
         all.stream()
             .filter(index -> index.unique() && layout.isOn(index.number(), conflict.elements()))
-            .filter(index -> layout.hasAllRows(index.number(), conflict.predicate()))
-            // A full index finds every conflict that a partial one would.
-            .sorted(Comparator.comparing(index -> index.predicate() != null))
-            .limit(update == null ? Long.MAX_VALUE : 1)
+            .filter(index -> hasAllRows(index, conflict.predicate()))
             .toList();
     if (found.isEmpty()) {
       throw new SqlError(
           SqlState.INVALID_COLUMN_REFERENCE,
-          "there is no unique or exclusion constraint matching the ON CONFLICT specification",
-          conflict.at());
+          "there is no unique or exclusion constraint matching the ON CONFLICT specification");
     }
-    return found;
+    if (update == null || found.size() == 1) {
+      return found;
+    }
+    // An index that has all rows of another finds every conflict that the other would.
+    IndexDescriptor widest = found.getFirst();
+    for (IndexDescriptor index : found) {
+      if (!hasAllRows(widest, predicateOf(index)) && hasAllRows(index, predicateOf(widest))) {
+        widest = index;
+      }
+    }
+    return List.of(widest);
+  }
+
+  private @Nullable BoundExpression predicateOf(IndexDescriptor index) {
+    return layout.indexNumbered(index.number()).predicate();
+  }
+
+  /// Returns whether an index has all rows that satisfy a predicate, given the statement's
+  /// parameters. Every row satisfies a null predicate.
+  private boolean hasAllRows(IndexDescriptor index, @Nullable BoundExpression given) {
+    BoundExpression wanted = predicateOf(index);
+    if (wanted == null || given == null) {
+      return wanted == null;
+    }
+    // Most statements repeat the index's predicate.
+    return given.equals(wanted)
+        || Implication.holds(Folding.fold(given, context), Folding.fold(wanted, context));
   }
 
   /// @param changes receives the old rows, or null for inserts, and the new rows

@@ -144,6 +144,10 @@ public final class DistributedEngineSession implements EngineSession {
 
   @Override
   public void revalidate(Prepared prepared, SessionContext context) {
+    if (prepared.asOf() != null) {
+      // Today's catalog says nothing about it. It is bound again when it runs.
+      return;
+    }
     var _ =
         binding.withCatalog(
             transaction -> binding.bind((CachedStatement) prepared, transaction, context));

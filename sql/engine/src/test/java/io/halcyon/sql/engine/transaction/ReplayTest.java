@@ -133,6 +133,17 @@ class ReplayTest {
   }
 
   @Test
+  void eachStatementKeepsItsCurrentQuery() {
+    String insert = "insert into log (note) values (current_query())";
+    session.run("begin");
+    session.run(insert);
+
+    commitAfterConflict("");
+
+    assertThat(session.run("select note from log")).containsExactly(insert);
+  }
+
+  @Test
   void volatileFunctionsRepeatTheirValues() {
     session.run("create extension pgcrypto; create extension \"uuid-ossp\"; begin");
     List<String> seen =

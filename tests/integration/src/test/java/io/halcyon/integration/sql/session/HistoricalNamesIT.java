@@ -75,6 +75,19 @@ class HistoricalNamesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"narrowed", "dropped"})
+  void inAPreparedStatement(String table) throws SQLException {
+    try (Connection connection = CLUSTER.connect("prepareThreshold=1");
+        PreparedStatement select =
+            connection.prepareStatement("select * from " + table + asOf + " where id = ?")) {
+      for (int i = 0; i < 3; i++) {
+        select.setInt(1, 1);
+        assertThat(Jdbc.rows(select.executeQuery(), ",")).containsExactly("1,kept");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"narrowed", "dropped"})
   void overGrpc(String table) {
     for (int i = 0; i < 2; i++) {
       assertThat(CLUSTER.sql().query("select note from " + table + asOf + " where id = $1", 1))
