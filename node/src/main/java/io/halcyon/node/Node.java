@@ -114,7 +114,7 @@ public final class Node implements AutoCloseable {
     // Ratis needs the MBean server while it starts its first replica, and rejects appends until the
     // server exists.
     pools.background().execute(ManagementFactory::getPlatformMBeanServer);
-    this.directory = NodeDirectory.open(config.data());
+    this.directory = NodeDirectory.openToServe(config.data());
     this.clocks = new NodeClock(machine, config.clock(), directory);
     this.clock = clocks.hybrid();
     PhysicalClock physical = clock.physical();

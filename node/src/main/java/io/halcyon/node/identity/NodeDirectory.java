@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class NodeDirectory implements AutoCloseable {
   private static final String IDENTITY = "identity.properties";
+  private static final long FULL_BELOW_BYTES = 1 << 20;
 
   private final Path root;
   private final FileChannel lockChannel;
@@ -71,6 +72,38 @@ public final class NodeDirectory implements AutoCloseable {
       throw e;
     }
     return directory;
+  }
+
+  /// As {@link #open}, for a node that will run replicas.
+  ///
+  /// @throws IOException also if the file system has no hard links
+  public static NodeDirectory openToServe(Path root) throws IOException {
+    NodeDirectory directory = open(root);
+    try {
+      directory.requireHardLinks();
+    } catch (IOException e) {
+      directory.close();
+      throw e;
+    }
+    return directory;
+  }
+
+  /// A replica that cannot link an ingested file can never apply its entry.
+  private void requireHardLinks() throws IOException {
+    Path link = root.resolve("LOCK.link");
+    Files.deleteIfExists(link);
+    try {
+      Files.createLink(link, root.resolve("LOCK"));
+    } catch (IOException | UnsupportedOperationException e) {
+      if (Files.getFileStore(root).getUsableSpace() < FULL_BELOW_BYTES) {
+        return; // a node must start on a full disk, where the attempt proves nothing
+      }
+      throw new IOException(
+          "data directory %s needs a file system with hard links, such as ext4 or XFS: %s"
+              .formatted(root, e.getMessage()),
+          e);
+    }
+    Files.delete(link);
   }
 
   private void requireReadable() throws IOException {

@@ -11,9 +11,11 @@ import io.halcyon.proto.v1.NodeRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +40,20 @@ class NodeDirectoryTest {
     }
     try (NodeDirectory directory = NodeDirectory.open(root)) {
       assertThat(directory.identity()).map(NodeIdentity::incarnation).contains(13L);
+    }
+  }
+
+  @Test
+  void aFileSystemWithoutHardLinksIsRefused() throws IOException {
+    try (var zip = FileSystems.newFileSystem(parent.resolve("z.zip"), Map.of("create", "true"))) {
+      Path root = Files.createDirectory(zip.getPath("/data"));
+
+      assertThatThrownBy(() -> NodeDirectory.openToServe(root).close())
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("needs a file system with hard links");
+    }
+    try (var _ = NodeDirectory.openToServe(parent)) {
+      assertThat(parent.resolve("LOCK.link")).doesNotExist();
     }
   }
 
