@@ -1,6 +1,7 @@
 package io.halcyon.router.feed;
 
 import com.google.protobuf.ByteString;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.v1.FeedEvent;
 import io.halcyon.proto.v1.FeedEvent.Operation;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
@@ -61,7 +62,33 @@ final class ChangefeedTables {
   record SchemaChange(List<FeedEvent> events, Position position) {}
 
   /// Returns the differences from a later catalog version.
-  SchemaChange diff(ChangefeedTables later, Position position, long at) {
+  SchemaChange diff(ChangefeedSchema next, Position position, long at) {
+    var later = new ChangefeedTables(next, position.withPartitions(next.catalog(), true));
+    SchemaChange changed = diff(later, position, at);
+    SchemaChange added = successors(next, changed.position(), at);
+    List<FeedEvent> events = new ArrayList<>(changed.events());
+    events.addAll(added.events());
+    return new SchemaChange(events, added.position());
+  }
+
+  /// Adds the tables that have a requested name and are not followed: one that was restored or
+  /// created again, or a copy that has replaced a renamed table. Each is reported like a rewrite.
+  static SchemaChange successors(ChangefeedSchema schema, Position position, long at) {
+    List<FeedEvent> events = new ArrayList<>();
+    Position next = position;
+    for (String name : position.names()) {
+      ChangefeedRowDecoder named = schema.findTable(name);
+      if (named != null
+          && !Lists.any(next.tables(), each -> !each.gone() && each.id() == named.table().id())) {
+        events.add(altered(named, at));
+        events.add(event(Operation.TRUNCATE, named, at).build());
+        next = next.withSuccessor(name, named.table().id());
+      }
+    }
+    return new SchemaChange(events, next.withPartitions(schema.catalog(), true));
+  }
+
+  private SchemaChange diff(ChangefeedTables later, Position position, long at) {
     List<FeedEvent> events = new ArrayList<>();
     Position next = position;
     for (Source.Table source : position.tables()) {
@@ -76,10 +103,7 @@ final class ChangefeedTables {
         continue;
       }
       if (!after.name().equals(before.name()) || !after.columns().equals(before.columns())) {
-        events.add(
-            event(Operation.ALTER, after, at)
-                .setAfter(ByteString.copyFromUtf8(after.columns()))
-                .build());
+        events.add(altered(after, at));
       }
       if (!ByteString.copyFrom(after.prefix()).equals(ByteString.copyFrom(before.prefix()))
           && !after.table().isMoveOf(before.table())) {
@@ -88,6 +112,12 @@ final class ChangefeedTables {
       }
     }
     return new SchemaChange(events, next.withPartitions(later.schema.catalog(), true));
+  }
+
+  private static FeedEvent altered(ChangefeedRowDecoder table, long at) {
+    return event(Operation.ALTER, table, at)
+        .setAfter(ByteString.copyFromUtf8(table.columns()))
+        .build();
   }
 
   private static FeedEvent.Builder event(Operation operation, ChangefeedRowDecoder table, long at) {

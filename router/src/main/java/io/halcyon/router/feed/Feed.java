@@ -98,6 +98,12 @@ final class Feed {
     ChangefeedSchema schema = schemaAt(given.schemaAt(VERSION), null);
     // Partitions need no privileges of their own, so a client's list of them is not trusted.
     this.position = given.withPartitions(schema.catalog(), request.getInitialScan());
+    if (position.scanned().isEmpty()) {
+      // A position of an earlier release may lack them.
+      var added = ChangefeedTables.successors(schema, position, given.schemaAt(VERSION));
+      pendingEvents.addAll(added.events());
+      this.position = added.position();
+    }
     this.tables = new ChangefeedTables(schema, position);
     requireTables();
     privileges.require(position, tables.schema());
@@ -179,7 +185,7 @@ final class Feed {
       }
       // After this message the client can resume on another router.
       send(FollowResponse.newBuilder().setOpenedTimestamp(openedAt));
-      while (!position.isOver()) {
+      while (!isOver()) {
         Failure failure = ending;
         if (failure != null) {
           throw new HalcyonException(failure);
@@ -200,6 +206,11 @@ final class Feed {
       owner.requireHistory(requestedStart); // the more exact cause
       throw explained(e, position.cursor().resolved());
     }
+  }
+
+  /// A table may have taken the name of a dropped one since, so the feed first reaches its start.
+  private boolean isOver() {
+    return position.isAllGone() && position.schemaAt(VERSION) >= openedAt;
   }
 
   /// Emits one page of a source as of the position's timestamp.
@@ -319,7 +330,7 @@ final class Feed {
       position = position.at(Cursor.after(resolved));
     }
     flush();
-    return resolved < end;
+    return resolved < end && !isOver();
   }
 
   /// Switches to a new catalog version.
@@ -327,9 +338,8 @@ final class Feed {
   /// @return whether the set of watched keys has changed
   private boolean applySchemaChange(long at) {
     ChangefeedSchema schema = schemaAt(at, tables.schema());
-    ChangefeedTables later =
-        new ChangefeedTables(schema, position.withPartitions(schema.catalog(), true));
-    ChangefeedTables.SchemaChange changed = tables.diff(later, position, at);
+    ChangefeedTables.SchemaChange changed = tables.diff(schema, position, at);
+    ChangefeedTables later = new ChangefeedTables(schema, changed.position());
     boolean others =
         !changed.position().sources().equals(position.sources()) || !tables.hasSamePrefixes(later);
     tables = later;

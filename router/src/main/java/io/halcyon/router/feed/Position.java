@@ -100,8 +100,7 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned, String 
 
   /// @throws HalcyonException if the request names other sources than this position
   void requireSame(FollowRequest request) {
-    List<String> names =
-        tables().stream().filter(table -> !table.implied()).map(Source.Table::name).toList();
+    List<String> names = names();
     List<ByteString> own =
         sources.stream()
             .filter(Source.Pairs.class::isInstance)
@@ -115,6 +114,27 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned, String 
               "the position is one of a feed of other tables or keys (tables: %s; prefixes: %d)"
                   .formatted(names, own.size())));
     }
+  }
+
+  /// Returns the names of the request.
+  List<String> names() {
+    return tables().stream()
+        .filter(table -> !table.implied())
+        .map(Source.Table::name)
+        .distinct()
+        .toList();
+  }
+
+  /// Returns this position with the table that has taken one of the {@link #names}, to be scanned.
+  /// The former tables of that name stay, unless they are gone.
+  Position withSuccessor(String name, int id) {
+    List<Source> all = new ArrayList<>(sources);
+    Source.Table former =
+        tables().stream().filter(table -> table.name().equals(name)).findFirst().orElseThrow();
+    all.add(all.indexOf(former), new Source.Table(id, name, true, false));
+    all.removeIf(source ->
+        source instanceof Source.Table table && table.gone() && table.name().equals(name));
+    return new Position(cursor, all, scanned, clusterId);
   }
 
   String text() {
@@ -145,8 +165,8 @@ record Position(Cursor cursor, List<Source> sources, ByteString scanned, String 
     return sources.stream().filter(Source::unread).findFirst().orElse(null);
   }
 
-  /// Returns whether nothing is left to follow.
-  boolean isOver() {
+  /// Returns whether the sources are all tables that were dropped.
+  boolean isAllGone() {
     return sources.stream()
         .allMatch(source -> source instanceof Source.Table table && table.gone());
   }

@@ -105,6 +105,7 @@ class FeedIT {
     sql.update("DROP TABLE goods");
     sql.update("CREATE TABLE items (id int PRIMARY KEY)");
     sql.update("INSERT INTO items VALUES (1)");
+    sql.update("DROP TABLE items");
     try (Feed feed = client.feed(spec.from(position))) {
       assertThat(upToNow(feed))
           .containsExactly(
@@ -117,8 +118,48 @@ class FeedIT {
               "read goods {\"id\":9} to {\"id\":9,\"name\":\"new\",\"stock\":\"1\"}",
               "read goods {\"id\":10} to {\"id\":10,\"name\":\"x\",\"stock\":\"1\"}",
               "delete goods {\"id\":9} from {\"id\":9,\"name\":\"new\",\"stock\":\"1\"}",
-              "drop goods");
-      assertThat(feed.next()).isEmpty();
+              "drop goods",
+              "alter items to {\"id\":\"integer\"}",
+              "truncate items",
+              "insert items {\"id\":1} to {\"id\":1}",
+              "drop items");
+      for (var last = feed.next(); last.isPresent(); last = feed.next()) {
+        assertThat(last.get().ended()).isTrue();
+        assertThat(last.get().events()).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void aCopyThatTakesTheNameOfAFollowedTableIsFollowedToo() {
+    sql.update("CREATE TABLE live (id int PRIMARY KEY)");
+    FeedSpec spec = FeedSpec.tables("live").progress(Duration.ofMillis(50));
+    String position;
+    try (Feed feed = client.feed(spec)) {
+      assertThat(upToNow(feed)).isEmpty();
+      sql.update("CREATE TABLE copied AS SELECT 1 AS id");
+      sql.update("ALTER TABLE copied ADD PRIMARY KEY (id)");
+      sql.transact(session -> {
+        session.update("ALTER TABLE live RENAME TO former");
+        return session.update("ALTER TABLE copied RENAME TO live");
+      });
+      assertThat(upToNow(feed))
+          .containsExactly(
+              "alter former to {\"id\":\"integer\"}",
+              "alter live to {\"id\":\"integer\"}",
+              "truncate live",
+              "read live {\"id\":1} to {\"id\":1}");
+      position = feed.position();
+    }
+    sql.update("INSERT INTO former VALUES (2)");
+    sql.update("DROP TABLE former");
+    sql.update("INSERT INTO live VALUES (3)");
+    try (Feed feed = client.feed(spec.from(position))) {
+      assertThat(upToNow(feed))
+          .containsExactly(
+              "insert former {\"id\":2} to {\"id\":2}",
+              "drop former",
+              "insert live {\"id\":3} to {\"id\":3}");
     }
   }
 

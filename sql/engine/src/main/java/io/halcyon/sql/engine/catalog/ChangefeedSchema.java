@@ -44,8 +44,7 @@ public final class ChangefeedSchema {
   /// @throws SqlError if the relation does not exist or is not a table
   public ChangefeedRowDecoder tableNamed(String name) {
     List<String> parts = QuotedName.parts(name);
-    CatalogSnapshot seen = catalog().in(catalog().databaseNamedIn(parts).id());
-    Relation found = new CatalogView(seen, List.of("public"), Map.of()).find(parts);
+    Relation found = find(parts);
     if (found == null) {
       throw new SqlError(
           SqlState.UNDEFINED_TABLE, "relation \"%s\" does not exist".formatted(name));
@@ -54,6 +53,20 @@ public final class ChangefeedSchema {
       throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a table".formatted(name));
     }
     return changefeedTable(table);
+  }
+
+  /// As {@link #tableNamed}, but returns null if no table has the name.
+  public @Nullable ChangefeedRowDecoder findTable(String name) {
+    List<String> parts = QuotedName.parts(name);
+    boolean hasDatabase = parts.size() < 3 || catalog().database(parts.getFirst()) != null;
+    return hasDatabase && find(parts) instanceof TableDescriptor table
+        ? changefeedTable(table)
+        : null;
+  }
+
+  private @Nullable Relation find(List<String> name) {
+    CatalogSnapshot seen = catalog().in(catalog().databaseNamedIn(name).id());
+    return new CatalogView(seen, List.of("public"), Map.of()).find(name);
   }
 
   /// Returns a table by its id; null if there is none.
