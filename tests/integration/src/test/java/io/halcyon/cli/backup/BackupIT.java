@@ -11,9 +11,11 @@ import io.halcyon.cli.Run;
 import io.halcyon.cli.connection.Timestamps;
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
+import io.halcyon.client.Lease;
 import io.halcyon.client.ReadOptions;
 import io.halcyon.client.Scan;
 import io.halcyon.client.SqlClient;
+import io.halcyon.client.WriteOptions;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
@@ -99,6 +101,37 @@ class BackupIT {
     Matcher found = Pattern.compile("\"timestamp\":\"([0-9.]+)\"").matcher(shown.out());
     assertThat(found.find()).as(shown.out() + shown.err()).isTrue();
     return found.group(1);
+  }
+
+  @Test
+  void aRestoredKeyExpiresWhenItsLeaseWouldHave() {
+    HalcyonClient client = cluster.client();
+    Duration ttl = Duration.ofDays(1);
+    List<Path> backups = new ArrayList<>();
+    Instant earliest = Instant.ofEpochMilli(SystemClock.INSTANCE.millis()).plus(ttl);
+    try (Lease lease = client.leases().grant(ttl)) {
+      WriteOptions leased = WriteOptions.DEFAULT.withLease(lease.id());
+      client.put("leased/attached", "x", leased);
+      client.put("leased/detached", "x", leased);
+      String base = "--incremental-from=" + backedUp("leased-base");
+      client.put("leased/detached", "y");
+      client.put("leased/later", "x", leased);
+      backups.add(backedUp("leased-incremental", base));
+      backups.add(backedUp("leased-prefix", "--prefix=leased/"));
+    }
+    for (Path backup : backups) {
+      Run restored = restore(cluster, backup, "--prefix=leased/", "--overwrite");
+      assertThat(restored.code()).as(restored.err()).isZero();
+
+      assertThat(client.get("leased/detached").orElseThrow().expiresAt()).isEmpty();
+      for (String key : List.of("leased/attached", "leased/later")) {
+        assertThat(client.get(key).orElseThrow().expiresAt())
+            .as("%s of %s", key, backup)
+            .hasValueSatisfying(
+                at -> assertThat(at).isBetween(earliest.minusSeconds(60), earliest.plus(ttl)));
+        client.delete(key);
+      }
+    }
   }
 
   @Test

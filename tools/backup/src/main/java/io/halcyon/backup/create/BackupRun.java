@@ -3,12 +3,14 @@ package io.halcyon.backup.create;
 import com.google.protobuf.ByteString;
 import io.halcyon.backup.BackupException;
 import io.halcyon.backup.KeyRange;
+import io.halcyon.backup.LeasedKeys;
 import io.halcyon.backup.Watcher;
 import io.halcyon.backup.format.BackupClaim;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.rpc.Exports;
+import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.SystemClock;
@@ -16,6 +18,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.BeginExportRequest;
 import io.halcyon.proto.v1.BeginExportResponse;
 import io.halcyon.proto.v1.ExportRequest;
+import io.halcyon.proto.v1.ExportResponse;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -100,11 +103,13 @@ public final class BackupRun {
   private Manifest export(BeginExportResponse first, @Nullable Manifest base, WrittenFiles files)
       throws IOException, InterruptedException {
     BeginExportResponse plan = first;
+    // A backup of all keys has the leases' own records, which a restore applies.
+    LeasedKeys leased = request.range().hasSql() ? LeasedKeys.NONE : leasedKeys(plan);
     ByteString from = ByteString.copyFrom(request.range().start());
     for (int fruitless = 0; fruitless < FRUITLESS_MAX; ) {
       long before = files.records();
       Optional<ByteString> reached =
-          new RingExport(cluster, files, fileBytes)
+          new RingExport(cluster, files, leased, fileBytes)
               .run(
                   page(plan, base, from),
                   plan.getShardsList(),
@@ -117,9 +122,44 @@ public final class BackupRun {
       files.keep(new KeyRange(request.range().start(), from.toByteArray()));
       plan = plan(plan.getAtTimestamp(), base);
     }
-    throw new BackupException(
+    throw tooManyMoves();
+  }
+
+  private static BackupException tooManyMoves() {
+    return new BackupException(
         "rebalancing moves data faster than the backup can read it; retry after halcyon "
             + "admin rebalance pause");
+  }
+
+  private LeasedKeys leasedKeys(BeginExportResponse first) {
+    BeginExportResponse plan = first;
+    for (int attempt = 0; attempt < FRUITLESS_MAX; attempt++) {
+      var leased = new LeasedKeys.Builder();
+      ExportRequest page =
+          page(plan, null, ByteString.copyFrom(LeasedKeys.RANGE.start())).toBuilder()
+              .setEnd(ByteString.copyFrom(LeasedKeys.RANGE.end()))
+              .build();
+      if (plan.getShardsList().stream()
+          .allMatch(shard -> readLeases(page.toBuilder().setShard(shard), leased))) {
+        return leased.build();
+      }
+      plan = plan(plan.getAtTimestamp(), null);
+    }
+    throw tooManyMoves();
+  }
+
+  /// Returns false if the ring has changed.
+  private boolean readLeases(ExportRequest.Builder next, LeasedKeys.Builder leased) {
+    while (true) {
+      ExportResponse page = cluster.export(next.build());
+      for (var record = new RecordReader(page.getRecords().toByteArray()); record.next(); ) {
+        leased.add(record);
+      }
+      if (page.getRingMoved() || page.getResume().isEmpty()) {
+        return !page.getRingMoved();
+      }
+      next.setStart(page.getResume());
+    }
   }
 
   private BeginExportResponse plan(long at, @Nullable Manifest base) {

@@ -1,6 +1,7 @@
 package io.halcyon.backup.create;
 
 import com.google.protobuf.ByteString;
+import io.halcyon.backup.LeasedKeys;
 import io.halcyon.backup.Tasks;
 import io.halcyon.backup.format.RecordFileWriter;
 import io.halcyon.backup.rpc.Exports;
@@ -30,6 +31,7 @@ final class RingExport {
 
   private final Exports cluster;
   private final WrittenFiles files;
+  private final LeasedKeys leased;
   private final long fileBytes;
   private final AtomicLong records = new AtomicLong();
 
@@ -44,9 +46,10 @@ final class RingExport {
   private volatile boolean stopped;
 
   /// @param fileBytes a file ends with the page in which its records reach this size
-  RingExport(Exports cluster, WrittenFiles files, long fileBytes) {
+  RingExport(Exports cluster, WrittenFiles files, LeasedKeys leased, long fileBytes) {
     this.cluster = cluster;
     this.files = files;
+    this.leased = leased;
     this.fileBytes = fileBytes;
   }
 
@@ -97,7 +100,7 @@ final class RingExport {
           stopped = true;
           break;
         }
-        writer.block(page.getRecords().toByteArray());
+        writer.block(leased.copy(page.getRecords().toByteArray()));
         records.addAndGet(page.getCount());
         next =
             page.getResume().isEmpty() ? null : next.toBuilder().setStart(page.getResume()).build();

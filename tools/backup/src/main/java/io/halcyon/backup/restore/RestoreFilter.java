@@ -1,6 +1,7 @@
 package io.halcyon.backup.restore;
 
 import io.halcyon.backup.KeyRange;
+import io.halcyon.backup.LeasedKeys;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.backup.RecordWriter;
@@ -15,12 +16,14 @@ import java.util.TreeMap;
 /// thread-safe.
 final class RestoreFilter {
   private final KeyRange pairs;
+  private final LeasedKeys leased;
   private final NavigableMap<Integer, Integer> storageIds;
 
   /// @param pairs the range of the key-value pairs
   /// @param storageIds maps old storage ids to new ones; SQL records with other ids are skipped
-  RestoreFilter(KeyRange pairs, Map<Integer, Integer> storageIds) {
+  RestoreFilter(KeyRange pairs, LeasedKeys leased, Map<Integer, Integer> storageIds) {
     this.pairs = pairs;
+    this.leased = leased;
     this.storageIds = Collections.unmodifiableNavigableMap(new TreeMap<>(storageIds));
   }
 
@@ -57,7 +60,7 @@ final class RestoreFilter {
     if (!pairs.contains(record)) {
       return false;
     }
-    to.copy(record);
+    leased.copy(record, to);
     return true;
   }
 }

@@ -2,6 +2,7 @@ package io.halcyon.backup.restore;
 
 import io.halcyon.backup.CatalogKeys;
 import io.halcyon.backup.KeyRange;
+import io.halcyon.backup.LeasedKeys;
 import io.halcyon.backup.continuous.Archive;
 import io.halcyon.backup.continuous.Timeline;
 import io.halcyon.backup.format.BackupDirectory;
@@ -98,6 +99,13 @@ public final class RestorePoint {
         }
       }
     }
+  }
+
+  /// Returns the pairs that have leases at the restore timestamp. Also verifies the whole log.
+  public LeasedKeys leasedKeys() throws IOException, InterruptedException {
+    var leased = new LeasedKeys.Builder();
+    forEach(LeasedKeys.RANGE, leased::add);
+    return leased.build();
   }
 
   /// Returns the SQL catalog rows at the restore timestamp, as records. Also verifies the whole

@@ -2,6 +2,7 @@ package io.halcyon.backup.restore;
 
 import io.halcyon.backup.BackupException;
 import io.halcyon.backup.KeyRange;
+import io.halcyon.backup.LeasedKeys;
 import io.halcyon.backup.Watcher;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
@@ -80,13 +81,13 @@ public final class RestoreRun {
       new TargetCheck(connection).requireNone(pairs);
     }
     if (!range.hasSql()) {
-      point.forEachChange(_ -> {});
-      load(point, new RestoreFilter(pairs, Map.of()));
+      load(point, new RestoreFilter(pairs, point.leasedKeys(), Map.of()));
       return new Result(point.timestamp(), written, List.of());
     }
+    LeasedKeys leased = pairs.isEmpty() ? LeasedKeys.NONE : point.leasedKeys();
     String source = chosen ? "" : chain.newest().clusterId();
     try (Tables tables = new Tables(connection, point.catalog(), request.selection(), source)) {
-      load(point, new RestoreFilter(pairs, tables.numbers()));
+      load(point, new RestoreFilter(pairs, leased, tables.numbers()));
       tables.finish();
       return new Result(point.timestamp(), written, tables.notes());
     }
