@@ -18,6 +18,7 @@ import io.halcyon.sql.engine.catalog.TableCache;
 import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
 import io.halcyon.sql.engine.maintenance.AutoAnalyzer;
 import io.halcyon.sql.engine.maintenance.BackgroundMaintenance;
+import io.halcyon.sql.engine.maintenance.ErasureDdl;
 import io.halcyon.sql.engine.maintenance.SqlErasure;
 import io.halcyon.sql.engine.maintenance.VectorRetraining;
 import io.halcyon.sql.engine.schemachange.Backfills;
@@ -375,7 +376,8 @@ public final class DistributedSqlEngine implements SqlEngine {
 
   /// Starts the SQL part of an erasure. Blocks.
   public SqlErasure erasure(SqlErasure.Retry retry) {
-    return new SqlErasure(storage, catalogs, statistics, analyzer, maintenance, retry);
+    var ddl = new ErasureDdl(catalogs, this::openSession, clock);
+    return new SqlErasure(storage, catalogs, statistics, analyzer, maintenance, ddl, retry);
   }
 
   TransactionFactory transactions() {

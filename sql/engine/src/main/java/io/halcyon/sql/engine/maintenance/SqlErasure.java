@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.maintenance;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
@@ -18,6 +19,8 @@ import io.halcyon.sql.catalog.store.SubscriptionStore;
 import io.halcyon.sql.encoding.DroppedFields;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.KeyRange;
+import io.halcyon.sql.encoding.MissingValues;
+import io.halcyon.sql.encoding.RowCodec;
 import io.halcyon.sql.engine.catalog.CatalogCache;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads.ScanPage;
@@ -54,6 +57,7 @@ public final class SqlErasure {
   private final StatisticsCache statistics;
   private final AnalyzeRunner analyzer;
   private final BackgroundMaintenance maintenance;
+  private final ErasureDdl ddl;
   private final Storage storage;
   private final Retry retry;
   private final Set<Integer> shadowIds;
@@ -66,11 +70,13 @@ public final class SqlErasure {
       StatisticsCache statistics,
       AnalyzeRunner analyzer,
       BackgroundMaintenance maintenance,
+      ErasureDdl ddl,
       Retry retry) {
     this.catalogs = catalogs;
     this.statistics = statistics;
     this.analyzer = analyzer;
     this.maintenance = maintenance;
+    this.ddl = ddl;
     this.storage = storage;
     this.retry = retry;
     this.shadowIds = new HashSet<>(retry.call(this::currentShadowIds));
@@ -97,6 +103,7 @@ public final class SqlErasure {
   /// indexes.
   public void deleteCopies(long requestedAt) {
     stripDroppedValues();
+    rebuildDerivedTables();
     change(transaction -> StatisticsStore.refuseSamplesBefore(transaction, requestedAt));
     retry.run(statistics::read);
     Set<Long> analyzed = new HashSet<>(statistics.all().keySet());
@@ -123,6 +130,45 @@ public final class SqlErasure {
         KeyRange.of(CatalogIndex.NOTIFICATIONS.key().toBytes()),
         page -> change(transaction -> page.keys().forEach(transaction::delete)));
     recordDropped();
+  }
+
+  /// Materialized views, centroids and missing values are copies of what rows once held.
+  private void rebuildDerivedTables() {
+    CatalogSnapshot catalog = retry.call(catalogs::current);
+    Set<Integer> visited = new HashSet<>();
+    for (Descriptor each : catalog.all()) {
+      if (each instanceof TableDescriptor table) {
+        refreshAfterItsSources(table.id(), catalog, visited);
+        if (!table.partitioned() && Lists.any(table.indexes(), index -> index.vector() != null)) {
+          retry.run(() -> ddl.retrain(table.id()));
+        }
+        if (new MissingValues(table).anyUnused()) {
+          removeUnusedMissingValues(table.id());
+        }
+      }
+    }
+  }
+
+  private void refreshAfterItsSources(int id, CatalogSnapshot catalog, Set<Integer> visited) {
+    if (catalog.find(id) instanceof Relation view && view.query() != null && visited.add(id)) {
+      view.uses().forEach(source -> refreshAfterItsSources(source, catalog, visited));
+      retry.run(() -> ddl.refresh(id));
+    }
+  }
+
+  private void removeUnusedMissingValues(int id) {
+    while (retry.call(catalogs::current).find(id) instanceof TableDescriptor table) {
+      var values = new MissingValues(table);
+      if (!table.partitioned()) {
+        var codec = new RowCodec(table, new Object[table.columns().size()]);
+        forEachPage(
+            new EntryLayout(table, table.primary(), codec).all(),
+            page -> page.values().forEach(values::add));
+      }
+      if (!values.anyUnused() || retry.call(() -> ddl.removeUnused(values, table))) {
+        return;
+      }
+    }
   }
 
   /// Records the dropped tables and indexes for {@link #removeDropped}.

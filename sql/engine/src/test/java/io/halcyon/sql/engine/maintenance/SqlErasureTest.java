@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.maintenance;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.ColocationGroups;
@@ -16,6 +17,7 @@ import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.engine.catalog.CatalogCache;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -23,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `ErasureIT` searches the disks for the other copies.
 class SqlErasureTest {
@@ -73,6 +76,73 @@ class SqlErasureTest {
     assertThat(stored()).doesNotContain("secret");
   }
 
+  @Test
+  void materializedViewsAreRefreshedAfterTheirSourcesAndByTheirOwners() {
+    sql.run(
+        """
+        create table t (v text); insert into t values ('sec' || 'ret'), ('kept');
+        create view between_them as select v from t;
+        create materialized view outer_one as table between_them;
+        create materialized view inner_one as table t;
+        create or replace view between_them as select v from inner_one;
+        create materialized view empty as table t with no data;
+        create role plain; create materialized view who as select current_user::text;
+        alter materialized view who owner to plain; delete from t where v <> 'kept'
+        """);
+    assertThat(stored()).contains("secret");
+
+    assertThat(erased()).doesNotContain("secret");
+    assertThat(sql.run("select v, who.* from outer_one, who")).containsExactly("kept,plain");
+    assertThat(sql.run("select matviewname from pg_matviews where not ispopulated"))
+        .containsExactly("empty");
+  }
+
+  @Test
+  void aMaterializedViewThatCannotBeRefreshedIsNamed() {
+    sql.run("create table t as select 1 as n; create materialized view m as select 1 / n from t");
+    sql.run("update t set n = 0");
+
+    assertThatThrownBy(this::erased)
+        .hasMessageContaining(
+            "materialized view halcyon.public.m may still hold deleted data: division by zero");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "create table t (n int)",
+        "create table t (n int) partition by list (n); create table p partition of t default"
+      })
+  void theFormerDefaultOfAColumnStaysOnlyWhileARowHasIt(String table) {
+    sql.run(table + "; insert into t values (1), (2), (3)");
+    sql.run("alter table t add v text default 'secret', add w text default 'kept'");
+    sql.run("alter table t alter v drop default, alter w drop default");
+    sql.run("delete from t where n = 1; update t set v = null where n = 2");
+    erased();
+    assertThat(sql.run("select v from t where n = 3")).containsExactly("secret");
+
+    sql.run("update t set v = 'other' where n = 3");
+
+    assertThat(erased()).doesNotContain("secret");
+    assertThat(sql.run("select n, coalesce(v, 'none'), w from t order by n"))
+        .containsExactly("2,none,kept", "3,other,kept");
+  }
+
+  @Test
+  void theCentroidsOfDeletedVectorsAreReplaced() {
+    sql.run("create extension vector; create table t (n int primary key, v vector(2))");
+    sql.run("insert into t select n, '[1234.5,1234.5]' from generate_series(1, 5001) n");
+    sql.run("create index on t using ivfflat (v)");
+    sql.run("delete from t; insert into t values (1, '[1,2]')");
+    byte[] bytes = ByteBuffer.allocate(Float.BYTES).putFloat(1234.5f).array();
+    String coordinate = new String(bytes, ISO_8859_1);
+    String reversed = new StringBuilder(coordinate).reverse().toString();
+    assertThat(stored()).containsAnyOf(coordinate, reversed);
+
+    assertThat(erased()).doesNotContain(coordinate, reversed);
+    assertThat(sql.run("select n from t order by v <-> '[0,0]' limit 1")).containsExactly("1");
+  }
+
   static Stream<String> tablesThatStoreAContact() {
     return Stream.of(
         "create table t as select @ as v",
@@ -100,7 +170,7 @@ class SqlErasureTest {
         """,
         """
         create table u as select @ as v; create materialized view t as table u;
-        create index on t ((1)) include (v); delete from u\
+        create index on t ((1)) include (v)\
         """,
         "create table t as select @ as v from generate_series(1, 500); analyze t",
         "create table t as select 1 as n; alter table t add v contact default @",

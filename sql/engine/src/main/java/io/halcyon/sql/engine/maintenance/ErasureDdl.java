@@ -1,0 +1,144 @@
+package io.halcyon.sql.engine.maintenance;
+
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.AuditAndQuotaHook;
+import io.halcyon.sql.context.Sessions;
+import io.halcyon.sql.encoding.MissingValues;
+import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.session.DistributedEngineSession;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.session.SilentClient;
+import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.session.Timeouts;
+import io.halcyon.sql.settings.Settings;
+import io.halcyon.sql.storage.TransactionOptions.Scope;
+import io.halcyon.sql.text.scalar.Calendar;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+
+/// The schema changes of an erasure. Each runs in a new session of the table's owner, because it
+/// may run that role's code, and does nothing if the table is gone. Calls block, and throw a {@link
+/// SqlError} that names the table.
+///
+/// @param sessions opens a session in a database
+public record ErasureDdl(
+    CatalogCache catalogs, IntFunction<DistributedEngineSession> sessions, PhysicalClock clock) {
+  /// Other statements queue behind DDL that waits, so it gives up, and the erasure tries again.
+  private static final Map<String, String> SETTINGS =
+      Map.of("lock_timeout", "5s", "default_transaction_read_only", "off");
+
+  private interface Work {
+    /// @param name the table's qualified name
+    void run(SqlSession session, DistributedEngineSession engine, String name);
+  }
+
+  /// Refreshes a materialized view, unless it is unpopulated.
+  void refresh(int id) {
+    CatalogSnapshot catalog = catalogs.current();
+    if (catalog.find(id) instanceof TableDescriptor view
+        && view.materialized() != null
+        && view.materialized().populated()) {
+      asOwner(
+          view,
+          catalog,
+          "materialized view",
+          (session, _, name) -> run("REFRESH MATERIALIZED VIEW " + name, session));
+    }
+  }
+
+  /// Trains a table's vector indexes on its current rows.
+  void retrain(int id) {
+    CatalogSnapshot catalog = catalogs.current();
+    if (!(catalog.find(id) instanceof TableDescriptor table)) {
+      return;
+    }
+    for (IndexDescriptor index : table.indexes()) {
+      if (index.vector() != null) {
+        String name = QuotedName.joined(List.of(catalog.schemaName(table.schema()), index.name()));
+        asOwner(
+            table,
+            catalog,
+            "vector index " + QuotedName.of(index.name()) + " of table",
+            (session, _, _) -> run("REINDEX INDEX " + name, session));
+      }
+    }
+  }
+
+  /// Removes the missing values that no row uses. Every row that is written has fields for them.
+  ///
+  /// @param scanned the table whose rows `values` has seen
+  /// @return false if the table has got other storage since
+  boolean removeUnused(MissingValues values, TableDescriptor scanned) {
+    CatalogSnapshot catalog = catalogs.current();
+    if (!(catalog.find(scanned.id()) instanceof TableDescriptor known)) {
+      return true;
+    }
+    boolean[] removed = {false};
+    asOwner(
+        known,
+        catalog,
+        "the former default of a column of table",
+        (session, engine, name) -> {
+          run("BEGIN; LOCK TABLE ONLY " + name, session);
+          EngineTransaction transaction =
+              engine.transactionForJob(session.context(), Scope.EXPLICIT);
+          removed[0] = engine.scope().call(() -> remove(values, scanned, transaction));
+          run("COMMIT", session);
+        });
+    return removed[0];
+  }
+
+  private static boolean remove(
+      MissingValues values, TableDescriptor scanned, EngineTransaction transaction) {
+    transaction.catalog().beginDdl();
+    if (!(transaction.snapshot().find(scanned.id()) instanceof TableDescriptor table)
+        || table.storage() != scanned.storage()) {
+      return false;
+    }
+    transaction.edit().put(values.withoutUnused(table).next());
+    transaction.catalogChanged();
+    return true;
+  }
+
+  private static void run(String sql, SqlSession session) {
+    session.query(sql, SilentClient.INSTANCE);
+  }
+
+  private void asOwner(TableDescriptor table, CatalogSnapshot catalog, String what, Work work) {
+    DatabaseDescriptor database = catalog.in(catalog.databaseOf(table)).database();
+    String owner = catalog.owner(table.id()).name();
+    String name = QuotedName.joined(List.of(catalog.schemaName(table.schema()), table.name()));
+    // A view's query may depend on the time zone, for example.
+    Map<String, String> values = new HashMap<>(database.settingsOf(catalog.publicRole()));
+    values.putAll(SETTINGS);
+    Settings settings = new Settings(owner, values);
+    settings.locale(database.collation());
+    DistributedEngineSession engine = sessions.apply(database.id());
+    try (SqlSession session =
+        new SqlSession(
+            engine,
+            settings,
+            new Identity(owner, database.name(), database.id(), 0, true, AuditAndQuotaHook.NONE),
+            () -> Calendar.ofUnixMillis(clock.wallMillis()),
+            Timeouts.NEVER,
+            Sessions.NONE,
+            PreparedMemory.ofHeap())) {
+      work.run(session, engine, name);
+    } catch (SqlError e) {
+      throw new SqlError(
+          e.sqlState(),
+          "%s %s.%s may still hold deleted data: %s"
+              .formatted(what, QuotedName.of(database.name()), name, e.message()));
+    }
+  }
+}
