@@ -99,7 +99,7 @@ topology:
   # them only from Kubernetes 1.35 on, and only with the default zoneKey.
   readNodeLabels: false
 
-# The service that clients use: gRPC (7400), PostgreSQL (7432), HTTP (7480).
+# The service that clients use: gRPC (7400), PostgreSQL (7432) and, only as a ClusterIP, HTTP (7480).
 service:
   type: ClusterIP
   annotations: {}

@@ -7,6 +7,31 @@
 {{- mulf $number (get $units (trimPrefix $number (toString .))) | ceil | int64 -}}
 {{- end -}}
 
+{{/* Not empty once the release has had a cluster. Nodes that then lose all volumes must not create another. */}}
+{{- define "halcyon.bootstrapped" -}}
+{{- $full := include "halcyon.fullname" . -}}
+{{- $nodes := default dict (lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-node" $full)) -}}
+{{- $contacts := default dict (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-contacts" $full)) -}}
+{{- if or (int (dig "status" "readyReplicas" 0 $nodes)) (eq (toString (dig "data" "count" "" $contacts)) "0") -}}true{{- end -}}
+{{- end -}}
+
+{{/* A release that may still create a cluster would create a second one beside this release, if it lost all volumes. */}}
+{{- define "halcyon.checkJoined" -}}
+{{- range .Values.cluster.join -}}
+  {{- /* POD.SERVICE[.NAMESPACE[.svc[.DOMAIN]]]:PORT */ -}}
+  {{- $labels := splitList "." (first (splitList ":" .)) -}}
+  {{- $domain := join "." (slice $labels (min 4 (len $labels))) -}}
+  {{- if and (gt (len $labels) 1) (hasSuffix "-nodes" (index $labels 1)) (has $domain (list "" $.Values.clusterDomain)) -}}
+    {{- $other := trimSuffix "-nodes" (index $labels 1) -}}
+    {{- $namespace := index (append $labels $.Release.Namespace) 2 -}}
+    {{- $contacts := default dict (lookup "v1" "ConfigMap" $namespace (printf "%s-contacts" $other)) -}}
+    {{- if ne (toString (dig "data" "count" "0" $contacts)) "0" -}}
+      {{- fail (printf "the nodes of %s in namespace %s would create a second cluster if they lost their volumes. Once they are ready, run helm upgrade --reuse-values on that release with this chart, and then repeat this command" $other $namespace) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* Kubernetes refuses any change of volumeClaimTemplates, without naming the field, and after Helm has changed other objects. */}}
 {{- define "halcyon.checkStorage" -}}
 {{- $storage := .root.Values.node.storage -}}

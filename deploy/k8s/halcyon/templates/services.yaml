@@ -38,7 +38,10 @@ spec:
   ports:
     - {name: grpc, port: 7400, targetPort: grpc, appProtocol: {{ ternary "https" "kubernetes.io/h2c" .Values.tls.enabled }}}
     - {name: postgres, port: 7432, targetPort: postgres}
+    {{- /* It has no login, so it never leaves the Kubernetes cluster. */}}
+    {{- if eq .Values.service.type "ClusterIP" }}
     - {name: http, port: 7480, targetPort: http}
+    {{- end }}
 ---
 # Each router by its own address, for gRPC clients: a service's one address would keep a client on one router.
 apiVersion: v1

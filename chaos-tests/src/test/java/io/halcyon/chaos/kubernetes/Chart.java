@@ -82,8 +82,12 @@ final class Chart {
         }
         text =
             text.replaceAll(
-                "lookup \"\\S+\" \"(?:StatefulSet|Pod|PersistentVolumeClaim)\" (\\S*)\\.Release\\.Namespace",
+                "lookup \"\\S+\" \"(?:StatefulSet|Pod|PersistentVolumeClaim|ConfigMap)\" (\\S*)\\.Release\\.Namespace",
                 "index (default dict $1.Values." + RUNNING + ")");
+        text =
+            text.replace(
+                "lookup \"v1\" \"ConfigMap\" $namespace",
+                "index (default dict $.Values." + RUNNING + ")");
         Files.writeString(to, text);
       }
       return copy;

@@ -3,8 +3,11 @@ package io.halcyon.chaos.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.Arrays;
 import java.util.stream.Collectors;
@@ -12,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Upgrades and restarts of a release that is running.
 @Tag("environment") // Helm's library is built for Linux on amd64 only
@@ -57,6 +61,53 @@ class ChartUpgradeTest {
     assertThat(node.getLivenessProbe().getTerminationGracePeriodSeconds()).isEqualTo(45);
     assertThat(node.getStartupProbe().getTerminationGracePeriodSeconds()).isEqualTo(45);
     assertThat(node.getCommand()).endsWith("bound-shutdown", "45", "halcyon");
+  }
+
+  private static String over(String running, String join) {
+    return Chart.renderFile(
+        "1.33.0",
+        """
+        tls: {nodeSecret: node, routerSecret: router}
+        cluster: {join: [%s]}
+        node: {podTemplate: {running: {%s}}}
+        """
+            .formatted(join, running));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 3, 3", "1, 3, 0", "0, 0, 0"})
+  void aReleaseThatHasHadAClusterCreatesNoOther(int ready, String before, String after) {
+    String running =
+        """
+        shop-halcyon-contacts: {data: {count: '%s'}},
+          shop-halcyon-node: {metadata: {name: shop-halcyon-node}, status: {readyReplicas: %d},
+          spec: {replicas: 3, template: {spec: {containers: [%s]}},
+          volumeClaimTemplates: [{spec: {resources: {requests: {storage: 20Gi}}}}]}}\
+        """
+            .formatted(before, ready, WITH_HOOK);
+
+    assertThat(Chart.named(over(running, ""), ConfigMap.class, "shop-halcyon-contacts").getData())
+        .containsEntry("count", after);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".data.svc.cluster.local:7410", ".data.svc:7410", ".data:7410", ":7410"})
+  void noReleaseJoinsOneThatCouldCreateASecondCluster(String suffix) {
+    String first = "first-halcyon-contacts: {data: {count: '%d'}}";
+    String join = "'first-halcyon-node-0.first-halcyon-nodes" + suffix + "'";
+
+    assertThatThrownBy(() -> over(first.formatted(3), join))
+        .hasMessageContaining("first-halcyon in namespace data would create a second cluster");
+    assertThat(over(first.formatted(0), join)).contains("kind: StatefulSet");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"LoadBalancer", "NodePort"})
+  void thePortWithoutALoginIsNotPublished(String type) {
+    Service service =
+        Chart.named(Chart.render("service.type", type), Service.class, "shop-halcyon");
+
+    assertThat(service.getSpec().getPorts()).map(ServicePort::getPort).containsExactly(7400, 7432);
   }
 
   @Test
