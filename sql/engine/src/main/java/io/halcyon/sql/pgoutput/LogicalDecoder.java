@@ -1,6 +1,7 @@
 package io.halcyon.sql.pgoutput;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.engine.catalog.ChangefeedSchema;
 import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.error.SqlError;
@@ -8,12 +9,15 @@ import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.write.ChangeRecords;
 import io.halcyon.sql.value.Bytes;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Turns the changes of stored keys into the transactions of `pgoutput`. The caller watches the
@@ -37,11 +41,17 @@ public final class LogicalDecoder implements AutoCloseable {
   private final DecoderOutput output;
   private final Map<Integer, RelationMessages> described = new HashMap<>();
   private PublishedCatalog catalog;
-  private Set<Bytes> prefixes;
+  private Set<Bytes> prefixes = Set.of();
   private @Nullable CommitDecoder pending;
 
-  /// Whether the prefixes include placement groups that only the last catalog change needed.
-  private boolean watchesFormerGroups;
+  /// Whether the prefixes include placement groups that only one timestamp needed.
+  private boolean watchesOtherGroups;
+
+  /// The placement groups of all tablespaces, before and after the last catalog change.
+  private Set<Integer> tablespaceGroups;
+
+  /// Those of them whose change records the prefixes omit.
+  private Set<Integer> unwatchedGroups = Set.of();
 
   /// @param after the timestamp above which changes will be passed
   public LogicalDecoder(
@@ -51,7 +61,15 @@ public final class LogicalDecoder implements AutoCloseable {
     this.memory = memory;
     this.output = output;
     this.catalog = catalogAt(after);
-    this.prefixes = catalog.prefixes(Set.of());
+    this.tablespaceGroups = tablespaceGroups(List.of(catalog));
+    var _ = watch(Set.of());
+  }
+
+  private static Set<Integer> tablespaceGroups(List<PublishedCatalog> catalogs) {
+    return catalogs.stream()
+        .flatMap(each -> each.snapshot().tablespaces().all().stream())
+        .map(TablespaceDescriptor::group)
+        .collect(Collectors.toSet());
   }
 
   private PublishedCatalog catalogAt(long timestamp) {
@@ -89,10 +107,30 @@ public final class LogicalDecoder implements AutoCloseable {
     }
     if (isRecord && value != null) {
       commit.onRecord(key, value);
-    } else {
-      commit.onKey(key, value, replaced);
+      return !unwatchedGroups.isEmpty() && mayEditCatalog(value) && watchAllGroups();
     }
+    commit.onKey(key, value, replaced);
     return false;
+  }
+
+  /// A part of a large record cannot be read alone.
+  private static boolean mayEditCatalog(byte[] record) {
+    return switch (ChangeRecords.kind(record)) {
+      case CATALOG_COMMIT -> false;
+      case EARLIER_PART -> true;
+      case LAST_PART -> {
+        List<ChangeRecords.Change> changes = new ArrayList<>();
+        ChangeRecords.read(Arrays.copyOfRange(record, 1, record.length), changes::add);
+        yield changes.stream().anyMatch(ChangeRecords.CatalogStep.class::isInstance);
+      }
+    };
+  }
+
+  /// A table may be published only within the transaction that writes it, so that no committed
+  /// catalog shows its placement group. The records of catalog edits sort before other groups.
+  private boolean watchAllGroups() {
+    watchesOtherGroups = true;
+    return watch(tablespaceGroups);
   }
 
   private boolean changeCatalog(CommitDecoder commit) {
@@ -109,12 +147,18 @@ public final class LogicalDecoder implements AutoCloseable {
     }
     described.keySet().removeIf(id -> catalog.snapshot().find(id) == null);
     commit.onCatalog(catalog);
+    tablespaceGroups = tablespaceGroups(List.of(before, catalog));
     // The transaction may have written a table before it dropped or moved it.
-    watchesFormerGroups = !catalog.groups().containsAll(before.groups());
-    return watch(catalog.prefixes(before.groups()));
+    watchesOtherGroups = !catalog.groups().containsAll(before.groups());
+    return watch(before.groups());
   }
 
-  private boolean watch(Set<Bytes> wanted) {
+  /// @param otherGroups placement groups to watch beside those of the published tables
+  private boolean watch(Set<Integer> otherGroups) {
+    unwatchedGroups = new HashSet<>(tablespaceGroups);
+    unwatchedGroups.removeAll(otherGroups);
+    unwatchedGroups.removeAll(catalog.groups());
+    Set<Bytes> wanted = catalog.prefixes(otherGroups);
     boolean differs = !wanted.equals(prefixes);
     prefixes = wanted;
     return differs;
@@ -125,11 +169,11 @@ public final class LogicalDecoder implements AutoCloseable {
   /// @return whether the {@link #prefixes} have changed; they apply above the timestamp
   public boolean resolve(long timestamp) {
     sendUpTo(timestamp);
-    if (!watchesFormerGroups || pending != null) {
+    if (!watchesOtherGroups || pending != null) {
       return false;
     }
-    watchesFormerGroups = false;
-    return watch(catalog.prefixes(Set.of()));
+    watchesOtherGroups = false;
+    return watch(Set.of());
   }
 
   private void sendUpTo(long timestamp) {

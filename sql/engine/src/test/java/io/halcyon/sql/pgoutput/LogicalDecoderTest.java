@@ -1,6 +1,7 @@
 package io.halcyon.sql.pgoutput;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.engine.EngineRunner;
@@ -179,6 +180,25 @@ class LogicalDecoderTest {
         "truncate r");
 
     assertThat(db.transactions).containsExactly("I r N(1,a)", "D r K(1,); I r N(11,a)", "T r");
+  }
+
+  @Test
+  void rowsThatNoSubscriberWouldGetCannotBeAttached() {
+    db.commit(
+        """
+        create table r (id int primary key) partition by range (id);
+        create table mid (id int primary key) partition by range (id);
+        create table leaf partition of mid default; insert into mid values (1)
+        """);
+    db.publish("table r with (publish_via_partition_root)");
+    String attach = "alter table r attach partition mid default";
+
+    assertThatThrownBy(() -> db.commit(attach))
+        .hasMessageContaining(
+            "the rows of table \"leaf\" would never reach the subscribers of publication \"p\"");
+
+    db.commit("alter publication p add table mid", attach, "insert into r values (2)");
+    assertThat(db.transactions).containsExactly("I r N(2)");
   }
 
   @Test

@@ -152,6 +152,26 @@ class RecordedChangesTest {
   }
 
   @Test
+  void aPinnedTableIsSentThoughOnlyItsWriterSawItPublished() {
+    db.commit(
+        "create tablespace eu with (labels = 'region=eu')",
+        "create table pinned (v text) tablespace eu; create table t (id int)");
+    db.publish("table t");
+    db.commit(
+        """
+        alter publication p add table pinned; insert into pinned values ('a');
+        alter publication p drop table pinned; insert into pinned values ('b')
+        """,
+        "alter publication p add tables in schema public; drop table pinned",
+        """
+        create table brief (v text) tablespace eu; insert into brief values ('c'); drop table brief
+        """);
+
+    assertThat(db.transactions).containsExactly("I pinned N(a)", "I brief N(c)");
+    assertThat(db.prefixes()).allMatch(prefix -> StoredKey.group(prefix) == 0);
+  }
+
+  @Test
   void aBulkLoadKeepsItsPlaceAndItsRowsAsLoaded() {
     db.commit("create table log (n int)");
     db.publish("all tables");

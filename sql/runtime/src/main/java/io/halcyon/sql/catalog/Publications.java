@@ -90,6 +90,21 @@ public final class Publications {
                     catalog.partitions().subtree(table), each -> !routes(all(), each).isEmpty()));
   }
 
+  /// Returns a publication that would report the inserts of a table as those of an ancestor if it
+  /// became a partition of `parent`, and does not publish it yet; null if there is none. No
+  /// subscriber of it has the table's rows, or would copy them.
+  public @Nullable PublicationDescriptor hiding(TableDescriptor table, TableDescriptor parent) {
+    for (PublicationDescriptor publication : all()) {
+      if (isPublishable(table)
+          && publication.operations().contains(Operation.INSERT)
+          && route(publication, parent) != null
+          && route(publication, table) == null) {
+        return publication;
+      }
+    }
+    return null;
+  }
+
   /// Returns the tables that a publication lists, by id.
   public List<TableDescriptor> members(PublicationDescriptor publication) {
     return Lists.filter(

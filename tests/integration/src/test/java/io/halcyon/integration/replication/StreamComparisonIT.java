@@ -82,6 +82,12 @@ class StreamComparisonIT {
     for (String statement : statements) {
       Jdbc.run(postgres, "savepoint attempt");
       try {
+        if (statement.contains("attach partition r1") && hidesRows(postgres)) {
+          // Halcyon refuses to attach rows that PostgreSQL would omit from the stream.
+          Jdbc.run(postgres, "truncate r1");
+          accepted.add("truncate r1");
+          Jdbc.run(postgres, "savepoint attempt");
+        }
         Jdbc.run(postgres, statement);
         accepted.add(statement);
       } catch (SQLException _) {
@@ -91,6 +97,19 @@ class StreamComparisonIT {
     }
     Jdbc.run(postgres, "commit");
     return accepted;
+  }
+
+  /// Returns whether a publication has `r` as a root, and not its detached partition `r1`.
+  private static boolean hidesRows(Connection postgres) throws SQLException {
+    return !Jdbc.firstColumn(
+            postgres,
+            """
+            select pubname from pg_publication_tables join pg_publication using (pubname)
+            where pubinsert and tablename = 'r'
+              and not (select relispartition from pg_class where relname = 'r1')
+            except select pubname from pg_publication_tables where tablename = 'r1'
+            """)
+        .isEmpty();
   }
 
   private void runOnHalcyon(List<String> statements, boolean readCommitted, Connection halcyon) {

@@ -10,6 +10,7 @@ import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Partition;
 import io.halcyon.sql.catalog.PartitionBound;
+import io.halcyon.sql.catalog.PublicationDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
@@ -98,11 +99,30 @@ public record PartitionDdlExecutor(CatalogEditor editor, TableDescriptor parent)
     }
     PartitionRules.requireColumnsOf(parent, table, SqlState.DATATYPE_MISMATCH);
     new PartitionInheritance(editor, parent, table.id()).requireChecks();
+    requireRowsPublished(table);
     var _ = editor.rewritePlanFor(table);
     new TablePlacement(editor).attach(table, parent);
     link(table, bound);
     requireRows(editor.snapshot().table(table.id()), "partition constraint of relation");
     new PartitionInheritance(editor, parent, table.id()).inherit(_ -> true);
+  }
+
+  /// Attaching sends nothing to subscribers, and they copy only tables whose names are new to them.
+  private void requireRowsPublished(TableDescriptor table) {
+    for (TableDescriptor leaf : editor.snapshot().partitions().leaves(table)) {
+      PublicationDescriptor publication = editor.snapshot().publications().hiding(leaf, parent);
+      if (publication != null && validator().hasRows(leaf)) {
+        throw new SqlError(
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                "the rows of table \"%s\" would never reach the subscribers of publication \"%s\""
+                    .formatted(leaf.name(), publication.name()))
+            .withDetail(
+                "The publication reports partitions as their root, which is not copied again.")
+            .withHint(
+                "Attach an empty table and insert the rows. Or add the table to the publication,"
+                    + " let the subscribers copy it, and then attach it everywhere.");
+      }
+    }
   }
 
   /// Attaches a table that the statement has just created.

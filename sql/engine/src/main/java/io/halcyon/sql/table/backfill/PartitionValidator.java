@@ -53,6 +53,10 @@ public record PartitionValidator(TableModifier tableModifier, EvaluationContext 
     return null;
   }
 
+  public boolean hasRows(TableDescriptor leaf) {
+    return any(leaf, List.of(), rows -> rows.size() > 0);
+  }
+
   /// @throws SqlError 23503 if a foreign key to one of the partition's ancestors references a row
   ///   in the partition
   public void requireUnreferenced(TableDescriptor partition) {
