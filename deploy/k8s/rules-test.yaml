@@ -5,6 +5,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'halcyon_disk_free_bytes', values: 26x30}
+      - {series: 'halcyon_replica_stuck', values: 0x29 1}
       - {series: 'halcyon_capacity_replicas', values: 25x30}
       - {series: 'halcyon_capacity_replicas_limit', values: 0x20 32x9}
       - {series: 'halcyon_capacity_shards_ratio', values: 0.8x30}
@@ -35,6 +36,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'halcyon_disk_free_bytes', values: 4x30}
+      - {series: 'halcyon_replica_stuck', values: 1x30}
       - {series: 'halcyon_capacity_replicas', values: 26x30}
       - {series: 'halcyon_capacity_replicas_limit', values: 32x30}
       - {series: 'halcyon_capacity_shards_ratio', values: 0.81x30}
@@ -61,6 +63,7 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples:
+          - {labels: '{alertname="HalcyonReplicaStuck"}', value: 1}
           - {labels: '{alertname="HalcyonDiskFilling"}', value: 1}
           - {labels: '{alertname="HalcyonReplicasNearLimit"}', value: 1}
           - {labels: '{alertname="HalcyonShardsNearLimit"}', value: 1}

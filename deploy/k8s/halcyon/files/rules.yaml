@@ -37,6 +37,13 @@ groups:
         annotations:
           summary: The replica of shard {{ $labels.shard }} on {{ $labels.pod }} has stopped itself.
           runbook: docs/operate/runbooks.md#halcyonreplicafailed
+      - alert: HalcyonReplicaStuck
+        expr: halcyon_replica_stuck == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The replica of shard {{ $labels.shard }} on {{ $labels.pod }} does not advance.
+          runbook: docs/operate/runbooks.md#halcyonreplicastuck
       - alert: HalcyonCorruption
         expr: increase(halcyon_replica_corruptions_total[1h]) > 0
         labels: {severity: critical}

@@ -132,6 +132,12 @@ final class Administration implements AdminService.Host {
     ReplicaStatus.Builder answer = ReplicaStatus.newBuilder();
     ring.ifPresent(known -> answer.setLoad(replica.load(known)));
     node.checkpoints().progress(replica.shard()).ifPresent(answer::setCopy);
+    if (replica.isStuck()) {
+      answer.setProblem(
+          leader == null
+              ? "the replica does not advance: it hears from no leader"
+              : "the replica does not advance: it is behind its leader, and applies no entries");
+    }
     IntentStats intents = replica.intentStats();
     Purge purge = replica.tokenOwnership().purge();
     return answer

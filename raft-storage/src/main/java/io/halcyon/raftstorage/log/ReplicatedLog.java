@@ -74,6 +74,12 @@ public interface ReplicatedLog extends AutoCloseable {
     return false;
   }
 
+  /// Returns whether this replica has applied nothing for a long time, although it is {@link
+  /// #behind} or knows no leader. False if unknown.
+  default boolean stuck() {
+    return false;
+  }
+
   /// Returns the current store. Installing a snapshot replaces the store, so call this for every
   /// operation. Expect a `HalcyonException` with `Unavailable` during an install and after {@link
   /// #close}.

@@ -485,6 +485,7 @@ public final class RatisHost implements AutoCloseable {
     }
     logs.forEach((shard, log) -> {
       log.machine().watch();
+      log.checkProgress();
       if (log.machine().stopIfStalled()) {
         dieUnlessClosed(shard, log.machine().storeDir());
       }

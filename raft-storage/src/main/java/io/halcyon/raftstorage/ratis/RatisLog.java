@@ -40,6 +40,7 @@ final class RatisLog implements ReplicatedLog {
   private final ShardStateMachine machine;
   private final RaftServer.Division division;
   private final RaftClientAsynchronousProtocol submit;
+  private final ProgressMonitor progressMonitor;
 
   RatisLog(ShardId shard, RatisHost host, ShardStateMachine machine, RaftServer.Division division) {
     this.shard = shard;
@@ -48,6 +49,7 @@ final class RatisLog implements ReplicatedLog {
     this.division = division;
     this.submit =
         division instanceof RaftClientAsynchronousProtocol direct ? direct : host.server();
+    this.progressMonitor = new ProgressMonitor(host.config().applyTimeout());
   }
 
   ShardStateMachine machine() {
@@ -173,6 +175,17 @@ final class RatisLog implements ReplicatedLog {
   public boolean behind() {
     long due = host.transport().dueIndex(division.getMemberId().getGroupId());
     return machine.storeDir().receiving() || Math.max(machine.appliedIndex(), 0) < due;
+  }
+
+  /// Called once a second.
+  void checkProgress() {
+    boolean waiting = behind() || division.getInfo().getLeaderId() == null;
+    progressMonitor.check(machine.appliedIndex(), waiting, machine.storeDir().receiving());
+  }
+
+  @Override
+  public boolean stuck() {
+    return progressMonitor.isStuck();
   }
 
   @Override

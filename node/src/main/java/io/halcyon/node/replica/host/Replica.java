@@ -186,6 +186,11 @@ public final class Replica implements ReplicaMetrics.Source {
     return parts.logHandle.get().behind();
   }
 
+  @Override
+  public boolean isStuck() {
+    return parts.logHandle.get().stuck();
+  }
+
   /// Returns a time after which no entry of another leader has arrived; empty if unknown.
   public OptionalLong lastArrivalNanos() {
     return parts.logHandle.get().lastArrivalNanos();

@@ -38,6 +38,9 @@ public final class ReplicaMetrics {
     /// Returns whether the shard's replicas differed at their last comparison.
     boolean hasDiverged();
 
+    /// See `ReplicatedLog.stuck`.
+    boolean isStuck();
+
     int queuedWrites();
 
     IntentStats intentStats();
@@ -214,6 +217,10 @@ public final class ReplicaMetrics {
         "halcyon.replica.diverged",
         "1 when the shard's replicas differed at their last comparison",
         r -> r.status().role() == LogStatus.Role.STOPPED || !r.hasDiverged() ? 0 : 1);
+    gauge(
+        "halcyon.replica.stuck",
+        "1 when this replica is behind or has no leader, and does not advance",
+        r -> r.status().role() != LogStatus.Role.STOPPED && r.isStuck() ? 1 : 0);
     gauge("halcyon.replica.term", "Raft term", r -> r.status().term());
     gauge(
         "halcyon.replica.applied.index",

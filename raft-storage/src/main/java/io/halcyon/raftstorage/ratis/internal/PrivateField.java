@@ -29,6 +29,8 @@ enum PrivateField {
       "stopIndex",
       "java.util.concurrent.atomic.AtomicReference<java.lang.Long>"),
   UPDATER_SIGNAL(SERVER + "StateMachineUpdater", "awaitForSignal", UTIL + "AwaitForSignal"),
+  FOLLOWER_MATCH_INDEX(
+      SERVER + "FollowerInfoImpl", "matchIndex", "org.apache.ratis.server.raftlog.RaftLogIndex"),
   LEADER_REQUESTS(SERVER + "LeaderStateImpl", "pendingRequests", SERVER + "PendingRequests"),
   REQUESTS_MAP(
       SERVER + "PendingRequests", "pendingRequests", SERVER + "PendingRequests$RequestMap"),

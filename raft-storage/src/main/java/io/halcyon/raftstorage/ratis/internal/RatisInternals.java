@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 
@@ -75,6 +76,14 @@ public final class RatisInternals {
   /// Ends a follower's bootstrapping, however far behind it is.
   public static void markCaughtUp(FollowerInfo follower) {
     PrivateMethod.FOLLOWER_CATCH_UP.run(follower);
+  }
+
+  /// Makes a leader know as little of a follower's log as at the start of its term. Ratis only ever
+  /// raises a match index.
+  public static void forgetMatchIndex(FollowerInfo follower) {
+    var _ =
+        ((RaftLogIndex) PrivateField.FOLLOWER_MATCH_INDEX.get(follower))
+            .setUnconditionally(RaftLog.INVALID_LOG_INDEX, _ -> {});
   }
 
   /// Makes a storage that has just been opened keep its term and vote in `file`.

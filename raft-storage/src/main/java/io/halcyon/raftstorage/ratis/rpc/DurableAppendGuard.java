@@ -30,6 +30,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 final class DurableAppendGuard {
   private final RaftServer.Division division;
   private final BooleanSupplier started;
+  private final KnownCommit knownCommit = new KnownCommit();
 
   /// The response to the last append that changed the log. The log writer completes appends in
   /// order.
@@ -46,6 +47,10 @@ final class DurableAppendGuard {
 
   RaftServer.Division division() {
     return division;
+  }
+
+  KnownCommit knownCommit() {
+    return knownCommit;
   }
 
   /// Returns whether the replica has started. Before that, Ratis rejects appends and logs an error
@@ -92,6 +97,7 @@ final class DurableAppendGuard {
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
     RaftServer server = division.getRaftServer();
+    knownCommit.note(request);
     if (request.getEntriesCount() == 0) {
       return server.appendEntriesAsync(request);
     }

@@ -250,6 +250,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
         && !own.mayStand()) {
       throw new IOException("the replica waits for its first snapshot, or does not apply its log");
     }
+    inbound.requireCommittedEntries(request);
     RequestVoteReplyProto reply =
         call(RaftCall.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
     return reply.getLastEntry().getTerm() > 0 ? reply : reply.toBuilder().clearLastEntry().build();

@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.ratis.rpc;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.load.AdaptiveTimeout;
+import io.halcyon.raftstorage.ratis.internal.RatisInternals;
 import io.halcyon.raftstorage.transport.PeerFailure;
 import io.halcyon.raftstorage.transport.ReplyHandler;
 import java.io.IOException;
@@ -49,7 +50,8 @@ import org.slf4j.LoggerFactory;
 /// #notifyLogAppender}, {@link #triggerHeartbeat} and {@link #getCallId} from any thread, and none
 /// of them blocks.
 ///
-/// Without its workaround for Ratis, this test fails:
+/// Without its workarounds for Ratis, these tests fail:
+/// - `OlderDiskIT#itCatchesUpUnderTheSameLeader`
 /// - `LongFetchIT#anEmptyLearnerKeepsInitializingUnderANewLeader`
 final class PipelinedLogAppender extends LogAppenderBase {
   private static final Logger log = LoggerFactory.getLogger(PipelinedLogAppender.class);
@@ -482,6 +484,9 @@ final class PipelinedLogAppender extends LogAppenderBase {
       // snapshot fetch explains this rejection.
       snapshotNotice.beingFetched();
     }
+    if (sent.follows(replyNextIndex) && replyNextIndex <= getFollower().getMatchIndex()) {
+      forgetAcknowledgements(replyNextIndex);
+    }
     rpc.counters().inconsistencies.increment();
     getFollower().getErrorState().updateErrorCount(true);
     backoff.rejected();
@@ -489,6 +494,18 @@ final class PipelinedLogAppender extends LogAppenderBase {
     getFollower()
         .setNextIndex(
             getNextIndexForInconsistency(sent.firstIndex(), Math.min(replyNextIndex, end)));
+  }
+
+  /// The follower lacks entries that it has acknowledged, as after a restart on an older copy of
+  /// its disk. They must no longer count towards a commit, and Ratis would not go back to resend
+  /// them.
+  private void forgetAcknowledgements(long firstLacking) {
+    log.atWarn()
+        .addKeyValue("replica", this)
+        .addKeyValue("from", firstLacking)
+        .addKeyValue("to", getFollower().getMatchIndex())
+        .log("the follower lacks entries that it has acknowledged; sending them again");
+    RatisInternals.forgetMatchIndex(getFollower());
   }
 
   private void appendFailed(SentAppend sent, PeerFailure failure) {

@@ -17,12 +17,14 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
@@ -72,7 +74,7 @@ final class RaftInbound {
         offloaded(
             RequestVoteRequestProto.parser(),
             RequestVoteRequestProto::getServerRequest,
-            request -> CompletableFuture.completedFuture(server.requestVote(request))));
+            this::vote));
     services.put(
         RaftCall.START_ELECTION,
         offloaded(
@@ -102,6 +104,30 @@ final class RaftInbound {
     return guard != null && guard.isWriting();
   }
 
+  /// Checks the log of a candidate, which may be this replica, against the {@link KnownCommit}.
+  ///
+  /// @throws IOException if it lacks a committed entry
+  void requireCommittedEntries(RequestVoteRequestProto request) throws IOException {
+    ByteString group = request.getServerRequest().getRaftGroupId().getId();
+    AppendSerializer serializer = serializers.get(group);
+    DurableAppendGuard guard = serializer == null ? null : serializer.guard();
+    if (guard == null || !guard.division().equals(server.getDivision(RaftGroupId.valueOf(group)))) {
+      return;
+    }
+    // If this log has the entries, Ratis refuses the candidate, and also tells it the term.
+    TermIndex own = guard.division().getRaftLog().getLastEntryTermIndex();
+    if ((own == null || guard.knownCommit().excludes(own.toProto()))
+        && guard.knownCommit().excludes(request.getCandidateLastEntry())) {
+      throw new IOException("the candidate lacks committed entries");
+    }
+  }
+
+  private CompletableFuture<RequestVoteReplyProto> vote(RequestVoteRequestProto request)
+      throws IOException {
+    requireCommittedEntries(request);
+    return CompletableFuture.completedFuture(server.requestVote(request));
+  }
+
   SilentLeaders silentLeaders() {
     return silentLeaders;
   }
@@ -117,7 +143,7 @@ final class RaftInbound {
       counters.arrivals.note(group, now);
     }
     silentLeaders.onAppend(from.node());
-    counters.commits.note(group, committed(request), now);
+    counters.commits.note(group, KnownCommit.indexOf(request), now);
     AppendSerializer serializer = serializer(request.getServerRequest());
     DurableAppendGuard known = serializer.guard();
     if (known != null && isSteady(known.division(), from, request) && serializer.tryEnter()) {
@@ -135,16 +161,6 @@ final class RaftInbound {
           responder,
           guard -> handle(request, guard::append, responder));
     }
-  }
-
-  /// Returns the leader's commit index. Ratis caps `leaderCommit` at the request's last entry, so
-  /// this uses the commit infos.
-  private static long committed(AppendEntriesRequestProto request) {
-    long committed = 0;
-    for (int i = 0; i < request.getCommitInfosCount(); i++) {
-      committed = Math.max(committed, request.getCommitInfos(i).getCommitIndex());
-    }
-    return committed;
   }
 
   private void snapshot(Incarnation from, byte[] body, PeerResponder responder) {

@@ -36,6 +36,11 @@ final class SentAppend {
     return index == afterPrevious && index != RaftLog.INVALID_LOG_INDEX;
   }
 
+  /// Returns whether the append follows an entry at or above an index.
+  boolean follows(long index) {
+    return afterPrevious > index;
+  }
+
   long bytes() {
     return bytes;
   }

@@ -43,6 +43,7 @@ class RatisInternalsTest {
                 + RatisInternals.BUILT_FOR
                 + ", but the class path has version 9.9.9, which lacks:"
                 + " AtomicReference<Long> StateMachineUpdater.stopIndex;"
+                + " RaftLogIndex FollowerInfoImpl.matchIndex;"
                 + " long LogSegment.totalFileSize;"
                 + " void FollowerInfoImpl.catchUp();"
                 + " long LogSegment.getStartIndex()");
