@@ -104,6 +104,26 @@ class BackupIT {
   }
 
   @Test
+  void aFeedThatHasEndedDeliversItsRestoredTable() {
+    sql(cluster, "CREATE TABLE fed (id int PRIMARY KEY); INSERT INTO fed VALUES (41)");
+    Path files = directory.resolve("feed");
+    String[] feed = {"feed", router(cluster), "fed", "--to=" + files, "--until=now"};
+    assertThat(halcyon(feed).code()).isZero();
+    Path backup = backedUp("fed");
+    sql(cluster, "DROP TABLE fed");
+    assertThat(halcyon(feed).code()).isZero();
+    assertThat(restore(cluster, backup, "--table=fed").code()).isZero();
+    sql(cluster, "INSERT INTO fed VALUES (42)");
+
+    assertThat(halcyon(feed).code()).isZero();
+
+    assertThat(files.resolve("changes-00000002.jsonl"))
+        .content()
+        .containsSubsequence("truncate", "read", "{\"id\":41}", "insert", "{\"id\":42}");
+    sql(cluster, "DROP TABLE fed");
+  }
+
+  @Test
   void aRestoredKeyExpiresWhenItsLeaseWouldHave() {
     HalcyonClient client = cluster.client();
     Duration ttl = Duration.ofDays(1);
