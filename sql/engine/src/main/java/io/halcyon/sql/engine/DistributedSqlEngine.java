@@ -18,7 +18,6 @@ import io.halcyon.sql.engine.catalog.TableCache;
 import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
 import io.halcyon.sql.engine.maintenance.AutoAnalyzer;
 import io.halcyon.sql.engine.maintenance.BackgroundMaintenance;
-import io.halcyon.sql.engine.maintenance.ErasureDdl;
 import io.halcyon.sql.engine.maintenance.SqlErasure;
 import io.halcyon.sql.engine.maintenance.VectorRetraining;
 import io.halcyon.sql.engine.schemachange.Backfills;

@@ -53,11 +53,26 @@ public final class SqlErasure {
     }
   }
 
+  /// The steps that need a session. Each does nothing if its table is gone.
+  public interface Ddl {
+    /// Refreshes a materialized view, unless it is unpopulated.
+    void refresh(int id);
+
+    /// Trains a table's vector indexes on its current rows.
+    void retrain(int id);
+
+    /// Removes the missing values that no row uses. Every row that is written has fields for them.
+    ///
+    /// @param scanned the table whose rows `values` has seen
+    /// @return false if the table has got other storage since
+    boolean removeUnused(MissingValues values, TableDescriptor scanned);
+  }
+
   private final CatalogCache catalogs;
   private final StatisticsCache statistics;
   private final AnalyzeRunner analyzer;
   private final BackgroundMaintenance maintenance;
-  private final ErasureDdl ddl;
+  private final Ddl ddl;
   private final Storage storage;
   private final Retry retry;
   private final Set<Integer> shadowIds;
@@ -70,7 +85,7 @@ public final class SqlErasure {
       StatisticsCache statistics,
       AnalyzeRunner analyzer,
       BackgroundMaintenance maintenance,
-      ErasureDdl ddl,
+      Ddl ddl,
       Retry retry) {
     this.catalogs = catalogs;
     this.statistics = statistics;

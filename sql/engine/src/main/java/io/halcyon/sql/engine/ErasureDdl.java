@@ -1,4 +1,4 @@
-package io.halcyon.sql.engine.maintenance;
+package io.halcyon.sql.engine;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -9,6 +9,7 @@ import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.Sessions;
 import io.halcyon.sql.encoding.MissingValues;
 import io.halcyon.sql.engine.catalog.CatalogCache;
+import io.halcyon.sql.engine.maintenance.SqlErasure;
 import io.halcyon.sql.engine.session.DistributedEngineSession;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
@@ -31,8 +32,9 @@ import java.util.function.IntFunction;
 /// SqlError} that names the table.
 ///
 /// @param sessions opens a session in a database
-public record ErasureDdl(
-    CatalogCache catalogs, IntFunction<DistributedEngineSession> sessions, PhysicalClock clock) {
+record ErasureDdl(
+    CatalogCache catalogs, IntFunction<DistributedEngineSession> sessions, PhysicalClock clock)
+    implements SqlErasure.Ddl {
   /// Other statements queue behind DDL that waits, so it gives up, and the erasure tries again.
   private static final Map<String, String> SETTINGS =
       Map.of("lock_timeout", "5s", "default_transaction_read_only", "off");
@@ -42,8 +44,8 @@ public record ErasureDdl(
     void run(SqlSession session, DistributedEngineSession engine, String name);
   }
 
-  /// Refreshes a materialized view, unless it is unpopulated.
-  void refresh(int id) {
+  @Override
+  public void refresh(int id) {
     CatalogSnapshot catalog = catalogs.current();
     if (catalog.find(id) instanceof TableDescriptor view
         && view.materialized() != null
@@ -56,8 +58,8 @@ public record ErasureDdl(
     }
   }
 
-  /// Trains a table's vector indexes on its current rows.
-  void retrain(int id) {
+  @Override
+  public void retrain(int id) {
     CatalogSnapshot catalog = catalogs.current();
     if (!(catalog.find(id) instanceof TableDescriptor table)) {
       return;
@@ -74,11 +76,8 @@ public record ErasureDdl(
     }
   }
 
-  /// Removes the missing values that no row uses. Every row that is written has fields for them.
-  ///
-  /// @param scanned the table whose rows `values` has seen
-  /// @return false if the table has got other storage since
-  boolean removeUnused(MissingValues values, TableDescriptor scanned) {
+  @Override
+  public boolean removeUnused(MissingValues values, TableDescriptor scanned) {
     CatalogSnapshot catalog = catalogs.current();
     if (!(catalog.find(scanned.id()) instanceof TableDescriptor known)) {
       return true;
