@@ -69,7 +69,7 @@ class OlderDiskIT {
   }
 
   private void awaitKey(NodeId node, String key) {
-    long index = cluster.log(leader).status().appliedIndex();
+    long index = cluster.log(leader).status().progress().lastIndex();
     cluster.await(key + " at " + node, () -> cluster.log(node).status().appliedIndex() >= index);
     assertThat(TestEntries.read(cluster.log(node).store(), key)).isNotNull();
   }
