@@ -375,7 +375,8 @@ public final class DistributedSqlEngine implements SqlEngine {
 
   /// Starts the SQL part of an erasure. Blocks.
   public SqlErasure erasure(SqlErasure.Retry retry) {
-    return new SqlErasure(storage, catalogs, statistics, analyzer, maintenance, retry);
+    var ddl = new ErasureDdl(catalogs, this::openSession, clock);
+    return new SqlErasure(storage, catalogs, statistics, analyzer, maintenance, ddl, retry);
   }
 
   TransactionFactory transactions() {
