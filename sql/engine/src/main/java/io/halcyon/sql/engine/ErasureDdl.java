@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.session.SuperuserStatus;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -132,6 +133,7 @@ record ErasureDdl(
             Timeouts.NEVER,
             Sessions.NONE,
             PreparedMemory.ofHeap())) {
+      SuperuserStatus.follow(session, catalog);
       work.run(session, engine, name);
     } catch (SqlError e) {
       throw new SqlError(
