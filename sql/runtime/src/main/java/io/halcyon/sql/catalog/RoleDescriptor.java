@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// @param connections the session limit at each router; {@link #UNLIMITED} for none
 /// @param requests the limit on requests per second at each router; 0 for none
 /// @param memberOf the ids of the roles whose privileges it has
-/// @param memberships those of its memberships that are not {@linkplain Membership#PLAIN plain}
+/// @param memberships those of its memberships that are not {@linkplain Membership#PLAIN plain},
+///   and the admin options that it has on roles of which it is no member
 /// @param privileges its privileges on objects that it does not own
 /// @param validUntil when its password expires, as a `timestamptz`; null for never
 /// @param owns the objects that it owns; objects that no role lists belong to the first role
@@ -230,11 +231,35 @@ public record RoleDescriptor(
     return builder.build();
   }
 
-  /// Returns the groups in which another version of this role has a different membership.
+  /// Returns a copy that has the admin option on a group, and is no member of it.
+  public RoleDescriptor onlyAdministering(int group) {
+    Builder builder = new Builder(withMembership(group, null));
+    builder.memberships = new HashMap<>(memberships);
+    builder.memberships.put(group, new Membership(FIRST_ID, true));
+    return builder.build();
+  }
+
+  /// Returns a copy with the membership and admin option that another version has in a group.
+  public RoleDescriptor withMembershipOf(RoleDescriptor other, int group) {
+    Membership membership = other.membershipIn(group);
+    return membership == null && other.administers(group)
+        ? onlyAdministering(group)
+        : withMembership(group, membership);
+  }
+
+  /// Returns the groups of which the role is a member or an administrator.
+  public List<Integer> groups() {
+    return Stream.concat(memberOf.stream(), memberships.keySet().stream()).distinct().toList();
+  }
+
+  /// Returns the groups in which another version of this role has a different membership or admin
+  /// option.
   public List<Integer> groupsDifferingIn(RoleDescriptor other) {
-    return Stream.concat(memberOf.stream(), other.memberOf.stream())
+    return Stream.concat(groups().stream(), other.groups().stream())
         .distinct()
-        .filter(group -> !Objects.equals(membershipIn(group), other.membershipIn(group)))
+        .filter(group ->
+            administers(group) != other.administers(group)
+                || !Objects.equals(membershipIn(group), other.membershipIn(group)))
         .toList();
   }
 

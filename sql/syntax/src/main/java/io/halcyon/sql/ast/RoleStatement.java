@@ -27,12 +27,15 @@ public sealed interface RoleStatement extends Statement {
   record DropRole(Position at, boolean ifExists, List<RoleSpec> roles) implements RoleStatement {}
 
   /// `GRANT role TO role`, `REVOKE role FROM role`.
+  ///
+  /// @param membership false after `INHERIT FALSE, SET FALSE`, which leave only the admin option
   record GrantRole(
       Position at,
       boolean grant,
       List<Privilege> roles,
       List<RoleSpec> grantees,
       boolean adminOption,
+      boolean membership,
       @Nullable RoleSpec grantedBy,
       boolean cascade)
       implements RoleStatement {}

@@ -11,13 +11,18 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.lexer.TokenKind;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// `GRANT`, `REVOKE` and `ALTER DEFAULT PRIVILEGES`.
 final class GrantParser {
+  private static final Map<String, Boolean> ONLY_ADMIN =
+      Map.of("admin", true, "inherit", false, "set", false);
+
   private final Cursor cursor;
   private final Names names;
   private final ObjectRefParser references;
@@ -60,11 +65,31 @@ final class GrantParser {
     requireRoles(roles);
     cursor.expect("to");
     List<RoleSpec> grantees = names.list(names::role);
-    boolean admin = cursor.accept("with");
-    if (admin) {
-      cursor.expect("admin", "option");
+    Map<String, Boolean> options = cursor.accept("with") ? membershipOptions() : Map.of();
+    boolean admin = options.getOrDefault("admin", false);
+    boolean membership = options.getOrDefault("set", true);
+    if (membership ? options.containsKey("inherit") : !options.equals(ONLY_ADMIN)) {
+      throw cursor.unsupported("a membership with its own INHERIT or SET option", at);
     }
-    return new RoleStatement.GrantRole(at, true, roles, grantees, admin, grantedBy(), false);
+    return new RoleStatement.GrantRole(
+        at, true, roles, grantees, admin, membership, grantedBy(), false);
+  }
+
+  /// Parses the options that PostgreSQL has had since version 16.
+  private Map<String, Boolean> membershipOptions() {
+    Map<String, Boolean> options = new HashMap<>();
+    do {
+      if (!cursor.atAny("admin", "inherit", "set")) {
+        throw cursor.unexpected();
+      }
+      String name = cursor.take();
+      boolean value = cursor.accept("option") || cursor.accept("true");
+      if (!value) {
+        cursor.expect("false");
+      }
+      options.put(name, value);
+    } while (cursor.accept(","));
+    return options;
   }
 
   private void requireRoles(List<Privilege> roles) {
@@ -92,7 +117,7 @@ final class GrantParser {
     List<RoleSpec> grantees = names.list(names::role);
     @Nullable RoleSpec by = grantedBy();
     return new RoleStatement.GrantRole(
-        at, false, privileges, grantees, adminOption, by, names.cascade());
+        at, false, privileges, grantees, adminOption, true, by, names.cascade());
   }
 
   private RoleStatement.GrantPrivileges revokeRest(

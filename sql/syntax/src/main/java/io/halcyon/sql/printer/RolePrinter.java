@@ -94,6 +94,7 @@ final class RolePrinter {
     privileges(grant.roles());
     out.raw(grant.grant() ? " TO " : " FROM ").roles(grant.grantees());
     out.when(grant.grant() && grant.adminOption(), " WITH ADMIN OPTION");
+    out.when(!grant.membership(), ", INHERIT FALSE, SET FALSE");
     grantedBy(grant.grantedBy());
     out.when(grant.cascade(), " CASCADE");
   }

@@ -39,11 +39,14 @@ record MembershipChanges(
         throw denied("must be superuser to set grantor");
       }
       for (RoleSpec grantee : grant.grantees()) {
-        if (grant.grant()) {
-          RoleDescriptor joining = grant.adminOption() ? member(grantee) : role(grantee);
-          add(joining, role(group), grantor, grant.adminOption());
+        if (!grant.grant()) {
+          // Earlier releases granted roles to `PUBLIC`.
+          boolean stored = role(grantee).memberOf().contains(role(group).id());
+          remove(stored ? role(grantee) : member(grantee), role(group), grant.adminOption());
+        } else if (grant.membership()) {
+          add(member(grantee), role(group), grantor, grant.adminOption());
         } else {
-          remove(role(grantee), role(group), grant.adminOption());
+          transaction.edit().put(member(grantee).onlyAdministering(role(group).id()));
         }
       }
     }
@@ -61,12 +64,21 @@ record MembershipChanges(
           RoleDescriptor current =
               (RoleDescriptor) Objects.requireNonNull(transaction.snapshot().find(role.id()));
           switch (option.name()) {
-            case "in role" -> add(current, role(spec), currentRole(), false);
+            case "in role" -> add(current, member(spec), currentRole(), false);
             case "drop user" -> remove(role(spec), current, false);
             default -> add(member(spec), current, currentRole(), option.name().equals("admin"));
           }
         }
       }
+    }
+  }
+
+  /// Gives the user the admin option on a role that it has created, but none of its privileges.
+  void administerCreated(RoleDescriptor created) {
+    PrivilegeChecker user = user();
+    RoleDescriptor creator = user.role();
+    if (creator != null && !user.isSuperuser()) {
+      transaction.edit().put(creator.onlyAdministering(created.id()));
     }
   }
 
@@ -83,7 +95,7 @@ record MembershipChanges(
     return RoleChanges.role(transaction.snapshot(), session, spec);
   }
 
-  /// Refuses `PUBLIC`, which only a plain `GRANT` accepts, unlike in PostgreSQL.
+  /// Refuses `PUBLIC`.
   private RoleDescriptor member(RoleSpec spec) {
     if (spec.kind() == RoleSpec.Kind.PUBLIC) {
       throw new SqlError(SqlState.UNDEFINED_OBJECT, "role \"public\" does not exist");
@@ -91,16 +103,12 @@ record MembershipChanges(
     return role(spec);
   }
 
-  /// `CREATEROLE` must lead neither to a superuser nor to all keys.
   private void requireAdministration(RoleDescriptor group) {
     PrivilegeChecker user = user();
-    if (user.isSuperuser() || (user.administers(group) && !group.is(Attribute.SUPERUSER))) {
-      return;
-    }
-    if (user.of(group).mayBeSuperuser() || group.id() == RoleDescriptor.KEY_VALUE.id()) {
+    if (group.is(Attribute.SUPERUSER) && !user.isSuperuser()) {
       throw denied("must be superuser to alter superusers");
     }
-    if (!user.mayCreateRoles()) {
+    if (!user.administers(group)) {
       throw denied("must have admin option on role \"%s\"".formatted(group.name()));
     }
   }
@@ -121,22 +129,31 @@ record MembershipChanges(
     // Earlier cluster versions have memberships, but cannot store their grantors.
     int stored =
         clusterVersion < FirstVersion.PREDEFINED_ROLES ? RoleDescriptor.FIRST.id() : grantor;
-    transaction.edit().put(member.withMembership(group.id(), new Membership(stored, admin)));
+    Membership joined = new Membership(stored, admin || member.administers(group.id()));
+    transaction.edit().put(member.withMembership(group.id(), joined));
   }
 
   private void remove(RoleDescriptor member, RoleDescriptor group, boolean onlyOption) {
     Membership held = member.membershipIn(group.id());
-    if (held == null) {
+    if (held == null && !member.administers(group.id())) {
       String message =
           "role \"%s\" is not a member of role \"%s\"".formatted(member.name(), group.name());
       session.services().notices().send(new SqlError(SqlState.WARNING, message));
       return;
     }
+    // A creator that leaves its role keeps the admin option, which it has not granted itself.
+    boolean keepsOption =
+        !onlyOption
+            && member.id() == currentRole()
+            && member.is(Attribute.CREATE_ROLE)
+            && member.administers(group.id());
+    Membership left = onlyOption && held != null ? new Membership(held.grantor(), false) : null;
     transaction
         .edit()
         .put(
-            member.withMembership(
-                group.id(), onlyOption ? new Membership(held.grantor(), false) : null));
+            keepsOption
+                ? member.onlyAdministering(group.id())
+                : member.withMembership(group.id(), left));
   }
 
   private static SqlError denied(String message) {

@@ -34,10 +34,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Executes role statements against a transaction's catalog.
+/// Executes role statements against a transaction's catalog. As in PostgreSQL 16, `CREATEROLE`
+/// reaches only the roles on which the user has the admin option.
 public final class RoleChanges {
-  private static final String REPLICATION_DENIED =
-      "must be superuser to alter replication roles or change replication attribute";
+  /// The attributes that a role can give or take only if it has them.
+  private static final Set<Attribute> DELEGATED =
+      Set.of(Attribute.CREATE_DATABASE, Attribute.BYPASS_ROW_SECURITY, Attribute.REPLICATION);
+
   private static final Set<String> SERVERS = Set.of("node", "router");
   private static final Map<String, Attribute> FLAGS =
       Map.of(
@@ -144,6 +147,7 @@ public final class RoleChanges {
     RoleDescriptor made = RoleDescriptor.of(transaction.ids().take(1), name, attributes);
     RoleDescriptor whole = changed(made, create.options());
     put(whole);
+    memberships().administerCreated(whole);
     memberships().apply(whole, create.options());
     return "CREATE ROLE";
   }
@@ -181,11 +185,20 @@ public final class RoleChanges {
     if (!self && !privilegeChecker.isSuperuser() && privilegeChecker.of(role).mayBeSuperuser()) {
       throw denied("must be superuser to alter superuser roles or change superuser attribute");
     }
-    if (!self && !privilegeChecker.isSuperuser() && role.is(Attribute.REPLICATION)) {
-      throw denied(REPLICATION_DENIED);
+    if (self && personal) {
+      return;
     }
-    if (!privilegeChecker.mayCreateRoles() && !(self && personal)) {
+    if (!privilegeChecker.mayCreateRoles()) {
       throw denied("permission denied");
+    }
+    requireAdminOption(privilegeChecker, role, "alter");
+  }
+
+  private static void requireAdminOption(PrivilegeChecker user, RoleDescriptor role, String verb) {
+    if (!user.administers(role)) {
+      throw denied("permission denied to %s role".formatted(verb))
+          .withDetail(
+              "CREATEROLE also needs the admin option on role \"%s\".".formatted(role.name()));
     }
   }
 
@@ -228,15 +241,20 @@ public final class RoleChanges {
     if (promoted && !privilegeChecker().isSuperuser()) {
       throw denied("must be superuser to create superusers");
     }
-    if (attributes.contains(Attribute.BYPASS_ROW_SECURITY) != role.is(Attribute.BYPASS_ROW_SECURITY)
-        && !privilegeChecker().isSuperuser()) {
-      throw denied("must be superuser to change bypassrls attribute");
-    }
-    if (attributes.contains(Attribute.REPLICATION) != role.is(Attribute.REPLICATION)
-        && !privilegeChecker().isSuperuser()) {
-      throw denied(REPLICATION_DENIED);
-    }
+    FLAGS.forEach((word, attribute) -> {
+      if (DELEGATED.contains(attribute) && attributes.contains(attribute) != role.is(attribute)) {
+        requireOwnAttribute(attribute, word.toUpperCase(java.util.Locale.ROOT));
+      }
+    });
     return role.with(attributes, password).expiring(validUntil).limited(connections, requests);
+  }
+
+  private void requireOwnAttribute(Attribute attribute, String word) {
+    PrivilegeChecker user = privilegeChecker();
+    RoleDescriptor own = user.role();
+    if (!user.isSuperuser() && (own == null || !own.is(attribute))) {
+      throw denied("must have the %s attribute to give or take it".formatted(word));
+    }
   }
 
   private static boolean isOfMembers(String name) {
@@ -305,6 +323,7 @@ public final class RoleChanges {
     if (role.is(Attribute.SUPERUSER) && !privilegeChecker().isSuperuser()) {
       throw denied("must be superuser to drop superusers");
     }
+    requireAdminOption(privilegeChecker(), role, "drop");
     if (PredefinedRole.has(role.id())) {
       throw new SqlError(
           SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
@@ -335,7 +354,7 @@ public final class RoleChanges {
           .withDetail(policies.isEmpty() ? null : String.join("\n", policies));
     }
     for (RoleDescriptor member : catalog().roles()) {
-      if (member.memberOf().contains(role.id())) {
+      if (member.memberOf().contains(role.id()) || member.administers(role.id())) {
         put(member.withMembership(role.id(), null));
       }
     }

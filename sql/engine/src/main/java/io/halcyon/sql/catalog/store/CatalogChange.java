@@ -97,11 +97,11 @@ final class CatalogChange {
             .memberOf(Set.of())
             .withDefaults(Set.copyOf(merged(old.defaults(), own.defaults(), theirs.defaults())))
             .withSettings((old.settings().equals(own.settings()) ? theirs : own).settings());
-    for (int group : own.memberOf()) {
-      merged = merged.withMembership(group, own.membershipIn(group));
+    for (int group : own.groups()) {
+      merged = merged.withMembershipOf(own, group);
     }
     for (int group : old.groupsDifferingIn(theirs)) {
-      merged = merged.withMembership(group, theirs.membershipIn(group));
+      merged = merged.withMembershipOf(theirs, group);
     }
     for (int object : old.objectsDifferingIn(theirs)) {
       merged = merged.with(theirs.grantOn(object));

@@ -266,9 +266,9 @@ public final class Footprints {
       write(SETTINGS, role);
       read(STRUCTURE, role);
     }
-    for (int group : created ? now.memberOf() : old.groupsDifferingIn(now)) {
+    for (int group : created ? now.groups() : old.groupsDifferingIn(now)) {
       footprint.write(new CatalogItem(MEMBERSHIP, Math.max(role, group), Math.min(role, group)));
-      if (now.memberOf().contains(group)) {
+      if (now.memberOf().contains(group) || now.administers(group)) {
         read(STRUCTURE, role);
         read(STRUCTURE, group);
       }

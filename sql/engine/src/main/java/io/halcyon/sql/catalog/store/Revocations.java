@@ -75,7 +75,7 @@ final class Revocations {
         add(old, object, old.has(Privilege.USAGE, object) && !now.has(Privilege.USAGE, object));
       }
     }
-    Lists.filter(old.memberOf(), group -> old.administers(group) && !now.administers(group))
+    Lists.filter(old.groups(), group -> old.administers(group) && !now.administers(group))
         .forEach(group -> lost.add(new Access(old.id(), group)));
     if (dropped || inheritance || !now.memberOf().containsAll(old.memberOf())) {
       List<Integer> kept = inheritance ? List.of(old.id()) : Memberships.closure(old.id(), after);
@@ -95,7 +95,7 @@ final class Revocations {
         .objectsDifferingIn(group)
         .forEach(object -> add(member, object, group.has(Privilege.USAGE, object)));
     before.dependents(group.id()).forEach(table -> add(member, table.id(), false));
-    Lists.filter(group.memberOf(), group::administers)
+    Lists.filter(group.groups(), group::administers)
         .forEach(other -> lost.add(new Access(member.id(), other)));
     if (group.id() == PredefinedRole.READ_ALL_DATA.id
         || group.id() == PredefinedRole.WRITE_ALL_DATA.id) {

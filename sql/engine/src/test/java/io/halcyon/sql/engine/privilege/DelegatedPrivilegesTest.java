@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.version.FirstVersion;
+import io.halcyon.sql.auth.privilege.PrivilegeChecker;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Membership;
+import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.error.SqlError;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +52,7 @@ class DelegatedPrivilegesTest {
           grant pg_read_all_data to ann       | create table u as table t        | revoke pg_read_all_data from ann
           grant team to ann with admin option | grant team to bob                | revoke admin option for team from ann
           grant team to ann with admin option | grant team to bob                | revoke team from ann
+          grant team to ann with admin option, inherit false, set false | grant team to bob | revoke team from ann
           """)
   void ddlCannotCommitWhatARevokedPrivilegeAllowed(String grant, String use, String revoke) {
     admin.run(grant);
@@ -56,13 +63,82 @@ class DelegatedPrivilegesTest {
   }
 
   @Test
-  void aRoleThatIsGrantedToPublicAppliesToEveryone() {
-    admin.run("grant select on t to team");
-    admin.run("grant team to public");
-    assertThat(ann.run("table t")).isEmpty();
+  void createRoleReachesOnlyAdministeredRoles() {
+    admin.run("alter role ann createrole");
 
-    admin.run("revoke team from public");
+    for (String sql :
+        List.of(
+            "grant pg_read_all_data to ann",
+            "grant team to ann",
+            "revoke team from bob",
+            "create role helper in role team",
+            "alter group team add user ann",
+            "alter role bob password 'known'",
+            "alter role bob set work_mem = '1MB'",
+            "alter role ann connection limit 9",
+            "drop role bob",
+            "create role helper createdb",
+            "create role helper bypassrls",
+            "create role helper replication")) {
+      fails(ann, sql, "42501");
+    }
+
+    admin.run("grant bob to ann with admin true, inherit false, set false");
+    admin.run("alter role ann bypassrls");
+    ann.run("alter role bob password 'known' bypassrls");
+    admin.run("revoke admin option for bob from ann");
+    fails(ann, "drop role bob", "42501");
+  }
+
+  @Test
+  void aCreatorAdministersItsRoleWithoutBeingAMember() {
+    String state =
+        "select concat(pg_has_role('made', 'member'), pg_has_role('made', 'member with admin option'))";
+    admin.run("alter role ann createrole");
+    ann.run("create role made role bob");
+    admin.run("grant select on t to made");
+    assertThat(ann.run(state)).containsExactly("ft");
     fails(ann, "table t", "42501");
+
+    ann.run("grant made to ann");
+    assertThat(ann.run(state)).containsExactly("tt");
+    ann.run("revoke made from ann");
+    assertThat(ann.run(state)).containsExactly("ft");
+
+    admin.run("revoke select on t from made");
+    ann.run("drop role made");
+    assertThat(role("ann").groups()).isEmpty();
+  }
+
+  @Test
+  void aCreatorAdministersTheRolesOfOverlappingTransactions() {
+    admin.run("alter role ann createrole");
+
+    ann.block(() -> admin.as("ann").run("create role second"), "create role first", "meanwhile");
+
+    ann.run("drop role first, second");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"inherit false", "inherit true", "set false", "admin option, set false"})
+  void aMembershipHasNoOptionsOfItsOwn(String options) {
+    assertThatThrownBy(() -> admin.run("grant team to ann with " + options))
+        .hasMessageContaining("own INHERIT or SET option is not supported");
+  }
+
+  private RoleDescriptor role(String name) {
+    return Objects.requireNonNull(admin.engine.catalog().role(name));
+  }
+
+  @Test
+  void noRoleIsGrantedToPublicButAStoredMembershipApplies() {
+    fails(admin, "grant team to public", "42704");
+    fails(admin, "revoke team from public", "42704");
+
+    CatalogEdit stored = new CatalogEdit(admin.engine.catalog());
+    stored.put(stored.snapshot().publicRole().withMembership(role("team").id(), Membership.PLAIN));
+    assertThat(PrivilegeChecker.of(stored.snapshot(), "ann").hasPrivilegesOf(role("team")))
+        .isTrue();
   }
 
   @Test
@@ -136,8 +212,7 @@ class DelegatedPrivilegesTest {
   @Test
   void plainMembershipsAndGrantsNeedNoNewClusterVersion() {
     admin.storage.level = FirstVersion.PREDEFINED_ROLES - 1;
-    admin.run("alter role ann createrole");
-    ann.run("grant team to bob");
+    admin.run("grant team to bob");
     admin.run("grant all on t to team");
     admin.run("alter table t owner to ann");
     admin.run("alter type mood owner to ann");

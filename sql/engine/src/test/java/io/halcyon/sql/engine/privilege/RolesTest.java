@@ -320,6 +320,7 @@ class RolesTest {
         "must be superuser to alter superuser roles or change superuser attribute");
     alice.run("alter role alice password 'mine'");
     owner.run("alter role alice createrole");
+    owner.run("grant readers to alice with admin option");
     alice.run("create role x login in role readers");
     refused(alice, "create role y superuser", "42501", "must be superuser to create superusers");
     refused(owner, "create role x", "42710", "role \"x\" already exists");

@@ -99,8 +99,10 @@ class SecurityContextTest {
   void whoMayMakeRolesDoesNotBecomeASuperuserByWayOfAMember() {
     owner.run("alter role eve createrole; create role root superuser; grant root to staff");
     refused(eve, "grant staff to eve");
-    refused(eve, "alter role staff login password 'mine'");
-    eve.run("grant admin to eve");
+    eve.run("create role promoted");
+    owner.run("grant root to promoted");
+    refused(eve, "alter role promoted login password 'mine'");
+    refused(eve, "set role promoted");
   }
 
   @Test
