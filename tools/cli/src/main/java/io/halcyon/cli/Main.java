@@ -3,7 +3,6 @@ package io.halcyon.cli;
 import io.halcyon.cli.input.Arguments;
 import io.halcyon.cli.output.Logs;
 import io.halcyon.cli.output.Terminal;
-import java.io.IOException;
 import picocli.CommandLine;
 
 /// The process's entry point.
@@ -20,11 +19,10 @@ public final class Main {
     System.exit(code);
   }
 
-  private static int run(Terminal terminal, String[] decoded) {
-    String[] arguments;
+  private static int run(Terminal terminal, String[] arguments) {
     try {
-      arguments = Arguments.restored(decoded);
-    } catch (IllegalArgumentException | IOException e) {
+      Arguments.requireIntact(arguments);
+    } catch (IllegalArgumentException e) {
       terminal.report("error: " + e.getMessage());
       return CommandLine.ExitCode.USAGE;
     }

@@ -6,14 +6,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// The encoding detected from the first bytes of a file.
+/// The encoding that a file's byte-order mark declares.
 ///
 /// @param markBytes the length of the byte-order mark, which is not part of the text
 record Signature(Charset charset, int markBytes) {
   /// The number of bytes inspected.
   static final int BYTES = 6;
 
-  /// Returns the Unicode encoding that the bytes indicate, without consuming them.
+  /// Returns the encoding of the mark with which the bytes begin, without consuming them.
   ///
   /// @throws InvalidInputException if the bytes are the magic number of a well-known binary format
   static Optional<Signature> of(ByteBuffer start) throws InvalidInputException {
@@ -30,12 +30,9 @@ record Signature(Charset charset, int markBytes) {
       Charset wide = first[0] == 0 ? StandardCharsets.UTF_32BE : StandardCharsets.UTF_32LE;
       return Optional.of(new Signature(wide, 4));
     }
-    // Without a byte-order mark, detect UTF-16 by the zero bytes in the first two characters.
-    if (hex.matches("fffe.*|((?!00)..00){2}.*")) {
-      return Optional.of(new Signature(StandardCharsets.UTF_16LE, hex.startsWith("fffe") ? 2 : 0));
-    }
-    if (hex.matches("feff.*|(00(?!00)..){2}.*")) {
-      return Optional.of(new Signature(StandardCharsets.UTF_16BE, hex.startsWith("feff") ? 2 : 0));
+    if (hex.startsWith("fffe") || hex.startsWith("feff")) {
+      Charset wide = hex.startsWith("fe") ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
+      return Optional.of(new Signature(wide, 2));
     }
     return Optional.empty();
   }

@@ -170,7 +170,14 @@ public final class TextInput extends Reader {
     }
   }
 
-  private char counted(char c) {
+  private char counted(char c) throws InvalidInputException {
+    // Text in UTF-16 or UTF-32 is mostly valid in the other encodings, with zeros between letters.
+    if (c == 0 && line == 1 && !encodingKnown && !decoder.charset().name().matches("UTF-[13].*")) {
+      throw new InvalidInputException(
+          line,
+          "has a zero byte, so it is not %s text; convert the input or declare its encoding, such as UTF-16LE"
+              .formatted(decoder.charset().name()));
+    }
     if (c == '\r' || (c == '\n' && !afterCarriageReturn)) {
       line++;
     }

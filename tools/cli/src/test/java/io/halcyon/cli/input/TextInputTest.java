@@ -41,10 +41,23 @@ class TextInputTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void unicodeWithoutAMarkIsRecognized(String name) throws IOException {
-    byte[] bytes = TEXT.getBytes(Charset.forName(name));
-    assertThat(new TextInput(new ByteArrayInputStream(bytes)).readAllAsString()).isEqualTo(TEXT);
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+  void unicodeWithoutAMarkMustBeDeclared(String name) throws IOException {
+    Charset charset = Charset.forName(name);
+    byte[] bytes = "key,é\n".getBytes(charset);
+
+    assertThat(trickling(bytes, charset).readAllAsString()).isEqualTo("key,é\n");
+    for (Charset other : new Charset[] {UTF_8, ISO_8859_1}) {
+      assertThatThrownBy(trickling(bytes, other)::readLine)
+          .hasMessageStartingWith("line 1: has a zero byte, so it is not " + other);
+    }
+  }
+
+  @Test
+  void theDeclaredEncodingIsNotOverriddenByAGuess() throws IOException {
+    Charset declared = Charset.forName("UTF-16BE");
+
+    assertThat(trickling("一言".getBytes(declared), declared).readAllAsString()).isEqualTo("一言");
   }
 
   @ParameterizedTest
