@@ -147,6 +147,62 @@ class MigrationCheckIT {
     }
   }
 
+  @Test
+  void whatTheCopyWouldLoseIsAnErrorUntilItIsAccepted() {
+    create(
+        "losses",
+        "connection limit 50",
+        """
+        create role helpdesk createrole; create role service;
+        grant set on parameter session_replication_role to service;
+        grant all on function pg_replication_origin_create(text) to service;
+        grant select (name) on pg_config to service;
+        alter schema public owner to postgres; grant create on schema public to public;
+        create domain payload as json; create table inbox (n int, bodies payload[]);
+        alter table inbox replica identity full;
+        create schema app; alter database losses set search_path = app, public;
+        create table app.words (id int primary key); insert into app.words values (1), (2);
+        set search_path = app, public;
+        create function how_many() returns bigint language sql stable as 'select count(*) from words';
+        create materialized view public.summary as select how_many()
+        """);
+    List<String> losses =
+        List.of("CREATEROLE of helpdesk", "pg_database.datconnlimit", "pg_parameter_acl");
+    try {
+      Run check = migrate("check");
+      assertThat(errors(check)).as("%s", check).containsExactlyInAnyOrderElementsOf(losses);
+      assertThat(check.out())
+          .contains("grants on built-in objects", "public.inbox: it has no key and a column");
+
+      // The real copy differs from that of the check if its database has existed before.
+      try (Database first = Database.openDefault(Address.parse(Side.TARGET, target()))) {
+        first.execute("create database losses template template0 locale 'C'");
+      }
+      try (Database target = Database.open(Address.parse(Side.TARGET, target()))) {
+        target.execute("alter default privileges grant select on tables to public");
+        List<String> start = new ArrayList<>(List.of("start"));
+        losses.forEach(name -> start.add("--exclude=" + name));
+        Run widened = migrate(start.toArray(String[]::new));
+        assertThat(widened.err()).contains("grant to PUBLIC on relation app.words: only Halcyon");
+        assertThat(widened.code()).isEqualTo(1);
+
+        target.execute(
+            "alter default privileges revoke select on tables from public;"
+                + " revoke all on app.words, public.inbox, public.summary from public");
+        Run resumed = migrate(start.toArray(String[]::new));
+        assertThat(resumed.code()).as("%s", resumed).isZero();
+        assertThat(target.texts("table public.summary")).containsExactly("2");
+        assertThat(target.texts("select has_schema_privilege('service', 'public', 'create')"))
+            .containsExactly("t");
+      }
+      assertThat(migrate("abandon").code()).isZero();
+    } finally {
+      postgres.execute(
+          name,
+          "drop role helpdesk; revoke all on parameter session_replication_role from service");
+    }
+  }
+
   private static List<String> errors(Run check) {
     return check
         .out()

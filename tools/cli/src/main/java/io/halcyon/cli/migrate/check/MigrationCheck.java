@@ -59,18 +59,20 @@ public record MigrationCheck(List<Finding> findings, SchemaPlan plan) {
       StoredExpressions expressions = StoredExpressions.read(source, tables, choices.excluded());
       List<Finding> differences = new ArrayList<>(LocaleChecks.run(source, tables, expressions));
       differences.addAll(EncodingChecks.run(source, expressions));
+      differences.addAll(ServerChecks.acceptable(source, roles));
       differences.addAll(SearchPathCheck.run(source, expressions));
       String name = addresses.target().database();
       try {
         ServerDefaults defaults = ServerDefaults.read(source, choices.pgDump());
         defaults.hidden().forEach(setting -> differences.add(hidden(source, setting)));
         SchemaPlan whole = SchemaPlan.read(source, name, roles, defaults, choices);
-        findings.addAll(unusedExclusions(source, choices.excluded(), whole, differences));
         plan = whole.without(whole.namedIn(choices.excluded()));
         listener.step("trying %d objects in a temporary cluster".formatted(plan.all().size()));
-        SchemaTrial trial = new SchemaTrial(tables, Dependencies.read(source));
+        SchemaTrial trial = new SchemaTrial(source, tables, choices.excluded());
         plan = plan.without(trial.run(plan, name, locale, roles));
         findings.addAll(trial.findings());
+        differences.addAll(trial.differences());
+        findings.addAll(unusedExclusions(source, choices.excluded(), whole, differences));
       } catch (MigrationException e) {
         findings.add(
             Finding.error(

@@ -7,11 +7,14 @@ import io.halcyon.cli.migrate.database.ShellWord;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
+import io.halcyon.cli.migrate.schema.CopyComparison;
 import io.halcyon.cli.migrate.schema.DatabaseLocale;
 import io.halcyon.cli.migrate.schema.Roles;
 import io.halcyon.cli.migrate.schema.SchemaObject;
 import io.halcyon.cli.migrate.schema.SchemaPlan;
+import io.halcyon.cli.migrate.schema.ViewRefresh;
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
@@ -21,17 +24,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Creates the schema in a temporary cluster in this process, to learn what Halcyon refuses. No
-/// list of features can go stale this way, and the real target is not touched.
+/// Creates the schema in a temporary cluster in this process, to learn what Halcyon refuses, and
+/// compares that copy with the source. No list of features can go stale this way, and the real
+/// target is not touched.
 final class SchemaTrial {
   private static final Map<String, String> REMEDIES =
       Map.of(
           "RULE", "Replace the rule with a trigger",
           "FUNCTION", "Rewrite the function in SQL or PL/pgSQL",
           "EXTENSION", "Stop using the extension",
+          "ROLE MEMBERSHIP", "Grant it with SET TRUE and with the INHERIT attribute of the member",
           "INDEX", "Use another kind of index",
           "FOREIGN TABLE", "Copy its rows into an ordinary table");
 
@@ -47,6 +54,14 @@ final class SchemaTrial {
   /// @param dependents the labels of the objects that fail only because it has
   private record Refusal(SchemaObject object, String reason, Set<String> dependents) {}
 
+  /// The settings that decide what statements do, and not only how the server runs them.
+  private static final String BEHAVIOUR_SETTINGS =
+      "select name from pg_settings where category ~ 'Statement Behavior|Platform Compatibility'"
+          + " and name !~ 'vacuum|tablespace|toast|^gin_'";
+
+  private final Database source;
+  private final Set<String> excluded;
+  private final List<String> behaviourSettings;
   private final List<Table> tables;
   private final Dependencies dependencies;
   private final List<Refusal> refusals = new ArrayList<>();
@@ -56,9 +71,14 @@ final class SchemaTrial {
   /// The tables whose refusal a column's finding explains.
   private final Set<String> explained = new HashSet<>();
 
-  SchemaTrial(List<Table> tables, Dependencies dependencies) {
+  private final Map<String, String> differences = new TreeMap<>();
+
+  SchemaTrial(Database source, List<Table> tables, Set<String> excluded) {
+    this.source = source;
     this.tables = tables;
-    this.dependencies = dependencies;
+    this.excluded = excluded;
+    this.dependencies = Dependencies.read(source);
+    this.behaviourSettings = source.texts(BEHAVIOUR_SETTINGS);
   }
 
   /// Returns the objects that cannot be created.
@@ -79,7 +99,16 @@ final class SchemaTrial {
       }
       try (Database trial = Database.open(address)) {
         trial.execute(SchemaPlan.SESSION + "; set row_security = on");
-        trial.withoutEffect(() -> plan.all().forEach(object -> create(trial, object)));
+        trial.withoutEffect(() -> {
+          plan.all().forEach(object -> create(trial, object));
+          // A refused object would show again, with all that depends on it.
+          if (details.isEmpty() && failed.stream().allMatch(SchemaObject::isOptional)) {
+            Set<String> uncopied =
+                new HashSet<>(Lists.map(List.copyOf(roles), role -> "role " + role));
+            differences.putAll(
+                new CopyComparison(source, trial, excluded, uncopied::contains).differences());
+          }
+        });
         return failed;
       }
     } catch (IOException e) {
@@ -103,11 +132,14 @@ final class SchemaTrial {
   }
 
   private void create(Database trial, SchemaObject object) {
-    if (object.kind().endsWith(" DATA")) {
-      return;
-    }
-    MigrationException failure = attempt(trial, object.statements());
-    if (failure == null) {
+    boolean refresh = object.kind().equals(ViewRefresh.KIND);
+    MigrationException failure =
+        attempt(
+            trial,
+            object.statements(),
+            refresh ? sql -> ViewRefresh.run(trial, object.label(), sql) : trial::execute);
+    // The tables are empty here, which may be the only reason why a view's query fails.
+    if (failure == null || (refresh && !failure.is(MISSING))) {
       return;
     }
     failed.add(object);
@@ -156,7 +188,8 @@ final class SchemaTrial {
               trial,
               List.of(
                   "create table public.halcyon_trial (c %s)".formatted(column.type()),
-                  "drop table public.halcyon_trial"));
+                  "drop table public.halcyon_trial"),
+              trial::execute);
       if (failure != null) {
         details.add(
             Finding.error(
@@ -174,24 +207,44 @@ final class SchemaTrial {
   /// Returns one finding for each cause.
   List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
+    Set<String> grants = new TreeSet<>();
     for (Refusal refusal : refusals) {
-      if (!explained.contains(refusal.object().label())) {
+      if (refusal.object().isGrantOnBuiltIn()) {
+        grants.add(refusal.object().label());
+      } else if (!explained.contains(refusal.object().label())) {
         findings.add(describe(refusal));
       }
+    }
+    if (!grants.isEmpty()) {
+      findings.add(
+          Finding.warning(
+              "grants on built-in objects",
+              "Halcyon cannot grant " + Finding.list(grants),
+              "They are left out of the copy."));
     }
     findings.addAll(details);
     return findings;
   }
 
+  /// Returns what the copy has lost or gained, although Halcyon has accepted its statements.
+  List<Finding> differences() {
+    return Lists.map(
+        List.copyOf(differences.entrySet()),
+        each -> Finding.acceptable(each.getKey(), each.getValue(), "Change it in the source"));
+  }
+
   private Finding describe(Refusal refusal) {
     SchemaObject object = refusal.object();
-    boolean ofValues = object.kind().equals(SchemaObject.VALUE_SETTING);
+    boolean ofValues =
+        object.kind().equals(SchemaObject.VALUE_SETTING)
+            || (object.kind().equals(SchemaObject.SETTING)
+                && behaviourSettings.contains(object.name().replaceFirst(" of .*", "")));
     String kind = ofValues ? "setting" : object.kind().toLowerCase(Locale.ROOT);
     String problem = "%s: %s".formatted(kind, refusal.reason());
     if (!refusal.dependents().isEmpty()) {
       problem += "; needed by " + Finding.list(refusal.dependents());
     }
-    if (object.isOptional()) {
+    if (object.isOptional() && !ofValues) {
       return Finding.warning(object.label(), problem, "It is left out of the copy.");
     }
     if (ofValues) {
@@ -207,10 +260,11 @@ final class SchemaTrial {
         "%s, or leave it out with --exclude %s.".formatted(remedy, ShellWord.of(object.label())));
   }
 
-  private static @Nullable MigrationException attempt(Database trial, List<String> statements) {
+  private static @Nullable MigrationException attempt(
+      Database trial, List<String> statements, Consumer<String> execute) {
     trial.execute("savepoint attempt");
     try {
-      statements.forEach(trial::execute);
+      statements.forEach(execute);
       trial.execute("release savepoint attempt");
       return null;
     } catch (MigrationException e) {

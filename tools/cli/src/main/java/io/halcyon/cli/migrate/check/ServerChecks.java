@@ -46,6 +46,12 @@ final class ServerChecks {
               "Raise the setting and restart PostgreSQL."),
           new Rule(
               true,
+              "select name from pg_settings where name = 'max_active_replication_origins'"
+                  + " and setting = '0'",
+              "the stream back needs a replication origin",
+              "Raise the setting and restart PostgreSQL."),
+          new Rule(
+              true,
               "select 'large objects', 'large objects' where exists (select from pg_largeobject_metadata)",
               "Halcyon has no large objects",
               "Move them into bytea columns, or leave them out with --exclude 'large objects'."),
@@ -97,6 +103,36 @@ final class ServerChecks {
               "Make its subscribers accept that schema's tables, and create it in Halcyon for the cutover."));
 
   private ServerChecks() {}
+
+  /// Returns the errors that the user may accept.
+  ///
+  /// @param existingRoles the roles that are not copied
+  static List<Finding> acceptable(Database source, Set<String> existingRoles) {
+    List<Finding> findings = new ArrayList<>();
+    for (String timeout :
+        source.texts(
+            "select current_setting(name) from pg_settings"
+                + " where name = 'idle_replication_slot_timeout' and setting <> '0'")) {
+      findings.add(
+          Finding.acceptable(
+              "idle_replication_slot_timeout",
+              "the slot is idle during the copy and the index builds, and is lost after " + timeout,
+              "Set it to 0 until the migration ends"));
+    }
+    for (String role :
+        source.texts(
+            "select rolname from pg_roles where rolcreaterole and not rolsuper"
+                + " and current_setting('server_version_num')::int < 160000 order by 1")) {
+      if (!existingRoles.contains(role)) {
+        findings.add(
+            Finding.acceptable(
+                "CREATEROLE of " + role,
+                "as in PostgreSQL 16, it will reach only the roles that it creates or has the admin option on",
+                "Remove the attribute in the source"));
+      }
+    }
+    return findings;
+  }
 
   static List<Finding> run(Database source, Set<String> excluded) {
     Set<String> omitted = new HashSet<>(excluded);

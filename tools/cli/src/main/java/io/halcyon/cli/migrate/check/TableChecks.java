@@ -2,11 +2,13 @@ package io.halcyon.cli.migrate.check;
 
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.Fields;
+import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.ShellWord;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
 import io.halcyon.cli.migrate.schema.SchemaChoices;
 import io.halcyon.cli.output.ByteCount;
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +26,6 @@ final class TableChecks {
   private static final int SAMPLE_ROWS = 30_000;
   private static final int SMALL_TABLE_ROWS = 1_000;
   private static final int FEW_VALUES = 100;
-  private static final Set<String> WITHOUT_EQUALITY = Set.of("json", "xml", "point");
 
   private TableChecks() {}
 
@@ -91,8 +92,7 @@ final class TableChecks {
               table.label(),
               "it has no usable replica identity, so publishing it would make its updates and deletes fail",
               table.identityRemedy()));
-    } else if (table.key().isEmpty()
-        && Lists.any(table.columns(), c -> WITHOUT_EQUALITY.contains(c.type().replace("[]", "")))) {
+    } else if (table.key().isEmpty() && !hasEquality(source, table)) {
       findings.add(
           Finding.warning(
               table.label(),
@@ -104,6 +104,19 @@ final class TableChecks {
     checkUnboundedIndexes(source, table, choices.excluded(), findings);
     checkShardKey(source, table, choices.shardKeys().keySet(), findings);
     return findings;
+  }
+
+  /// `DISTINCT` needs the equality that a subscriber uses, also within domains, arrays and rows.
+  private static boolean hasEquality(Database source, Table table) {
+    try {
+      source.execute("select distinct 1, t.* from only %s t where false".formatted(table.sql()));
+      return true;
+    } catch (MigrationException e) {
+      if (e.is(SqlState.UNDEFINED_FUNCTION)) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   /// Only a table with TOAST data can have large rows. Unlike a cast to text, `concat` runs no

@@ -5,6 +5,7 @@ import io.halcyon.cli.migrate.database.MigrationException;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Table;
 import io.halcyon.cli.migrate.schema.Catalog;
+import io.halcyon.cli.migrate.schema.CopyComparison;
 import io.halcyon.cli.migrate.schema.Definition;
 import io.halcyon.cli.migrate.schema.SchemaChanges;
 import io.halcyon.cli.migrate.schema.SchemaChanges.Snapshot;
@@ -115,6 +116,40 @@ record CatalogComparison(Migration migration, SchemaChanges changes) {
         baseline.compute(name, (_, _) -> digests.get(name));
       }
       state.update(StoredState.BASELINE, of(side).baseline(), baseline);
+    }
+  }
+
+  /// Compares the complete copy with the source, before the baselines excuse its differences. The
+  /// real cluster may differ from that of the check, and its database may have existed before.
+  /// Later DDL and the roles that were not copied are left to {@link #differences}.
+  ///
+  /// @param excluded may name more than at the beginning
+  /// @throws MigrationException if the user has not accepted every difference
+  void requireFaithfulCopy(Set<String> excluded, Set<String> accepted) {
+    Set<String> labels = new HashSet<>(changes.excluded());
+    labels.addAll(excluded);
+    Set<String> copiedRoles = migration.state(Side.TARGET).list(StoredState.ROLES).keySet();
+    Map<String, String> differences =
+        new CopyComparison(
+                migration.database(Side.SOURCE),
+                migration.database(Side.TARGET),
+                labels,
+                name ->
+                    accepted.contains(name)
+                        || (name.startsWith("role ")
+                            ? !copiedRoles.contains(name.substring("role ".length()))
+                            : changes.source().hasBaseline() && changes.source().hasChanged(name)))
+            .differences();
+    differences.keySet().removeAll(labels);
+    if (!differences.isEmpty()) {
+      throw new MigrationException(
+          "the copy differs from the source:\n%s\nCorrect it in Halcyon and run the command again, or add --exclude and the name"
+              .formatted(
+                  String.join(
+                      "\n",
+                      Lists.map(
+                          List.copyOf(differences.entrySet()),
+                          e -> e.getKey() + ": " + e.getValue()))));
     }
   }
 

@@ -14,6 +14,7 @@ import io.halcyon.cli.migrate.schema.Roles;
 import io.halcyon.cli.migrate.schema.SchemaChanges;
 import io.halcyon.cli.migrate.schema.SchemaObject;
 import io.halcyon.cli.migrate.schema.SchemaPlan;
+import io.halcyon.cli.migrate.schema.ViewRefresh;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
@@ -81,7 +82,7 @@ public final class InitialCopy {
         // Release 0.3.0 granted nothing.
         state.allowDumps();
         if (!phase.isSteady()) {
-          copyData(migration, excluded);
+          copyData(migration, excluded, acceptedDifferences);
         }
         return migration.phase();
       }
@@ -174,7 +175,7 @@ public final class InitialCopy {
     return steps;
   }
 
-  private void copyData(Migration migration, Set<String> excluded) {
+  private void copyData(Migration migration, Set<String> excluded, Set<String> accepted) {
     ChangeStream stream = migration.streamFrom(Side.SOURCE);
     Subscription subscription = stream.subscription();
     if (migration.phase() == Phase.SUBSCRIBING) {
@@ -207,7 +208,9 @@ public final class InitialCopy {
     ChangeStream.Beat beat = stream.beat();
     await(subscription, () -> stream.hasArrived(beat));
     runSteps(migration.state(Side.TARGET), WHEN_CONSISTENT, excluded);
-    CatalogComparison.read(migration).recordLateObjects();
+    CatalogComparison catalogs = CatalogComparison.read(migration);
+    catalogs.requireFaithfulCopy(excluded, accepted);
+    catalogs.recordLateObjects();
     migration.setPhase(Phase.FOLLOWING);
   }
 
@@ -243,7 +246,11 @@ public final class InitialCopy {
       try {
         if (!excluded.contains(name.label())) {
           listener.step("creating %s (%d of %d)".formatted(object, done + 1, steps.size()));
-          target.database().execute(step.getValue());
+          if (name.kind().equalsIgnoreCase(ViewRefresh.KIND)) {
+            ViewRefresh.run(target.database(), name.label(), step.getValue());
+          } else {
+            target.database().execute(step.getValue());
+          }
         }
       } catch (MigrationException e) {
         if (e.isTransient()) {

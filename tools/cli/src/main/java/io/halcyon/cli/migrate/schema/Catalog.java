@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The definitions of one side: its schema, privileges, roles and settings.
@@ -91,6 +92,18 @@ public record Catalog(Map<String, Definition> definitions, List<String> extensio
 
   public @Nullable Definition get(String name) {
     return definitions.get(name);
+  }
+
+  /// Removes the schemas of this side's extensions from a text. Halcyon has their objects in
+  /// `pg_catalog`, and prints them without a schema.
+  String unqualified(String text) {
+    String result = text;
+    for (String schema : extensionSchemas) {
+      if (result.contains(schema + ".")) {
+        result = result.replaceAll("(?<![\\w.])" + Pattern.quote(schema + "."), "");
+      }
+    }
+    return result;
   }
 
   /// Returns a digest of each definition, by its name.

@@ -7,7 +7,7 @@ import java.util.List;
 /// leave out the members of extensions, the migration's own objects, comments, and what affects
 /// only storage.
 public final class CatalogQueries {
-  private static final String RELATIONS =
+  static final String RELATIONS =
       """
       with schemas as (select oid, nspname::text, nspowner, nspacl from pg_namespace n where %s),
       members as (select objid, classid from pg_depend where deptype = 'e'),
@@ -238,9 +238,9 @@ public final class CatalogQueries {
           case when not bool_or((to_jsonb(a) ->> 'set_option')::bool) then 'without set option' end)
       from pg_auth_members a join pg_roles g on g.oid = a.roleid join pg_roles m on m.oid = a.member
       where m.rolname !~ '^pg_'
-        and (coalesce((to_jsonb(a) ->> 'inherit_option')::bool, true)
-             or (to_jsonb(a) ->> 'set_option')::bool)
       group by m.rolname, m.rolinherit, g.rolname
+      having bool_or(coalesce((to_jsonb(a) ->> 'inherit_option')::bool, true)
+                     or (to_jsonb(a) ->> 'set_option')::bool)
       """;
 
   /// The role, if any, and the assignment. Later rows override earlier ones.

@@ -112,6 +112,26 @@ final class DatabaseProperties {
     return names.isEmpty() ? "''" : String.join(", ", names);
   }
 
+  /// A dump omits what the source's version gives the schema `public` by default. Up to version 14,
+  /// it belongs to the first superuser, and every role may create objects in it.
+  static List<SchemaObject> publicSchema(Database source) {
+    List<String> statements = new ArrayList<>();
+    for (Fields schema :
+        source.query(
+            "select pg_get_userbyid(nspowner), has_schema_privilege('public', oid, 'create')"
+                + " from pg_namespace where nspname = 'public'")) {
+      if (!schema.text(0).equals("pg_database_owner")) {
+        statements.add("ALTER SCHEMA public OWNER TO " + Sql.name(schema.text(0)));
+      }
+      if (schema.flag(1)) {
+        statements.add("GRANT CREATE ON SCHEMA public TO PUBLIC");
+      }
+    }
+    return statements.isEmpty()
+        ? List.of()
+        : List.of(new SchemaObject("SCHEMA", "", "public", "", statements));
+  }
+
   static SchemaObject access(Database source, String name) {
     String database = "DATABASE " + Sql.name(name);
     Fields own =

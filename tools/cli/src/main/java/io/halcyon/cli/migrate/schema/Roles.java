@@ -24,14 +24,22 @@ public final class Roles {
         'VALID UNTIL ' || quote_literal(rolvaliduntil))
       from pg_roles where rolname !~ '^pg_' order by oid
       """;
+
+  /// The group, the member and the options. Before version 16 a member could always set the role,
+  /// and its own attribute decided on inheritance. A membership with neither has at most the admin
+  /// option.
   private static final String MEMBERSHIPS =
       """
-      select g.rolname, m.rolname, case when bool_or(admin_option) then ' WITH ADMIN OPTION' else '' end
-      from pg_auth_members a join pg_roles g on g.oid = a.roleid join pg_roles m on m.oid = a.member
-      where m.rolname !~ '^pg_'
-        and (coalesce((to_jsonb(a) ->> 'inherit_option')::bool, true)
-             or (to_jsonb(a) ->> 'set_option')::bool)
-      group by 1, 2 order by 1, 2
+      select grp, member, concat_ws(', ', case when admin then 'ADMIN OPTION' end,
+        case when inherits <> usual or not sets then 'INHERIT ' || inherits end,
+        case when not sets then 'SET FALSE' end)
+      from (
+        select g.rolname, m.rolname, m.rolinherit, bool_or(admin_option),
+          bool_or(coalesce((to_jsonb(a) ->> 'inherit_option')::bool, m.rolinherit)),
+          bool_or(coalesce((to_jsonb(a) ->> 'set_option')::bool, true))
+        from pg_auth_members a join pg_roles g on g.oid = a.roleid join pg_roles m on m.oid = a.member
+        where m.rolname !~ '^pg_' group by 1, 2, 3) memberships (grp, member, usual, admin, inherits, sets)
+      where admin or inherits or sets order by 1, 2
       """;
 
   private Roles() {}
@@ -55,14 +63,16 @@ public final class Roles {
     for (Fields membership : source.query(MEMBERSHIPS)) {
       String group = membership.text(0);
       String member = membership.text(1);
+      String options = membership.text(2).isEmpty() ? "" : " WITH " + membership.text(2);
       boolean predefined = group.startsWith("pg_");
       if (!existing.contains(member) || (!predefined && !existing.contains(group))) {
         objects.add(
             new SchemaObject(
-                predefined ? SchemaObject.PREDEFINED_MEMBERSHIP : "ROLE MEMBERSHIP",
+                predefined && !existing.contains(group)
+                    ? SchemaObject.PREDEFINED_MEMBERSHIP
+                    : "ROLE MEMBERSHIP",
                 member + " in " + group,
-                "GRANT %s TO %s%s"
-                    .formatted(Sql.name(group), Sql.name(member), membership.text(2))));
+                "GRANT %s TO %s%s".formatted(Sql.name(group), Sql.name(member), options)));
       }
     }
     return objects;

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 /// Compares the catalogs of both sides, because logical replication carries no DDL.
 ///
 /// Each definition must be equal on both sides, or else unchanged on both since the baseline. The
-/// baseline covers what the copy left out or wrote differently, and what the user has accepted.
+/// baseline covers what the user has accepted, and the spellings of a copy that has passed its
+/// {@link CopyComparison}.
 ///
 /// @param excluded the labels of the objects that stay behind, whose parts do not count either
 public record SchemaChanges(Snapshot source, Snapshot target, Set<String> excluded) {
@@ -149,7 +150,10 @@ public record SchemaChanges(Snapshot source, Snapshot target, Set<String> exclud
 
   private boolean agree(
       Definition left, Definition right, BiPredicate<Definition, Definition> reprinted) {
-    if (unqualified(anySuperuser(left, source)).equals(unqualified(anySuperuser(right, target)))) {
+    Catalog original = source.catalog();
+    if (original
+        .unqualified(anySuperuser(left, source))
+        .equals(original.unqualified(anySuperuser(right, target)))) {
       return true;
     }
     return switch (left.kind()) {
@@ -170,15 +174,6 @@ public record SchemaChanges(Snapshot source, Snapshot target, Set<String> exclud
 
   private static Set<String> names(String list) {
     return new TreeSet<>(List.of(list.split(", ")));
-  }
-
-  /// Halcyon has the objects of extensions in `pg_catalog`, and prints them without a schema.
-  private String unqualified(String text) {
-    String result = text;
-    for (String schema : source.catalog().extensionSchemas()) {
-      result = result.replaceAll("(?<![\\w.])" + Pattern.quote(schema + "."), "");
-    }
-    return result;
   }
 
   /// Describes the tables and columns that only one side has. The stream cannot carry those, so no
@@ -205,7 +200,7 @@ public record SchemaChanges(Snapshot source, Snapshot target, Set<String> exclud
     return names;
   }
 
-  private static String describe(String left, String right) {
+  static String describe(String left, String right) {
     return isShort(left) && isShort(right)
         ? " is [%s] in PostgreSQL and [%s] in Halcyon".formatted(left, right)
         : " differs";

@@ -14,11 +14,12 @@ import java.util.Set;
 public record SchemaObject(
     String kind, String schema, String name, String address, List<String> statements) {
   /// A setting that changes no value.
-  static final String SETTING = "SETTING";
+  public static final String SETTING = "SETTING";
 
   /// A setting that decides how values are read, computed or printed.
   public static final String VALUE_SETTING = "SETTING THAT CHANGES VALUES";
 
+  /// A membership in a predefined role that Halcyon lacks.
   static final String PREDEFINED_MEMBERSHIP = "PREDEFINED ROLE MEMBERSHIP";
 
   private static final Set<String> OPTIONAL =
@@ -39,7 +40,17 @@ public record SchemaObject(
 
   /// Returns whether a migration leaves the object out if Halcyon refuses it.
   public boolean isOptional() {
-    return OPTIONAL.contains(kind);
+    return OPTIONAL.contains(kind) || isGrantOnBuiltIn();
+  }
+
+  /// Returns whether it only widens access to an object of the system or of an extension. Managed
+  /// services make such grants to their own roles, and nobody can revoke them.
+  public boolean isGrantOnBuiltIn() {
+    return kind.equals("ACL")
+        && (schema.isEmpty()
+            ? name.matches("SCHEMA (pg_catalog|information_schema)")
+            : address.isEmpty())
+        && statements.stream().noneMatch(sql -> sql.matches("(?s)REVOKE .* FROM PUBLIC;?"));
   }
 
   /// Returns whether it is the comment or the privileges of another object.

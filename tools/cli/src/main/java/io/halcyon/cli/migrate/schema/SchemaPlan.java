@@ -49,6 +49,7 @@ public record SchemaPlan(
       SchemaChoices choices) {
     List<SchemaObject> objects = new ArrayList<>(Roles.read(source, existingRoles));
     objects.add(DatabaseProperties.access(source, database));
+    objects.addAll(DatabaseProperties.publicSchema(source));
     List<SchemaObject> dump = choices.pgDump().read(source, choices.excluded());
     objects.addAll(PrimaryKeys.distribute(source, dump, choices.shardKeys()));
     // A setting may name an object of the dump.
@@ -78,7 +79,7 @@ public record SchemaPlan(
         .filter(view -> populated.contains(new Fields(List.of(view.schema(), view.name()))))
         .map(view ->
             new SchemaObject(
-                "MATERIALIZED VIEW DATA",
+                ViewRefresh.KIND,
                 view.schema(),
                 view.name(),
                 view.address(),
