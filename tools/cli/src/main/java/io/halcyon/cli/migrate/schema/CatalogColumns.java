@@ -128,7 +128,8 @@ final class CatalogColumns {
           String.join(
               "|",
               // What the definitions and the derived expressions compare.
-              "\\w+acl|rol(password|validuntil)|(admin|inherit|set)_option|reloptions|typdefault",
+              "rol(password|validuntil|config|createrole|createdb|replication|bypassrls)",
+              "\\w+acl|(admin|inherit|set)_option|reloptions|typdefault",
               "datname|dat(locprovider|collate|ctype|iculocale|locale)|coll(collate|ctype|iculocale|locale)",
               "oid|connoinherit|prosrc|proconfig",
               // What follows from an object's kind or from its base type.
