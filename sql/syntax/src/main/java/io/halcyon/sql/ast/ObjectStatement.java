@@ -207,7 +207,10 @@ public sealed interface ObjectStatement extends Statement {
   /// `SECURITY LABEL`.
   record SecurityLabel(
       Position at, @Nullable String provider, ObjectRef target, @Nullable String label)
-      implements ObjectStatement {}
+      implements ObjectStatement {
+    /// The provider whose label of a table lists the parameters that PostgreSQL does not know.
+    public static final String PARAMETERS_PROVIDER = "halcyon";
+  }
 
   /// The definition of a new type.
   sealed interface TypeBody {}

@@ -64,7 +64,11 @@ public sealed interface TableStatement extends Statement {
       boolean nullsNotDistinct,
       Constraint.IndexParameters parameters,
       @Nullable Expression where)
-      implements TableStatement {}
+      implements TableStatement {
+    /// Stands for `WITH (local)` in an index's definition, so that PostgreSQL loads it too.
+    /// `pg_dump` has no separate statement for the parameters of an index.
+    public static final String LOCAL_COMMENT = " /* halcyon: local */";
+  }
 
   /// `CREATE VIEW`.
   record CreateView(

@@ -1,12 +1,16 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.lexer.TokenKind;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -116,7 +120,29 @@ final class DropParser {
     cursor.expect("on");
     ObjectRef target = target();
     cursor.expect("is");
-    return new ObjectStatement.SecurityLabel(at, provider, target, textOrNull());
+    @Nullable String label = textOrNull();
+    if (ObjectStatement.SecurityLabel.PARAMETERS_PROVIDER.equals(provider)
+        && label != null
+        && target instanceof ObjectRef.Named table
+        && (table.kind() == ObjectKind.TABLE || table.kind() == ObjectKind.MATERIALIZED_VIEW)) {
+      AlterAction set = new AlterAction.Options(at, false, parameters(label, at));
+      return new TableStatement.AlterTable(
+          at, table.kind(), false, table.name(), table.kind() == ObjectKind.TABLE, List.of(set));
+    }
+    return new ObjectStatement.SecurityLabel(at, provider, target, label);
+  }
+
+  /// Reads the label in which a dump has a table's parameters.
+  private List<Option> parameters(String label, Position at) {
+    List<Option> options = new ArrayList<>();
+    for (String item : label.split(",", -1)) {
+      String[] parts = item.split("=", -1);
+      if (parts.length != 2 || parts[0].isBlank()) {
+        throw cursor.invalid("the label must list parameters as name=value", at);
+      }
+      options.add(new Option(at, null, parts[0].strip(), new Option.Text(parts[1].strip())));
+    }
+    return options;
   }
 
   private ObjectRef target() {

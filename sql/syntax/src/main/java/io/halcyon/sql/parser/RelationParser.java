@@ -12,6 +12,8 @@ import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.error.Position;
+import io.halcyon.sql.lexer.TokenList;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +49,11 @@ final class RelationParser {
       nullsNotDistinct = cursor.accept("not");
       cursor.expect("distinct");
     }
-    List<Option> options = new OptionParser(grammar).optionalWith();
+    boolean local = followsLocalComment();
+    List<Option> options = new ArrayList<>(new OptionParser(grammar).optionalWith());
+    if (local) {
+      options.add(new Option(at, null, "local", null));
+    }
     @Nullable String tablespace = cursor.accept("tablespace") ? names.columnId() : null;
     IndexParameters parameters = new IndexParameters(include, options, tablespace);
     @Nullable Expression where = grammar.clauses.optionalWhere();
@@ -63,6 +69,13 @@ final class RelationParser {
         nullsNotDistinct,
         parameters,
         where);
+  }
+
+  private boolean followsLocalComment() {
+    TokenList tokens = cursor.tokens();
+    return tokens
+        .source()
+        .startsWith(TableStatement.CreateIndex.LOCAL_COMMENT, tokens.end(cursor.index() - 1));
   }
 
   /// The grammar allows whole index elements here, PostgreSQL itself only columns.

@@ -170,6 +170,50 @@ class DumpIT {
   }
 
   @Test
+  void ownParametersAreKeptHereAndCostNothingInPostgresql() throws IOException {
+    Database source = ours("parameters");
+    source.psql(
+        """
+        create table wide (id int primary key, n int) with (placement = spread, key_blocks = off);
+        create index by_n on wide (n) with (local) where n > 0;
+        create table lookup (id int primary key) with (cached);
+        create table parts (id int primary key, n int) partition by range (id) with (placement = spread);
+        create table part partition of parts default; create index on parts (n) with (local);
+        insert into wide values (1, 1); insert into lookup values (2); insert into parts values (3, 3);
+        create materialized view totals with (placement = spread) as select sum(n) from wide
+        """);
+    Path dump = source.dump();
+    String archive = files.resolve("parameters").toString();
+    source.run("pg_dump", "--format=custom", "--file=" + archive);
+    String contents =
+        "select (select count(*) from wide, lookup, parts, totals), string_agg(indexname, ' ' order by indexname)"
+            + " from pg_indexes where schemaname = 'public'";
+    String parameters =
+        """
+        select tablename, placement, mode, label from halcyon_table_placement left join pg_seclabel on objoid = relid
+        union all select relname, null, null, reloptions::text from pg_class where reloptions is not null order by 1
+        """;
+
+    Database piped = theirs("piped");
+    piped.run("psql", "-X", "--file=" + dump);
+    Database restored = theirs("unlabelled");
+    restored.run(
+        "pg_restore", "--exit-on-error", "--no-security-labels", "--dbname=unlabelled", archive);
+    Database back = ours("parameters_back");
+    back.script(dump);
+    Database atomic = ours("atomic");
+    atomic.run("pg_restore", "--single-transaction", "--dbname=atomic", archive);
+
+    for (Database copy : List.of(piped, restored, back, atomic)) {
+      assertThat(copy.psql(contents)).isEqualTo(source.psql(contents));
+    }
+    assertThat(back.psql(parameters))
+        .isEqualTo(source.psql(parameters))
+        .isEqualTo(atomic.psql(parameters))
+        .contains("key_blocks=off, placement=spread", "cached=on", "{local=true}");
+  }
+
+  @Test
   void aPartitionedSchemaComesFromPostgresqlAndGoesBack() throws IOException {
     RoundTrip trip = roundTrip("partitioned");
 

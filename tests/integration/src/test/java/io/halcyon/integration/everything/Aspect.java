@@ -33,6 +33,7 @@ public enum Aspect {
         pg_get_partkeydef(c.oid), pg_get_expr(relpartbound, c.oid)
       FROM pg_class c WHERE USER(relnamespace) AND relkind NOT IN ('i', 'I')\
       """,
+      "SELECT objoid::regclass, label FROM pg_seclabel",
       "SELECT inhrelid::regclass, inhparent::regclass FROM pg_inherits",
       """
       SELECT attrelid::regclass, row_number() OVER (PARTITION BY attrelid ORDER BY attnum), attname,

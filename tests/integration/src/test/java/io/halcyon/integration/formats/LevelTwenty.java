@@ -66,16 +66,16 @@ final class LevelTwenty {
             column(
                 sql,
                 """
-                SELECT concat_ws(' ', tablename, placement, mode, move_cause, reloptions)
-                FROM halcyon_table_placement JOIN pg_class ON oid = relid ORDER BY tablename
+                SELECT concat_ws(' ', tablename, placement, mode, move_cause, label)
+                FROM halcyon_table_placement LEFT JOIN pg_seclabel ON objoid = relid ORDER BY tablename
                 """))
         .containsExactly(
-            "blocks spread spread {key_blocks=on,placement=spread}",
-            "lookup colocated auto {cached=on}",
-            "moved spread spread statement {placement=spread}",
+            "blocks spread spread key_blocks=on, placement=spread",
+            "lookup colocated auto cached=on",
+            "moved spread spread statement placement=spread",
             "preset spread spread",
-            "returned colocated colocated statement {placement=colocated}",
-            "single spread spread {key_blocks=off,placement=spread}",
+            "returned colocated colocated statement placement=colocated",
+            "single spread spread key_blocks=off, placement=spread",
             "small colocated auto",
             "versions colocated auto");
     TABLES.forEach(table -> assertRowsAreFoundByKey(sql, table));

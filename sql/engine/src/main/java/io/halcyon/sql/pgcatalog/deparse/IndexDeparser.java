@@ -2,6 +2,7 @@ package io.halcyon.sql.pgcatalog.deparse;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.TableStatement.CreateIndex;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DeclaredClass;
 import io.halcyon.sql.catalog.Exclusion;
@@ -152,7 +153,7 @@ public final class IndexDeparser {
         + ")"
         + include(table, index)
         + (index.nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
-        + withClause(parameters(index))
+        + (index.local() ? CreateIndex.LOCAL_COMMENT : withClause(parameters(index)))
         + where;
   }
 

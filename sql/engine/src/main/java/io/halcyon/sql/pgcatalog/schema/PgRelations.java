@@ -52,6 +52,8 @@ final class PgRelations {
         SystemTable.of("pg_catalog.pg_class", PgRelations::classes),
         SystemTable.of("pg_catalog.pg_attribute", PgRelations::attributes),
         SystemTable.of("pg_catalog.pg_attrdef", PgRelations::defaults),
+        PgSecurityLabels.CATALOG,
+        PgSecurityLabels.VIEW,
         SystemTable.of(
             "pg_catalog.pg_am",
             (_, _, rows) -> {
@@ -142,7 +144,6 @@ final class PgRelations {
             .set("reltuples", known == null ? -1.0 : (double) (float) known.rows())
             // As in PostgreSQL, a rewrite or a truncation changes it.
             .set("relfilenode", table.partitioned() ? 0 : Math.abs(table.origin()))
-            .set("reloptions", DatabaseRows.config(table.declaredParameters()))
             .set("relispopulated", view == null || view.populated())
             .set("relreplident", String.valueOf(table.replication().identity().code()))
             .set("relrowsecurity", table.security().enabled())

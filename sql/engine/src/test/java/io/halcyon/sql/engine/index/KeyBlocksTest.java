@@ -118,13 +118,16 @@ class KeyBlocksTest {
   void onlyADeclaredParameterIsShownAndOnlyValidOnesAreAccepted() {
     sql.run("create table a (id int primary key); create table b (id int) with (key_blocks = off)");
 
-    assertThat(sql.run("select reloptions is null from pg_class where relname = 'a'"))
-        .containsExactly("t");
-    assertThat(sql.run("select reloptions[1] from pg_class where relname = 'b'"))
-        .containsExactly("key_blocks=off");
+    String labels = "select objname, label from pg_seclabels";
+    assertThat(sql.run(labels)).containsExactly("b,key_blocks=off");
     sql.run("alter table b set (placement = spread)");
-    assertThat(sql.run("select unnest(reloptions) from pg_class where relname = 'b'"))
-        .containsExactly("key_blocks=off", "placement=spread");
+    assertThat(sql.run(labels)).containsExactly("b,key_blocks=off, placement=spread");
+    assertThat(sql.run("select relname from pg_class where reloptions is not null")).isEmpty();
+    sql.run("security label for halcyon on table a is 'key_blocks=off, placement=spread'");
+    assertThat(sql.run(labels)).contains("a,key_blocks=off, placement=spread");
+    assertThat(sql.sqlState("security label for halcyon on table a is 'spread'"))
+        .isEqualTo("42601");
+    assertThat(sql.sqlState("security label for halcyon on table a is 'x=1'")).isEqualTo("22023");
     assertThat(sql.notices).isEmpty();
     assertThat(sql.sqlState("alter table a set (key_blocks = 7)")).isEqualTo("22023");
     sql.run("alter table b set (key_blocks = on)");

@@ -87,7 +87,7 @@ class LocalIndexTest {
         .singleElement()
         .asString()
         .startsWith(
-            "CREATE INDEX i ON public.t USING btree (s) INCLUDE (n) WITH (local='true') WHERE");
+            "CREATE INDEX i ON public.t USING btree (s) INCLUDE (n) /* halcyon: local */ WHERE");
     assertThat(
             sql.run(
                 "select relname, reloptions from pg_class where reloptions is not null order by 1"))

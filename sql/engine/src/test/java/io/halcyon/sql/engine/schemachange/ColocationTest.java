@@ -40,7 +40,7 @@ class ColocationTest {
   }
 
   private List<String> parameters(String table) {
-    return sql.run("select unnest(reloptions) from pg_class where relname = '%s'".formatted(table));
+    return sql.run("select label from pg_seclabels where objname = '%s'".formatted(table));
   }
 
   /// Returns the tokens of the keys of tables and sequences, after garbage collection.
