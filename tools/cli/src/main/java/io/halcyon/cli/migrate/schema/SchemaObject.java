@@ -44,7 +44,7 @@ public record SchemaObject(
   }
 
   /// Returns whether it only widens access to an object of the system or of an extension. Managed
-  /// services make such grants to their own roles, and nobody can revoke them.
+  /// services make such grants to their own roles, and a customer cannot revoke them.
   public boolean isGrantOnBuiltIn() {
     return kind.equals("ACL")
         && (schema.isEmpty()
