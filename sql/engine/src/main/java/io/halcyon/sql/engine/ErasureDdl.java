@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.sql.session.SuperuserStatus;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -19,6 +18,7 @@ import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SilentClient;
 import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.session.SuperuserStatus;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.storage.TransactionOptions.Scope;

@@ -101,7 +101,10 @@ class MigrateIT {
         .contains("Use one table or declarative partitioning")
         .contains("public.parent keep: rule", "pgstattuple: extension", "public.native(text)")
         .contains("postgis: extension", "public.places.outline: column of type public.geometry")
-        .contains("large objects", "public.cache", "public.doubled: it has no usable replica")
+        .contains(
+            "large objects",
+            "--exclude 'rows of public.cache'",
+            "public.doubled: it has no usable replica")
         .contains("--shard-key public.skewed=kind,id", "--shard-key 'public.To do=done,id'");
     assertThat(query(Side.SOURCE, "select pubname from pg_publication")).isEmpty();
     assertThat(query(Side.SOURCE, "select 1 from pg_namespace where nspname ~ 'halcyon'"))

@@ -126,12 +126,11 @@ class MigrationCheckIT {
             "--exclude=sync",
             "--exclude=public.events",
             "--exclude=public.unwanted(integer)",
+            "--exclude=rows of public.cache",
             "--exclude=date output style");
 
     assertThat(start.code()).as("%s", start).isZero();
-    assertThat(start.out())
-        .contains("LC_CTYPE C", "public.cache: it is unlogged")
-        .doesNotContain("sync", "events", "nothing");
+    assertThat(start.out()).contains("LC_CTYPE C").doesNotContain("sync", "events", "nothing");
     try (Database target = Database.open(Address.parse(Side.TARGET, target()))) {
       assertThat(target.texts("select unnest(setconfig) from pg_db_role_setting"))
           .contains("TimeZone=Asia/Tokyo", "DateStyle=ISO, DMY", "IntervalStyle=iso_8601");

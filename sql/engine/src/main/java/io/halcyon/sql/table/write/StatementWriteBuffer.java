@@ -196,8 +196,7 @@ public final class StatementWriteBuffer {
   /// whether one of those is gone. It locks none that stays.
   public boolean awaitRemovals(TableDescriptor table, List<byte[]> keys) {
     TableStorage stored = storage.storageOf(table);
-    List<byte[]> shared =
-        Lists.filter(keys, key -> !isBuffered(key) && !stored.hasWritten(key));
+    List<byte[]> shared = Lists.filter(keys, key -> !isBuffered(key) && !stored.hasWritten(key));
     return !shared.isEmpty()
         && stored.lockForInsert(shared, InsertLock.ABSENT).values().stream()
             .anyMatch(value -> value == null);

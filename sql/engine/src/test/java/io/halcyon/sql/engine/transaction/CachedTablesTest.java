@@ -311,9 +311,9 @@ class CachedTablesTest {
 
   @Test
   void theParameterIsShownAndChecked() {
-    String options = "select coalesce(reloptions, '{}') from pg_class where relname = 't'";
+    String options = "select label from pg_seclabels where objname = 't'";
     sql.run("create table t with (cached = on) as select 1 as id");
-    assertThat(sql.run(options)).containsExactly("{cached=on}");
+    assertThat(sql.run(options)).containsExactly("cached=on");
     sql.run("create table p (id int) partition by list (id)");
 
     fails("22023", "alter table t set (cached = sometimes)");
@@ -323,7 +323,7 @@ class CachedTablesTest {
     fails("0A000", "create materialized view u with (cached) as select 1");
 
     sql.run("alter table t set (cached = off)");
-    assertThat(sql.run(options)).containsExactly("{}");
+    assertThat(sql.run(options)).isEmpty();
   }
 
   @Test

@@ -59,6 +59,18 @@ final class TableChecks {
     return causes.entrySet().stream().map(e -> merge(e.getKey().root(), e.getValue())).toList();
   }
 
+  /// Returns the errors that the user may accept.
+  static List<Finding> acceptable(List<Table> tables) {
+    return Table.withRows(tables).stream()
+        .filter(table -> !table.logged())
+        .map(table ->
+            Finding.acceptable(
+                "rows of " + table.label(),
+                "the table is unlogged, so it would be created empty, and not replicated",
+                "Run ALTER TABLE %s SET LOGGED".formatted(table.sql())))
+        .toList();
+  }
+
   /// A problem, without its figures, that the partitions of a table may share.
   private record Cause(String root, String column, String problem) {}
 
@@ -79,12 +91,7 @@ final class TableChecks {
   private static List<Finding> run(Database source, Table table, SchemaChoices choices) {
     List<Finding> findings = new ArrayList<>();
     if (!table.logged()) {
-      return List.of(
-          Finding.warning(
-              table.label(),
-              "it is unlogged, so it is created in Halcyon without its rows, and not replicated",
-              "To keep the rows, run ALTER TABLE %s SET LOGGED before you start."
-                  .formatted(table.sql())));
+      return findings;
     }
     if (!table.hasReplicaIdentity()) {
       findings.add(
