@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds queries; the entry point of the package. One binder binds one statement; not thread-safe.
@@ -199,7 +200,11 @@ public final class QueryBinder {
                   definition.at(), column.type(), column.modifier(), 0, i, "", column.name())));
     }
     BoundQuery rows = context.catalog.isBarrier(id) ? new BoundQuery.Barrier(bound) : bound;
-    return new BoundQuery.Project(rows, columns, expressions);
+    List<OutputColumn> marked =
+        IntStream.range(0, columns.size())
+            .mapToObj(i -> columns.get(i).from(new OutputColumn.Origin(id, i + 1)))
+            .toList();
+    return new BoundQuery.Project(rows, marked, expressions);
   }
 
   /// Binds a part of a view's query.

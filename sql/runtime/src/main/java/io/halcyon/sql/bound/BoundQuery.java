@@ -7,6 +7,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A query whose names and types are resolved: a tree of relational operators.
@@ -38,7 +39,7 @@ public sealed interface BoundQuery {
 
     /// Returns this column with an origin.
     public OutputColumn from(@Nullable Origin found) {
-      return found == null ? this : new OutputColumn(name, type, modifier, found);
+      return Objects.equals(found, origin) ? this : new OutputColumn(name, type, modifier, found);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine.prepare;
 
+import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
@@ -32,8 +33,16 @@ final class ColumnOrigins {
       case BoundQuery.Limit limit -> origin(limit.input(), index, catalog);
       case BoundQuery.Distinct distinct -> origin(distinct.input(), index, catalog);
       case BoundQuery.Barrier barrier -> origin(barrier.input(), index, catalog);
-      case BoundQuery.Project project ->
-          origin(project.input(), project.expressions().get(index), catalog);
+      case BoundQuery.DistinctOn distinct -> origin(distinct.input(), index, catalog);
+      case BoundQuery.CommonTable table -> origin(table.definition().query(), index, catalog);
+      case BoundQuery.DmlCte changed -> origin(changed.dml(), index, catalog);
+      case BoundQuery.Project project -> {
+        // The binder marks the columns of a view.
+        OutputColumn.Origin ofView = project.columns().get(index).origin();
+        yield ofView != null
+            ? ofView
+            : origin(project.input(), project.expressions().get(index), catalog);
+      }
       case BoundQuery.Group group when index < group.keys().size() ->
           origin(group.input(), group.keys().get(index), catalog);
       case BoundQuery.Windows windows when index < windows.input().columns().size() ->
@@ -46,6 +55,23 @@ final class ColumnOrigins {
       }
       default -> null;
     };
+  }
+
+  /// Returns null for a write through an updatable view, whose columns have been replaced by the
+  /// table's.
+  private static OutputColumn.@Nullable Origin origin(
+      BoundDml dml, int index, CatalogSnapshot catalog) {
+    BoundDml.Target target = dml.target();
+    if (!(dml.returning().expressions().get(index) instanceof BoundExpression.Column column)
+        || column.levelsUp() != 0) {
+      return null;
+    }
+    if (column.index() < target.relation().columns().size()) {
+      return target.views().isEmpty() ? origin(target.relation(), column.index(), catalog) : null;
+    }
+    return column.index() < target.stored().columns().size() || dml instanceof BoundDml.Insert
+        ? null
+        : origin(dml.source(), column.index(), catalog);
   }
 
   private static OutputColumn.@Nullable Origin origin(

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.PGResultSetMetaData;
 import org.postgresql.util.PGobject;
 
 /// PostgreSQL's protocol where drivers differ, and from clients that are none.
@@ -116,6 +117,29 @@ class WireProtocolIT {
       var _ = session.ask(query("begin; select 1 / 0"));
       assertThat(session.askTags(prepare)).containsExactly("CROLLBACK\0", "Z");
       assertThat(session.ask(query("select 1"))).contains("D 1");
+    }
+  }
+
+  @Test
+  void aColumnsOriginIsItsViewOrTheTableBehindItsWithQuery() throws SQLException {
+    try (Connection connection = connect()) {
+      run(
+          connection,
+          "create table base (a int, b int)",
+          "create view shown as select b from base");
+      Map<String, String> origins =
+          Map.of(
+              "select b x from shown", "shown.b",
+              "with c as (select b from base) table c", "base.b",
+              "with c as (delete from base returning b) table c", "base.b",
+              "table shown union all table shown", ".");
+      for (var each : origins.entrySet()) {
+        try (PreparedStatement statement = connection.prepareStatement(each.getKey())) {
+          PGResultSetMetaData columns = (PGResultSetMetaData) statement.getMetaData();
+          assertThat(columns.getBaseTableName(1) + "." + columns.getBaseColumnName(1))
+              .isEqualTo(each.getValue());
+        }
+      }
     }
   }
 
