@@ -127,10 +127,12 @@ final class RowMessages {
     private final SessionContext context;
     private SqlValues.Builder values = SqlValues.newBuilder();
     private final BitSet nulls = new BitSet();
+    private final boolean asText;
     private @Nullable Object staged;
 
     Column(SqlType type, boolean asText, SessionContext context) {
       this.type = type;
+      this.asText = asText;
       this.kind = asText ? Kind.TEXTS : Kind.of(type);
       this.context = context;
     }
@@ -146,7 +148,10 @@ final class RowMessages {
           if (value == null) {
             yield 2;
           }
-          String text = TextFormats.write(type, value, context);
+          String text =
+              asText
+                  ? TextFormats.write(type, value, context)
+                  : TextFormats.writeIso(type, value, context);
           staged = text;
           yield CodedOutputStream.computeStringSizeNoTag(text) + 1L;
         }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.settings;
 
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.lexer.QuotedName;
@@ -26,7 +27,7 @@ public record ParsedSettings(
     return new ParsedSettings(
         securityContext,
         ZoneSetting.zone(settings.get("TimeZone")),
-        SessionContext.DateOrder.valueOf(settings.get("DateStyle").split(", ")[1]),
+        DateStyleSetting.order(settings.get(DateStyle.SETTING)),
         Integer.parseInt(settings.get("extra_float_digits")),
         path(settings.get("search_path"), securityContext),
         TransactionModes.ofSettings(settings),

@@ -245,7 +245,8 @@ public final class SettingValues {
   /// but a `DateStyle` may name only the format or only the order.
   public static String setTwice(String name, String first, String second) {
     return name.equalsIgnoreCase("datestyle")
-        ? dateStyle(second, dateStyle(first, Objects.requireNonNull(defaultOf(name))))
+        ? DateStyleSetting.canonical(
+            second, DateStyleSetting.canonical(first, Objects.requireNonNull(defaultOf(name))))
         : second;
   }
 
@@ -259,7 +260,7 @@ public final class SettingValues {
     return switch (name) {
       case "client_encoding" ->
           Encoding.named(text, "invalid value for parameter \"client_encoding\": \"%s\"").name();
-      case "datestyle" -> dateStyle(text, before);
+      case "datestyle" -> DateStyleSetting.canonical(text, before);
       case "timezone" -> zone(text);
       case "intervalstyle" ->
           oneOf(name, text, "postgres", "postgres_verbose", "sql_standard", "iso_8601");
@@ -367,24 +368,6 @@ public final class SettingValues {
       throw invalid("client_min_messages", text);
     }
     return level;
-  }
-
-  private static String dateStyle(String text, String before) {
-    String order = before.substring("ISO, ".length());
-    for (String word : text.split(",")) {
-      String plain = word.strip().toUpperCase(Locale.ROOT);
-      switch (plain) {
-        case "ISO" -> {
-          // The only supported output format.
-        }
-        case "MDY", "US", "NONEURO", "NONEUROPEAN" -> order = "MDY";
-        case "DMY", "EURO", "EUROPEAN" -> order = "DMY";
-        case "YMD" -> order = "YMD";
-        case "SQL", "POSTGRES", "GERMAN" -> throw SqlError.unsupported("DateStyle " + plain);
-        default -> throw invalid("DateStyle", text);
-      }
-    }
-    return "ISO, " + order;
   }
 
   private static String zone(String text) {

@@ -8,6 +8,7 @@ import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.KeyBlocks;
 import io.halcyon.sql.catalog.Placement;
+import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
@@ -126,6 +127,7 @@ public final class StoredSettings {
     PlpgsqlSettings.requirePrivilege(name, value, session.services().privileges()::superuser);
     Settings checked = new Settings(session.user(), Map.of());
     checked.set(name, value);
+    DateStyleSetting.requireStorable(name, checked.get(DateStyle.SETTING));
     // A dump would write an empty list, which is a syntax error.
     boolean noPath = value.isEmpty() && name.equalsIgnoreCase("search_path");
     all.put(checked.canonical(name), noPath ? "\"\"" : value);

@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.encoding.EntryLayout;
@@ -58,6 +59,7 @@ public final class TableLayout {
   private final boolean callsFunctions;
   private final boolean needsCatalog;
   private final boolean formatsBySettings;
+  private final boolean formatsDates;
   // The constraints of domain-typed columns, by ordinal.
   private final Map<Integer, List<BoundExpression>> domains;
   // The `WHEN` conditions, by trigger id.
@@ -86,6 +88,7 @@ public final class TableLayout {
             .toList();
     this.callsFunctions = !UserCalls.in(invariants()).isEmpty();
     this.needsCatalog = callsFunctions || Lists.any(invariants(), SearchObjects::mayNeedCatalog);
+    this.formatsDates = Lists.any(invariants(), TableLayout::formatsDates);
     this.formatsBySettings =
         Lists.any(
             invariants(),
@@ -105,6 +108,13 @@ public final class TableLayout {
         expression, child -> (formats && child.type().equals(Types.BYTEA)) || formatsBytes(child));
   }
 
+  /// `hstore(record)` is the only immutable function that writes dates in the session's style.
+  private static boolean formatsDates(BoundExpression expression) {
+    boolean formats = expression.type().equals(Types.HSTORE);
+    return BoundTrees.anyChild(
+        expression, child -> (formats && child.type().isRow()) || formatsDates(child));
+  }
+
   /// Returns whether any of the {@link #invariants} calls a user-defined function.
   public boolean callsFunctions() {
     return callsFunctions;
@@ -116,6 +126,9 @@ public final class TableLayout {
       return statement.in(statement.session().services().functions().sandboxFor(table));
     }
     SessionServices services = statement.session().services();
+    if (formatsDates && services.settings().dateStyle() != DateStyle.ISO) {
+      return statement.in(statement.session().with(SessionServices.NONE));
+    }
     return formatsBySettings
             && ("escape".equals(services.settings().find(BytesText.SETTING))
                 || "on".equals(services.settings().find(QuotedName.QUOTE_ALL)))

@@ -60,4 +60,8 @@ public interface SessionSettings {
           throw SqlError.unsupported("a setting outside of a session");
         }
       };
+
+  default DateStyle dateStyle() {
+    return DateStyle.of(find(DateStyle.SETTING));
+  }
 }

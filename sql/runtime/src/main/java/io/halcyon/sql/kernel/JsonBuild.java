@@ -74,7 +74,10 @@ public final class JsonBuild {
   }
 
   private static String text(SqlType type, Object value, SessionContext session) {
-    String text = TextFormats.write(type, value, session);
+    String text =
+        type.isRanges()
+            ? TextFormats.write(type, value, session)
+            : TextFormats.writeIso(type, value, session);
     return switch (type.oid()) {
       case Types.TIMESTAMP_OID -> text.replaceFirst(" ", "T");
       case Types.TIMESTAMPTZ_OID -> withMinutes(text.replaceFirst(" ", "T"));

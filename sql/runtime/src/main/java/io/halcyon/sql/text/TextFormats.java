@@ -1,7 +1,9 @@
 package io.halcyon.sql.text;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.jsonpath.JsonPath;
 import io.halcyon.sql.search.QueryReader;
@@ -173,7 +175,7 @@ public final class TextFormats {
     return switch (value) {
       case Boolean bool -> bool ? "t" : "f";
       case Integer number ->
-          type.oid() == Types.DATE_OID ? DateTimeOutput.date(number) : number.toString();
+          type.oid() == Types.DATE_OID ? StyledDateTimes.date(number, session) : number.toString();
       case Long number -> writeLong(type, number, session);
       case Double place when type.kind() == SqlType.Kind.ENUM -> type.labels().text(place);
       case Double number ->
@@ -206,6 +208,16 @@ public final class TextFormats {
     };
   }
 
+  /// Like {@link #write}, but dates and timestamps and their arrays and ranges have the style
+  /// `ISO`. For text that a program parses: the other styles are ambiguous.
+  public static String writeIso(SqlType type, Object value, SessionContext session) {
+    SqlType single = type.isArray() ? Types.elementOf(type) : type;
+    boolean styled =
+        (single.category() == 'D' || single.isRanges())
+            && session.services().settings().dateStyle() != DateStyle.ISO;
+    return write(type, value, styled ? session.with(SessionServices.NONE) : session);
+  }
+
   /// `array_agg` of vectors has their type, but two dimensions, which their text cannot show.
   private static String vector(SqlType type, SqlArray vector) {
     if (vector.dimensions() > 1) {
@@ -224,8 +236,8 @@ public final class TextFormats {
       case Types.MONEY_OID ->
           MoneyText.write(value, session.services().settings().find(MoneyText.SETTING));
       case Types.TIME_OID -> DateTimeOutput.time(value);
-      case Types.TIMESTAMP_OID -> DateTimeOutput.timestamp(value);
-      case Types.TIMESTAMPTZ_OID -> DateTimeOutput.timestampWithZone(value, session.zone());
+      case Types.TIMESTAMP_OID -> StyledDateTimes.timestamp(value, session);
+      case Types.TIMESTAMPTZ_OID -> StyledDateTimes.timestampWithZone(value, session);
       default -> ObjectNames.write(type, value, session);
     };
   }

@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.ClusterVersionCheck;
+import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.DisplayNames;
 import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.FunctionCalls;
@@ -100,6 +101,9 @@ record SandboxedServices(CatalogSnapshot catalog, SessionContext context)
 
   @Override
   public @Nullable String find(String name) {
+    if (name.equalsIgnoreCase(DateStyle.SETTING)) {
+      return DateStyle.ISO.with(context.dateOrder());
+    }
     return name.equals(QuotedName.QUOTE_ALL) ? "off" : context.services().settings().find(name);
   }
 
