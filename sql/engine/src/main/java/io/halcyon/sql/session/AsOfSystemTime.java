@@ -43,7 +43,7 @@ final class AsOfSystemTime {
       throw new SqlError(
           SqlState.INVALID_PARAMETER_VALUE, "AS OF SYSTEM TIME must not be null", time.at());
     }
-    String text = TextFormats.write(type, value, executor.context()).strip();
+    String text = TextFormats.writeIso(type, value, executor.context()).strip();
     boolean fromNow = type.equals(Types.INTERVAL) || text.startsWith("-");
     String sql = fromNow ? "SELECT now() + %s::interval" : "SELECT %s::timestamptz";
     Object moment = executor.scalar(sql.formatted(QuotedLiteral.of(text))).value();

@@ -74,18 +74,20 @@ public final class PortalExecution {
             open();
             to.columns(cursor().columns());
           }
-          send(maxRows, to);
+          send(maxRows, first, to);
         });
     return cursor == null;
   }
 
-  private void send(long maxRows, Client client) {
+  private void send(long maxRows, boolean first, Client client) {
     Cursor rows = cursor();
     for (long count = 0; count < maxRows; ) {
       Batch batch = rows.next(maxRows - count);
       if (batch == null) {
         session.sendNotices(client);
-        client.done(session.statistics().completed(rows.tag()));
+        String tag = session.statistics().completed(rows.tag());
+        // As in PostgreSQL, the tag of a resumed portal counts only the rows of this request.
+        client.done(first ? tag : tag.replaceFirst("\\d+$", Long.toString(count)));
         closeRows();
         return;
       }

@@ -114,7 +114,7 @@ final class SessionStatements {
         cursors.close(name);
         client.done(name == null ? "CLOSE CURSOR ALL" : "CLOSE CURSOR");
       }
-      case SessionStatement.Discard discard -> discard(discard, client);
+      case SessionStatement.Discard discard -> discard(discard, client, onlyStatement);
       case SessionStatement.SetConstraints set -> {
         transactional.setConstraints(set, client, inExplicitTransaction);
         notices.sendTo(client);
@@ -163,7 +163,7 @@ final class SessionStatements {
     client.done("SHOW");
   }
 
-  private void discard(SessionStatement.Discard discard, Client client) {
+  private void discard(SessionStatement.Discard discard, Client client, boolean onlyStatement) {
     switch (discard.what()) {
       case "ALL" -> {
         if (transaction.state() != SessionState.IDLE) {
@@ -180,8 +180,8 @@ final class SessionStatements {
         // Nothing to do: cached plans are dropped when they become invalid.
       }
       case "TEMP" -> {
-        if (transaction.state() != SessionState.IDLE) {
-          throw SqlError.unsupported("DISCARD TEMP inside a transaction block", discard.at());
+        if (!onlyStatement) {
+          transaction.beginImplicit();
         }
         engine.dropTemporary();
       }

@@ -40,6 +40,11 @@ final class SessionTimes {
     public long statementMicros() {
       return statement.use(transaction);
     }
+
+    @Override
+    public long arrivalMicros() {
+      return statement.arrival;
+    }
   }
 
   private final TransactionControl engine;
@@ -62,7 +67,7 @@ final class SessionTimes {
 
   /// Returns when the last statement arrived.
   long arrivalMicros() {
-    return times.statement().arrival;
+    return times.arrivalMicros();
   }
 
   private Reading now() {

@@ -11,6 +11,7 @@ import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.context.ClusterActivity;
 import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.context.ClusterVersionCheck;
+import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.DisplayNames;
 import io.halcyon.sql.context.NoticeSink;
 import io.halcyon.sql.context.ObjectAccess;
@@ -198,6 +199,11 @@ final class SqlSessionServices
   @Override
   public @Nullable String find(String name) {
     return settings.find(name);
+  }
+
+  @Override
+  public DateStyle dateStyle() {
+    return settings.parsed().dateStyle();
   }
 
   @Override

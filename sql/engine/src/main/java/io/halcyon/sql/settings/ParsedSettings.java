@@ -17,6 +17,7 @@ import java.util.List;
 public record ParsedSettings(
     SecurityContext securityContext,
     ZoneId zone,
+    DateStyle dateStyle,
     SessionContext.DateOrder dateOrder,
     int extraFloatDigits,
     List<String> searchPath,
@@ -27,6 +28,7 @@ public record ParsedSettings(
     return new ParsedSettings(
         securityContext,
         ZoneSetting.zone(settings.get("TimeZone")),
+        DateStyle.of(settings.get(DateStyle.SETTING)),
         DateStyleSetting.order(settings.get(DateStyle.SETTING)),
         Integer.parseInt(settings.get("extra_float_digits")),
         path(settings.get("search_path"), securityContext),

@@ -38,7 +38,7 @@ public interface EngineSession extends StatementExecutor, AutoCloseable {
   /// @param columns their names; empty for all that are not generated
   RowSink insertInto(List<String> table, List<String> columns, SessionContext context);
 
-  /// Drops all temporary tables. No transaction may be in progress.
+  /// Drops all temporary objects, as part of the transaction if one is in progress.
   void dropTemporary();
 
   /// Makes the current statement fail soon with 57014, and all later ones until {@link #resume}.

@@ -9,6 +9,14 @@ public interface StartTimes {
   /// Returns `statement_timestamp()`.
   long statementMicros();
 
+  /// Returns when the statement arrived, for a use that needs no order with the rows that it reads.
+  long arrivalMicros();
+
   /// The times of work that belongs to no session's transaction.
-  record Fixed(long transactionMicros, long statementMicros) implements StartTimes {}
+  record Fixed(long transactionMicros, long statementMicros) implements StartTimes {
+    @Override
+    public long arrivalMicros() {
+      return statementMicros;
+    }
+  }
 }

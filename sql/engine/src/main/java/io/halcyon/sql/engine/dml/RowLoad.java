@@ -191,7 +191,14 @@ public final class RowLoad implements AutoCloseable {
 
   /// @param explain adds context to the error if these rows cannot be written, in this call or a
   ///   later one
-  void add(Batch rows, UnaryOperator<SqlError> explain) {
+  void add(Batch given, UnaryOperator<SqlError> explain) {
+    Batch rows =
+        purpose == Purpose.REWRITE || purpose == Purpose.FILL_INDEX
+            ? given
+            : transaction
+                .tableModifier()
+                .rows()
+                .withOrderedKeys(transaction.snapshot().table(table), given, context.session());
     if (inserts != null || indexes != null || !mayLoad) {
       write(new BufferedBatch(rows, explain));
       return;

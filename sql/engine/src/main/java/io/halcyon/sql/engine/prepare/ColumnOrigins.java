@@ -24,6 +24,15 @@ final class ColumnOrigins {
     return List.copyOf(columns);
   }
 
+  /// Returns the columns of a statement's `RETURNING` likewise.
+  static List<OutputColumn> of(BoundDml dml, CatalogSnapshot catalog) {
+    List<OutputColumn> columns = new ArrayList<>();
+    for (OutputColumn column : dml.returning().columns()) {
+      columns.add(column.from(origin(dml, columns.size(), catalog)));
+    }
+    return List.copyOf(columns);
+  }
+
   private static OutputColumn.@Nullable Origin origin(
       BoundQuery query, int index, CatalogSnapshot catalog) {
     return switch (query) {

@@ -143,7 +143,7 @@ public final class StatementPreparer {
     return prepared(
         change,
         bound.parameters(),
-        bound.dml().returning().columns(),
+        ColumnOrigins.of(bound.dml(), transaction.snapshot()),
         bound.dml().returning().given(),
         new PreparedStatement.OfDml(bound.dml(), bound.cteChanges()));
   }

@@ -377,7 +377,11 @@ public final class DistributedEngineSession implements EngineSession {
 
   @Override
   public void dropTemporary() {
-    temporary.clear();
+    if (!current.hasBegun()) {
+      temporary.clear();
+    } else if (current.attempt() != null || !temporary.isEmpty()) {
+      var _ = binding.withCatalog(TemporaryTables::dropAll);
+    }
   }
 
   @Override

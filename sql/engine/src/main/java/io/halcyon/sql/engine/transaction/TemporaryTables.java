@@ -66,6 +66,34 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
     return rows;
   }
 
+  /// Returns whether no committed transaction has left a temporary object.
+  public boolean isEmpty() {
+    return known.isEmpty();
+  }
+
+  /// Drops all temporary objects in a transaction, and returns how many there were.
+  public static int dropAll(EngineTransaction transaction) {
+    List<Descriptor> objects =
+        Lists.filter(
+            transaction.snapshot().temporary(), each -> !(each instanceof SchemaDescriptor));
+    for (Descriptor object : objects) {
+      if (object instanceof TableDescriptor table) {
+        transaction
+            .tableModifier()
+            .deferredConstraints()
+            .requireUnaffected(
+                transaction.snapshot(),
+                transaction.snapshot().with(List.of(), List.of(table.id())),
+                "DISCARD TEMP");
+        transaction.storages().drop(table);
+      }
+    }
+    if (!objects.isEmpty()) {
+      transaction.edit().removeAll(Lists.map(objects, Descriptor::id));
+    }
+    return objects.size();
+  }
+
   /// Returns a catalog version with the temporary objects overlaid. Objects with columns of a
   /// dropped type are omitted, and so are tables whose rows no longer fit a composite type.
   LayoutCache overlay(LayoutCache committed) {

@@ -52,7 +52,7 @@ final class ReplicationRows {
               .set("wal_status", slot.lost() ? "lost" : "reserved")
               .set("two_phase", slot.twoPhase());
       if (!slot.lost()) {
-        long nowMillis = session.statementMicros() / 1_000 + Calendar.EPOCH_SECONDS * 1_000;
+        long nowMillis = session.times().arrivalMicros() / 1_000 + Calendar.EPOCH_SECONDS * 1_000;
         long leftMillis = Math.max(0, slot.expiresMillis() - nowMillis);
         var _ =
             rows.set("restart_lsn", Lsn.after(slot.confirmed().timestamp() - RESTART_MARGIN))

@@ -183,7 +183,7 @@ final class SubscriptionRows {
     SubscriptionProgress.Applied applied = report.progress().applied();
     Job job = report.job();
     long through = applied.throughMicros();
-    double lag = Math.max(0, session.statementMicros() - through) / MICROS_PER_SECOND;
+    double lag = Math.max(0, session.times().arrivalMicros() - through) / MICROS_PER_SECOND;
     var _ =
         next(report, rows)
             .set("datname", catalog.in(report.definition().database()).database().name())

@@ -29,7 +29,7 @@ final class PgSession {
             "pg_catalog.pg_prepared_statements", (_, session, rows) -> statements(session, rows)),
         SystemTable.of(
             "pg_catalog.pg_timezone_abbrevs",
-            (_, session, rows) -> abbreviations(session.transactionMicros(), rows)),
+            (_, session, rows) -> abbreviations(session.times().arrivalMicros(), rows)),
         SystemTable.of("pg_catalog.pg_timezone_names", (_, session, rows) -> zones(session, rows)));
   }
 
@@ -65,13 +65,13 @@ final class PgSession {
   private static void zones(SessionContext session, SystemRows rows) {
     Instant now =
         Instant.EPOCH.plus(
-            session.transactionMicros() - Calendar.ofUnixMillis(0), ChronoUnit.MICROS);
+            session.times().arrivalMicros() - Calendar.ofUnixMillis(0), ChronoUnit.MICROS);
     for (ZoneId zone : TimeZones.all()) {
       long seconds = zone.getRules().getOffset(now).getTotalSeconds();
       var _ =
           rows.next()
               .set("name", zone.getId())
-              .set("abbrev", ZoneAbbreviations.of(zone, session.transactionMicros()))
+              .set("abbrev", ZoneAbbreviations.of(zone, session.times().arrivalMicros()))
               .set("utc_offset", new Interval(0, 0, seconds * Calendar.MICROS_PER_SECOND))
               .set("is_dst", zone.getRules().isDaylightSavings(now));
     }

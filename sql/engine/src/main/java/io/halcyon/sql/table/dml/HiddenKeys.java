@@ -1,6 +1,7 @@
 package io.halcyon.sql.table.dml;
 
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.storage.LockHints;
 import io.halcyon.sql.table.TableLayout;
@@ -25,6 +26,7 @@ final class HiddenKeys {
 
   private final LockHints transaction;
   private final LongFunction<TableLayout> layouts;
+  private final AscendingKeys ascending = new AscendingKeys();
   private long rowCount;
 
   HiddenKeys(LockHints transaction, LongFunction<TableLayout> layouts) {
@@ -33,13 +35,16 @@ final class HiddenKeys {
   }
 
   /// Returns new rows with their final keys.
-  Batch place(TableDescriptor table, Batch rows) {
+  Batch place(TableDescriptor table, Batch rows, SessionContext session) {
     if (table.hasPrimaryKey() || rows.size() == 0) {
       return rows;
     }
     int ordinal = table.ordinal(table.primary().columns().getFirst());
-    if (!table.columns().get(ordinal).hidden() || table.temporary() || table.colocated()) {
+    if (!table.columns().get(ordinal).hidden()) {
       return rows;
+    }
+    if (table.temporary() || table.colocated()) {
+      return inOrder(table, rows, session);
     }
     rowCount += rows.size();
     if (rowCount > ROWS_MAX) {
@@ -60,6 +65,15 @@ final class HiddenKeys {
     List<Vector> columns = new ArrayList<>(rows.columns());
     columns.set(ordinal, keys.build());
     return new Batch(rows.size(), columns);
+  }
+
+  /// Returns new rows with ascending hidden keys, if their table has such keys and is not spread.
+  Batch inOrder(TableDescriptor table, Batch rows, SessionContext session) {
+    if (table.hasPrimaryKey() || rows.size() == 0 || !(table.temporary() || table.colocated())) {
+      return rows;
+    }
+    int ordinal = table.ordinal(table.primary().columns().getFirst());
+    return table.columns().get(ordinal).hidden() ? ascending.applyTo(rows, ordinal, session) : rows;
   }
 
   /// Candidates differ only in their last bits, so over a hundred random bits keep keys unique.

@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Batches;
@@ -105,7 +106,12 @@ public final class RowWriter {
             "moving row to another partition during a BEFORE FOR EACH ROW trigger");
       }
     }
-    return hiddenKeys.place(table, proposed);
+    return hiddenKeys.place(table, proposed, tableModifier.context().session());
+  }
+
+  /// Returns the new rows of a bulk load with their final hidden keys.
+  public Batch withOrderedKeys(TableDescriptor table, Batch rows, SessionContext session) {
+    return hiddenKeys.inOrder(table, rows, session);
   }
 
   /// Inserts rows that {@link #propose} returned.

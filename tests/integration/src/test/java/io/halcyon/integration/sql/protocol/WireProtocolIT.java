@@ -87,6 +87,17 @@ class WireProtocolIT {
   }
 
   @Test
+  void aPortalsLastTagCountsTheRowsOfItsLastExecute() throws IOException {
+    byte[] rows = bytes(parse("select generate_series(1, 4)"), bind("", false));
+    try (RawSession session = raw()) {
+      assertThat(session.askTags(rows, execute("", 3), execute("", 3), SYNC))
+          .contains("CSELECT 1\0");
+      assertThat(session.askTags(rows, execute("", 4), execute("", 4), SYNC))
+          .contains("CSELECT 0\0");
+    }
+  }
+
+  @Test
   void aMessageThatFailsBeforeSyncRollsTheStatementBack() throws IOException {
     byte[] insert = bytes(parse("insert into undone values (1)"), bind("", false), execute("", 0));
     byte[] describe = message('D', (byte) 'P', "");
@@ -132,6 +143,7 @@ class WireProtocolIT {
               "select b x from shown", "shown.b",
               "with c as (select b from base) table c", "base.b",
               "with c as (delete from base returning b) table c", "base.b",
+              "insert into base default values returning b x", "base.b",
               "table shown union all table shown", ".");
       for (var each : origins.entrySet()) {
         try (PreparedStatement statement = connection.prepareStatement(each.getKey())) {
