@@ -46,7 +46,6 @@ public record ConstraintChecks(
   }
 
   private void run(Consumer<EvaluationContext> checks) {
-    transaction.tables().setReadOnly(transaction.mode().readOnly());
     transaction
         .statementStack()
         .runFiringTriggers(

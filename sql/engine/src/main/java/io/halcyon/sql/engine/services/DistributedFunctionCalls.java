@@ -49,7 +49,6 @@ record DistributedFunctionCalls(AttachedStatement statement, DistributedSessionS
                           .services()
                           .routineScope()
                           .runBody(routine, arguments, triggerContext);
-              boolean readOnly = transaction.tables().readsFreely();
               try {
                 Object result =
                     routine.reach() == Reach.WRITES
@@ -67,7 +66,6 @@ record DistributedFunctionCalls(AttachedStatement statement, DistributedSessionS
                 transaction.catalogCheck().verifyIfUnconfirmed();
                 return result;
               } finally {
-                transaction.tables().setReadOnly(readOnly);
                 var _ = services.reattachTo(frame.callContext(), transaction);
               }
             });

@@ -141,18 +141,12 @@ record StatementDispatcher(
             allowed,
             sessionContext,
             new HalloweenProtection(budget),
+            execution.options().isImplicit() && statement.isQuery() && allowed != Reach.WRITES,
             () ->
                 !execution.options().isAutocommit()
                     || statement.mayWriteWhatItReads(execution.mayWriteBlindly()));
     frame.targets(statement::targets);
     frame.setUpdate(statement.isUpdate());
-    transaction
-        .tables()
-        .setReadOnly(
-            transaction.mode().readOnly()
-                || (execution.options().isImplicit()
-                    && statement.isQuery()
-                    && allowed != Reach.WRITES));
     boolean call = statement.statement() instanceof RoutineStatement.CallProcedure;
     // Later snapshots must not show other transactions' changes to the rows that this statement
     // modifies.

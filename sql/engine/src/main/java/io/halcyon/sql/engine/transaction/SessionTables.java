@@ -75,6 +75,11 @@ public final class SessionTables implements DdlTransaction.Storages {
   }
 
   @Override
+  public boolean writesNothing() {
+    return transaction.mode().readOnly() || transaction.statementStack().isImplicitQuery();
+  }
+
+  @Override
   public boolean supportsShardJoins() {
     return transaction.engineStorage().clusterVersion() >= FirstVersion.SHARD_JOINS;
   }

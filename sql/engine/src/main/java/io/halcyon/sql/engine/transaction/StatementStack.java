@@ -39,6 +39,7 @@ public final class StatementStack {
     private final Reach allowed;
     private final SessionContext context;
     private final HalloweenProtection halloweenProtection;
+    private final boolean implicitQuery;
     private final BooleanSupplier mayWriteWhatItReads;
     private IntPredicate targets = _ -> false;
     private Set<Integer> deferredTables = Set.of();
@@ -57,16 +58,19 @@ public final class StatementStack {
         Reach allowed,
         SessionContext context,
         HalloweenProtection halloweenProtection) {
-      this(usesTables, allowed, context, halloweenProtection, () -> true);
+      this(usesTables, allowed, context, halloweenProtection, false, () -> true);
     }
 
+    /// @param implicitQuery see {@link StatementStack#isImplicitQuery}
     /// @param mayWriteWhatItReads see {@link StatementStack#mayWriteWhatItReads}
     public StatementFrame(
         boolean usesTables,
         Reach allowed,
         SessionContext context,
         HalloweenProtection halloweenProtection,
+        boolean implicitQuery,
         BooleanSupplier mayWriteWhatItReads) {
+      this.implicitQuery = implicitQuery;
       this.mayWriteWhatItReads = mayWriteWhatItReads;
       this.usesTables = usesTables;
       this.allowed = allowed;
@@ -120,6 +124,12 @@ public final class StatementStack {
     } finally {
       running.pop();
     }
+  }
+
+  /// Returns whether the innermost statement is a query of an implicit transaction, and calls no
+  /// function that writes.
+  boolean isImplicitQuery() {
+    return !running.isEmpty() && running.getFirst().implicitQuery;
   }
 
   /// Returns whether what the transaction writes may depend on rows that it has yet to read. Only

@@ -68,7 +68,6 @@ public final class TableReader implements Tables {
 
   private final DmlLockPolicy locks;
   private final TableCounts counts = new TableCounts();
-  private boolean onlyReads;
 
   /// @param layouts returns the layout of a table by its id, in the version that the transaction
   ///   uses
@@ -98,14 +97,9 @@ public final class TableReader implements Tables {
     return router;
   }
 
-  /// Sets whether the transaction is known to write nothing.
-  public void setReadOnly(boolean only) {
-    onlyReads = only;
-  }
-
   @Override
   public boolean readsFreely() {
-    return onlyReads;
+    return transaction.writesNothing();
   }
 
   @Override
@@ -427,7 +421,7 @@ public final class TableReader implements Tables {
   /// a full scan, which would conflict with every concurrent writer.
   private double termSearchCostLimit(TermScan scan, TableAccess access, boolean inAnyOrder) {
     TableStatistics known = statistics.of(access.relation().id());
-    return known == null || !onlyReads
+    return known == null || !readsFreely()
         ? Double.POSITIVE_INFINITY
         : scan.costLimit((double) known.rows(), inAnyOrder);
   }

@@ -24,6 +24,11 @@ public interface TransactionTables {
     return false;
   }
 
+  /// Returns whether the transaction is known to write nothing.
+  default boolean writesNothing() {
+    return false;
+  }
+
   /// Returns whether all nodes support fragments with joins.
   default boolean supportsShardJoins() {
     return false;
