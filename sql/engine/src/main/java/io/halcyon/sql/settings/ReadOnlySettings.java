@@ -1,5 +1,6 @@
 package io.halcyon.sql.settings;
 
+import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.SessionSettings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,11 @@ public interface ReadOnlySettings extends SessionSettings {
   @Override
   default String formatForShow(String name, String value) {
     return SettingValues.formatForShow(name, value);
+  }
+
+  @Override
+  default DateStyle dateStyle() {
+    return DateStyle.of(find(DateStyle.SETTING));
   }
 
   @Override

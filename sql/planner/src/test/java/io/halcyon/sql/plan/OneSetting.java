@@ -1,11 +1,17 @@
 package io.halcyon.sql.plan;
 
+import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.SessionSettings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a planning test: one value, which cannot be changed.
 record OneSetting(String name, String value) implements SessionSettings {
+  @Override
+  public DateStyle dateStyle() {
+    return DateStyle.of(find(DateStyle.SETTING));
+  }
+
   @Override
   public @Nullable String find(String wanted) {
     return wanted.equals(name) ? value : null;

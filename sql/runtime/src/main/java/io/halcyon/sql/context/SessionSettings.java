@@ -20,6 +20,8 @@ public interface SessionSettings {
   /// Returns a value of a setting as `SHOW` writes it.
   String formatForShow(String name, String value);
 
+  DateStyle dateStyle();
+
   /// Returns all settings.
   List<Setting> list();
 
@@ -46,6 +48,11 @@ public interface SessionSettings {
         }
 
         @Override
+        public DateStyle dateStyle() {
+          return DateStyle.ISO;
+        }
+
+        @Override
         public List<Setting> list() {
           return List.of();
         }
@@ -60,8 +67,4 @@ public interface SessionSettings {
           throw SqlError.unsupported("a setting outside of a session");
         }
       };
-
-  default DateStyle dateStyle() {
-    return DateStyle.of(find(DateStyle.SETTING));
-  }
 }

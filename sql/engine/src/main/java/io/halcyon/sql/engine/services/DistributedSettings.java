@@ -4,6 +4,7 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.auth.privilege.SetRole;
 import io.halcyon.sql.catalog.SearchObjects;
+import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.context.SessionSettings;
@@ -21,6 +22,11 @@ record DistributedSettings(AttachedStatement statement, SessionServices services
   @Override
   public @Nullable String find(String name) {
     return own().find(name);
+  }
+
+  @Override
+  public DateStyle dateStyle() {
+    return own().dateStyle();
   }
 
   @Override
