@@ -317,7 +317,8 @@ class PlacementLimitsTest {
     Map<String, String> small = Map.of("zone", "b");
     var rule = PlacementRule.newBuilder().setName("r").putLabels("zone", "a");
 
-    assertThat(ShardCapacity.refusalOfNewGroups(cluster.state, Collections.nCopies(4, small))).isEmpty();
+    assertThat(ShardCapacity.refusalOfNewGroups(cluster.state, Collections.nCopies(4, small)))
+        .isEmpty();
     assertThat(
             ShardCapacity.refusalOfNewGroups(cluster.state, Collections.nCopies(5, small))
                 .orElseThrow())

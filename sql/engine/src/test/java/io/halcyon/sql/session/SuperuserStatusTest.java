@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ class SuperuserStatusTest {
     return new SessionRunner(admin.storage, user, settings, true);
   }
 
-  private static String reported(SessionRunner session) {
+  private static @Nullable String reported(SessionRunner session) {
     session.session().settings().reportChanges(session);
     return session.reported.get("is_superuser");
   }

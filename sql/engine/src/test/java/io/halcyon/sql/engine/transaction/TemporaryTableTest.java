@@ -104,9 +104,9 @@ class TemporaryTableTest {
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("53200"));
     rows.rollback();
     rows.put(key(1), new byte[5_000]);
-    rows.put(key(1), null);
+    rows.putDerived(key(1), null);
     rows.rollback();
-    rows.put(key(0), null);
+    rows.putDerived(key(0), null);
     rows.commit();
     rows.put(key(1), new byte[9_000]);
     assertThat(rows.get(List.of(key(0), key(1)))).hasSize(2).element(0).isNull();
