@@ -5,6 +5,7 @@ import io.halcyon.sql.retry.Restart;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TransactionControl;
 import io.halcyon.sql.storage.TransactionOptions;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// The transaction control of a session that reads and writes no stored data. Only the session's
@@ -24,9 +25,12 @@ enum NoStorageTransactions implements TransactionControl {
   public void change(TransactionOptions options) {}
 
   @Override
-  public long useStartTime(long micros, boolean ofLaterStatement) {
+  public long useStartTime(long micros, boolean ofLaterStatement, BooleanSupplier replaceable) {
     return micros;
   }
+
+  @Override
+  public void reuseStartTime() {}
 
   @Override
   public void detach(Rows rows) {}

@@ -3,6 +3,7 @@ package io.halcyon.sql.session;
 import io.halcyon.core.replay.ReplayLog;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.context.Client;
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.value.Batch;
@@ -30,6 +31,7 @@ final class ReplayClient implements Client {
 
   private final Supplier<SessionContext> contexts;
   private final ReplayLog<?> log;
+  private final RecordedInputs inputs;
   // Null once the statement has ended, so that all of its result has been received.
   private @Nullable Client client;
   private @Nullable ResultChecksum checksum;
@@ -42,7 +44,9 @@ final class ReplayClient implements Client {
   private boolean copyEnded;
 
   /// @param log is charged for the data of a `COPY FROM`
-  ReplayClient(Client client, Supplier<SessionContext> contexts, ReplayLog<?> log) {
+  ReplayClient(
+      Client client, Supplier<SessionContext> contexts, ReplayLog<?> log, RecordedInputs inputs) {
+    this.inputs = inputs;
     this.client = client;
     this.contexts = contexts;
     this.log = log;
@@ -123,6 +127,7 @@ final class ReplayClient implements Client {
 
   @Override
   public void rows(List<OutputColumn> columns, Batch rows) {
+    inputs.onResult();
     int skipped = 0;
     for (int row = 0; row < rows.size(); row++) {
       checksum().addRow(columns, rows, row);
@@ -145,6 +150,7 @@ final class ReplayClient implements Client {
 
   @Override
   public void notice(String severity, SqlError notice) {
+    inputs.onResult();
     checksum().addReport('N', notice);
     receiver().notice(severity, notice);
   }
@@ -190,6 +196,7 @@ final class ReplayClient implements Client {
 
   @Override
   public void copyData(List<byte[]> rows) {
+    inputs.onResult();
     int skipped = 0;
     for (byte[] row : rows) {
       checksum().addBytes(row);

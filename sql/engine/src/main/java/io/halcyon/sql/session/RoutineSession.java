@@ -75,6 +75,7 @@ public final class RoutineSession implements RoutineHost {
             this::context,
             statementTimeout,
             nowMicros,
+            inputs,
             new SessionTransaction.Listener() {
               @Override
               public void onEnd(boolean committed) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.StartTimes;
 import io.halcyon.sql.statement.TransactionControl;
 import java.util.function.LongSupplier;
@@ -21,9 +22,16 @@ final class SessionTimes {
 
     /// @param transaction the start of its transaction, which may be itself
     long use(Reading transaction) {
-      if (!used) {
+      if (used) {
+        engine.reuseStartTime();
+      } else {
         boolean later = arrival > transaction.arrival;
-        micros = engine.useStartTime(later ? Math.max(micros, transaction.micros) : micros, later);
+        long sent = inputs.sentResults();
+        micros =
+            engine.useStartTime(
+                later ? Math.max(micros, transaction.micros) : micros,
+                later,
+                () -> !hasRoutineCommitted && inputs.canRunAgain() && inputs.sentResults() == sent);
         used = true;
       }
       return micros;
@@ -49,12 +57,15 @@ final class SessionTimes {
 
   private final TransactionControl engine;
   private final LongSupplier clock;
+  private final RecordedInputs inputs;
+  private boolean hasRoutineCommitted;
   // The message that begins a transaction shares its reading.
   private Times times;
   // The first attempt's arrival time of the statement that the current replay has last renewed.
   private long renewedArrival;
 
-  SessionTimes(TransactionControl engine, LongSupplier clock) {
+  SessionTimes(TransactionControl engine, LongSupplier clock, RecordedInputs inputs) {
+    this.inputs = inputs;
     this.engine = engine;
     this.clock = clock;
     Reading none = new Reading(0, 0);
@@ -77,6 +88,7 @@ final class SessionTimes {
 
   /// @param first whether it begins a transaction, or an attempt that keeps nothing
   void beginStatement(boolean first) {
+    hasRoutineCommitted &= !first;
     Reading now = now();
     times = new Times(first ? now : times.transaction(), now);
   }
@@ -90,6 +102,7 @@ final class SessionTimes {
 
   /// Begins a transaction inside a procedure.
   void beginInRoutine() {
+    hasRoutineCommitted = true;
     times = new Times(now(), times.statement());
   }
 

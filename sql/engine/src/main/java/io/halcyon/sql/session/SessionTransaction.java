@@ -1,6 +1,7 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.TransactionId;
 import io.halcyon.sql.error.SqlError;
@@ -60,13 +61,14 @@ final class SessionTransaction {
       Supplier<SessionContext> contexts,
       Supplier<Timeouts.Watch> statementTimeout,
       LongSupplier nowMicros,
+      RecordedInputs inputs,
       Listener listener) {
     this.engine = engine;
     this.settings = settings;
     this.notices = notices;
     this.contexts = contexts;
     this.statementTimeout = statementTimeout;
-    this.times = new SessionTimes(engine, nowMicros);
+    this.times = new SessionTimes(engine, nowMicros, inputs);
     this.listener = listener;
   }
 

@@ -128,6 +128,7 @@ final class TransactionReplay {
   ///   it has called {@link RecordedInputs#preventRetry}.
   void runAutocommit(Runnable action) {
     reset(Unit.AUTOCOMMIT);
+    inputs.beginAutocommit();
     try {
       SqlError error = errorOf(action);
       for (int attempt = 0; error != null; attempt++) {
@@ -137,6 +138,7 @@ final class TransactionReplay {
         error = errorOf(action);
       }
     } finally {
+      inputs.end();
       reset();
     }
   }
@@ -186,7 +188,7 @@ final class TransactionReplay {
     return new Step(
         text,
         action,
-        new ReplayClient(client, contexts, log),
+        new ReplayClient(client, contexts, log, inputs),
         new RecordedInputs.Recording(),
         statistics.connection().query(),
         transaction.times().arrivalMicros());

@@ -3,6 +3,7 @@ package io.halcyon.sql.statement;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.retry.Restart;
 import io.halcyon.sql.storage.TransactionOptions;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Begins and ends a session's transactions and savepoints at the engine. After a failure inside a
@@ -25,7 +26,14 @@ public interface TransactionControl {
   ///
   /// @param micros since 2000-01-01 UTC
   /// @param ofLaterStatement whether it is not the start of the transaction
-  long useStartTime(long micros, boolean ofLaterStatement);
+  /// @param replaceable whether the transaction could still run again with another time, without
+  ///   changing a row that the client has received
+  long useStartTime(long micros, boolean ofLaterStatement, BooleanSupplier replaceable);
+
+  /// Records that a further result depends on a time from {@link #useStartTime}.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 40001 if the attempt has read a newer row since
+  void reuseStartTime();
 
   /// Materializes the remaining rows of {@link StatementExecutor#execute}, so that they outlast the
   /// transaction however it ends.

@@ -57,7 +57,9 @@ public final class RecordedInputs {
 
   private final @Nullable ReplayLog<?> log;
   private @Nullable Recording current;
+  private boolean autocommit;
   private long unrepeatableEffects;
+  private long sentResults;
 
   /// @param log is charged for the recordings, and discarded if a statement prevents its replay
   public RecordedInputs(@Nullable ReplayLog<?> log) {
@@ -70,8 +72,29 @@ public final class RecordedInputs {
     current = recording;
   }
 
+  /// Begins an autocommit statement, which is not recorded, and lasts until {@link #end}.
+  public void beginAutocommit() {
+    autocommit = true;
+  }
+
   public void end() {
     current = null;
+    autocommit = false;
+  }
+
+  /// Returns whether the transaction could run again after a conflict of the current statement.
+  public boolean canRunAgain() {
+    return autocommit || (current != null && log != null && log.obstacle() == null);
+  }
+
+  /// Declares that a recorded statement has produced rows or a notice, which may show an input.
+  public void onResult() {
+    sentResults++;
+  }
+
+  /// Counts the calls of {@link #onResult}.
+  public long sentResults() {
+    return sentResults;
   }
 
   /// Declares that the transaction has had an effect that must not happen twice.

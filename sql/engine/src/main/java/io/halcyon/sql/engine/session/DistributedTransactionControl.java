@@ -15,6 +15,7 @@ import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TransactionControl;
 import io.halcyon.sql.storage.TransactionOptions;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,8 +53,13 @@ record DistributedTransactionControl(
   }
 
   @Override
-  public long useStartTime(long micros, boolean ofLaterStatement) {
-    return services.sequenceState().order().useStartTime(micros, ofLaterStatement);
+  public long useStartTime(long micros, boolean ofLaterStatement, BooleanSupplier replaceable) {
+    return services.sequenceState().order().useStartTime(micros, ofLaterStatement, replaceable);
+  }
+
+  @Override
+  public void reuseStartTime() {
+    services.sequenceState().order().startTimes().reuse();
   }
 
   @Override

@@ -186,7 +186,11 @@ final class DrawnColumns {
     return false;
   }
 
-  private @Nullable Object read(int ordinal, byte[] key, byte[] value) {
+  EntryLayout entries() {
+    return entries;
+  }
+
+  @Nullable Object read(int ordinal, byte[] key, byte[] value) {
     int[] slots = new int[entries.table().columns().size()];
     Arrays.fill(slots, -1);
     slots[ordinal] = 0;

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -77,10 +78,10 @@ public final class InputOrder implements ReadObserver {
   }
 
   /// See {@link io.halcyon.sql.statement.TransactionControl#useStartTime}.
-  public long useStartTime(long micros, boolean ofLaterStatement) {
+  public long useStartTime(long micros, boolean ofLaterStatement, BooleanSupplier replaceable) {
     EngineTransaction current = transaction;
     if (current == null) {
-      return startTimes.use(micros, 0);
+      return startTimes.use(micros, 0, replaceable);
     }
     if (ofLaterStatement) {
       // The time may be much later than the snapshot, at which the transaction could commit.
@@ -89,7 +90,11 @@ public final class InputOrder implements ReadObserver {
     long snapshot =
         startTimes.isOutdated() ? takeSnapshot(current) : current.storage().readTimestamp();
     // The next statement would replace the snapshot of an attempt that has used no table.
-    return startTimes.use(micros, current.isRestartable() ? 0 : snapshot);
+    return startTimes.use(micros, current.isRestartable() ? 0 : snapshot, replaceable);
+  }
+
+  public StartTimeOrder startTimes() {
+    return startTimes;
   }
 
   /// Returns whether the attempt has used a start time that must follow the rows that it meets.
@@ -228,16 +233,28 @@ public final class InputOrder implements ReadObserver {
     long snapshot = current.storage().readTimestamp();
     startTimes.onSnapshot(snapshot, current.schemaBound().hasLocked());
     for (Entry entry : entries) {
-      if (entry.version() <= snapshot
-          && startTimes.onRead(entry.version())
-          && (startTimes.isInUse() || !startTimes.isOutdated())
-          && indexOf(current, entry.key()) != null
-          && !current.storage().hasWritten(entry.key())) {
-        startTimes.onNewerRow();
-        if (startTimes.isInUse()) {
-          throw conflict(entry.key(), CLOCK_IS_OLDER);
-        }
+      boolean newer =
+          entry.version() <= snapshot
+              && startTimes.onRead(entry.version())
+              && (startTimes.isInUse() || !startTimes.isOutdated());
+      DrawnColumns index = newer ? indexOf(current, entry.key()) : null;
+      if (index != null && !current.storage().hasWritten(entry.key())) {
+        onNewerRow(current, index, entry);
       }
+    }
+  }
+
+  /// Only a row that may hold a time is worth the failure of a transaction that could not run again
+  /// unnoticed. One with explicit locks may be unable to keep them.
+  private void onNewerRow(EngineTransaction current, DrawnColumns index, Entry entry) {
+    if (!startTimes.isInUse()) {
+      startTimes.onNewerRow();
+    } else if ((startTimes.isReplaceable() && !current.explicitLocks().any())
+        || StoredTimes.mayBeIn(index, entry.key(), entry.value())) {
+      startTimes.onNewerRow();
+      throw conflict(entry.key(), CLOCK_IS_OLDER);
+    } else {
+      startTimes.forbidReuse();
     }
   }
 
@@ -246,7 +263,7 @@ public final class InputOrder implements ReadObserver {
   private void checkStartTimes(EngineTransaction current, KeyRange range) {
     long snapshot = current.storage().readTimestamp();
     startTimes.onSnapshot(snapshot, current.schemaBound().hasLocked());
-    if (!startTimes.onRead(snapshot) || indexOf(current, range.start()) == null) {
+    if (!startTimes.onScanAtShards(snapshot) || indexOf(current, range.start()) == null) {
       return;
     }
     if (!startTimes.isInUse() && !startTimes.mayBeKnown()) {

@@ -1,10 +1,13 @@
 package io.halcyon.sql.engine.transaction;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.text.scalar.Calendar;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /// Keeps a transaction's start times, `now()` and `statement_timestamp()`, later than the times in
 /// the rows that it reads (docs/internals/replay.md#order-of-clock-readings). {@link InputOrder}
@@ -12,11 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 ///
 /// The times are valid for one snapshot, initially the first. A *newer* row is one that this
 /// snapshot lacks.
-final class StartTimeOrder {
-  /// A row may hold a time this much later than its version: clocks differ, and a transaction can
-  /// commit at its snapshot, of which its router has learned later.
-  private static final long VERSION_LAG_MILLIS = 1_000;
-
+public final class StartTimeOrder {
   /// Only a row this young may hold the very millisecond in which it is read.
   private static final long TIE_MILLIS = 5;
 
@@ -29,7 +28,9 @@ final class StartTimeOrder {
   private final PhysicalClock clock;
   // 0 until the transaction has read.
   private long validAt;
-  // The newest version that the transaction had read before it first used a start time.
+  // The same, without going back before a wait.
+  private long validSnapshot;
+  // The newest version that the transaction has read.
   private long newestRead;
   // Times must be later than this, in milliseconds since 1970.
   private long passedMillis;
@@ -37,6 +38,8 @@ final class StartTimeOrder {
   private boolean outdated;
   private boolean usedByAnyAttempt;
   private boolean inUse;
+  private BooleanSupplier replaceable = () -> true;
+  private boolean reuseForbidden;
   // When the transaction first used a time; before that, when its latest attempt began.
   private long begunMillis;
   // The latest snapshot, and when this router learned of it.
@@ -63,24 +66,48 @@ final class StartTimeOrder {
     return usedByAnyAttempt && !outdated;
   }
 
+  /// Returns whether the transaction could run again with other times than those in use, unnoticed.
+  boolean isReplaceable() {
+    return replaceable.getAsBoolean();
+  }
+
+  /// Lets the attempt go on past a newer row, as long as it stores the time with nothing that it
+  /// may have computed from that row.
+  void forbidReuse() {
+    reuseForbidden = true;
+  }
+
+  /// See {@link io.halcyon.sql.statement.TransactionControl#reuseStartTime}.
+  public void reuse() {
+    if (reuseForbidden) {
+      outdated = true;
+      throw new SqlError(
+              SqlState.SERIALIZATION_FAILURE,
+              "could not serialize access due to a concurrent transaction")
+          .withDetail("The transaction has read a row that is newer than its start time.");
+    }
+  }
+
   /// Returns the time to use for a reading of the clock: the same, or a later one.
   ///
   /// @param snapshot 0 if there is none yet
-  long use(long micros, long snapshot) {
+  long use(long micros, long snapshot, BooleanSupplier mayReplace) {
+    reuse();
+    replaceable = inUse ? replaceable : mayReplace;
     long now = clock.wallMillis();
     long seen = snapshot != 0 && snapshot == seenSnapshot ? Math.min(seenMillis, now) : now;
-    long newest = HlcTimestamp.millisOf(newestRead);
     if (outdated) {
       // The snapshot is later than that if this router's clock is behind.
       passedMillis = Math.clamp(HlcTimestamp.millisOf(snapshot), seen, now + WAIT_MILLIS_MAX);
-      validAt = snapshot;
-      outdated = false;
-    } else if (!usedByAnyAttempt
-        && newest != 0
-        && micros <= Calendar.ofUnixMillis(newest + VERSION_LAG_MILLIS)) {
-      passedMillis = seen - newest > TIE_MILLIS ? seen - 1 : seen;
+    } else if (!usedByAnyAttempt && snapshot != 0) {
+      // Its reads also reflect deletions, which have no version here.
+      passedMillis = seen - HlcTimestamp.millisOf(newestRead) > TIE_MILLIS ? seen - 1 : seen;
     }
-    validAt = validAt == 0 ? snapshot : validAt;
+    if (outdated || !usedByAnyAttempt || validAt == 0) {
+      validAt = snapshot;
+      validSnapshot = snapshot;
+    }
+    outdated = false;
     usedByAnyAttempt = true;
     inUse = true;
     if (passedMillis == 0 || micros > Calendar.ofUnixMillis(passedMillis)) {
@@ -110,6 +137,7 @@ final class StartTimeOrder {
       seenSnapshot = snapshot;
       seenMillis = clock.wallMillis();
     }
+    validSnapshot = validSnapshot == 0 ? snapshot : validSnapshot;
     if (validAt == 0 && locked) {
       // The snapshot may be from the end of a wait, so go back to the start. Timestamps and this
       // clock may disagree on when that was, and only what is later by both counts.
@@ -127,6 +155,12 @@ final class StartTimeOrder {
     return version > validAt;
   }
 
+  /// Records a read of rows whose versions are unknown, and returns whether some may be newer.
+  boolean onScanAtShards(long snapshot) {
+    newestRead = Math.max(newestRead, snapshot);
+    return snapshot > validSnapshot;
+  }
+
   void onNewerRow() {
     outdated = true;
   }
@@ -140,10 +174,13 @@ final class StartTimeOrder {
       outdated = mayRepeat;
     }
     inUse = false;
+    reuseForbidden = false;
   }
 
   void onTransactionEnd() {
     validAt = 0;
+    validSnapshot = 0;
+    reuseForbidden = false;
     newestRead = 0;
     passedMillis = 0;
     outdated = false;

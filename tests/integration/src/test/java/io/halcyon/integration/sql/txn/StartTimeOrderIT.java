@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `now()` and its relatives are later than the times in the rows that a transaction has met.
@@ -148,6 +149,58 @@ class StartTimeOrderIT {
     second.ok("INSERT INTO ledger SELECT clock_timestamp(), 1 FROM pg_sleep(0.01); COMMIT");
 
     assertThat(waiting.get()).doesNotStartWith("!");
+    assertLedgerCounts(2);
+  }
+
+  /// The row that they wait for holds no time.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "BEGIN; INSERT INTO ledger (balance) VALUES (1) RETURNING at; %s; COMMIT",
+        "BEGIN; SELECT current_date; %s; COMMIT",
+        "BEGIN; SELECT pg_advisory_lock(1); INSERT INTO ledger (balance) VALUES (1); %s; COMMIT",
+        "BEGIN; LOCK ledger; INSERT INTO ledger (balance) VALUES (1); %s; COMMIT",
+        "DO $$ BEGIN COMMIT; INSERT INTO ledger (balance) VALUES (1); %s; END $$"
+      })
+  void aTransactionThatCannotGetAnotherTimeStillUpdatesACounter(String form) throws Exception {
+    String update = "UPDATE account SET n = n + 1 WHERE id = 1";
+    second.ok("BEGIN; " + update);
+    CompletableFuture<String> waiting = first.startWaiting(form.formatted(update));
+    // Without a reading of the clock, it could commit before the other began.
+    second.ok("SELECT clock_timestamp() FROM pg_sleep(0.01); COMMIT");
+
+    assertThat(waiting.get()).doesNotStartWith("!");
+    assertThat(first.run("SELECT n FROM account WHERE id = 1")).isEqualTo("2");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "at = clock_timestamp() | SELECT",
+        "n = extract(epoch FROM clock_timestamp()) | SELECT",
+        "n = (clock_timestamp() > now())::int | INSERT INTO ledger (balance) SELECT n FROM account"
+      })
+  void aTimeThatWasSeenMustNotMeetALaterOneOrBeStoredAfterANewerRow(String change, String then)
+      throws Exception {
+    second.ok("BEGIN; SELECT FROM account WHERE id = 1 FOR UPDATE");
+    CompletableFuture<String> waiting =
+        first.startWaiting(
+            "BEGIN; SELECT now(); UPDATE account SET n = n + 1 WHERE id = 1; " + then + "; COMMIT");
+    second.ok("UPDATE account SET " + change + " FROM pg_sleep(0.01) WHERE id = 1; COMMIT");
+
+    assertThat(waiting.get()).isEqualTo("!40001");
+  }
+
+  @Test
+  void theTimeFollowsADeletionThatWasObserved() {
+    first.ok("BEGIN");
+    second.ok(
+        "DELETE FROM account WHERE id = 1; INSERT INTO ledger SELECT clock_timestamp(), 1 FROM pg_sleep(0.01)");
+    second.ok("SELECT pg_sleep(0.002)");
+    first.ok(
+        "INSERT INTO ledger (balance) SELECT 2 WHERE NOT EXISTS (SELECT FROM account WHERE id = 1); COMMIT");
+
     assertLedgerCounts(2);
   }
 
