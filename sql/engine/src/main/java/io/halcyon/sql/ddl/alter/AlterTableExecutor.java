@@ -288,16 +288,16 @@ public final class AlterTableExecutor {
       return;
     }
     new DropExecutor(editor).removeDependentsOf(table, column, drop.cascade());
+    String part = editor.names().column(table, column.name());
     if (table.primary().columns().contains(column.id())
         || table.primary().include().contains(column.id())) {
-      new KeyChanger(editor).drop(editor.snapshot().table(table.id()));
+      dropKey(editor.snapshot().table(table.id()), table.primary(), part, drop.cascade());
     }
     TableDescriptor changed = editor.snapshot().table(table.id());
     for (IndexDescriptor index : changed.indexes()) {
       if (index.columns().contains(column.id())
           || index.include().contains(column.id())
           || uses(table, index, column)) {
-        String part = editor.names().column(table, column.name());
         new DropExecutor(editor).removeForeignKeysTo(changed, index, part, drop.cascade());
         new DropExecutor(editor).remove(editor.snapshot().table(table.id()), index);
         changed = ObjectLookup.table(editor.view(), nameOf(table));
@@ -413,7 +413,10 @@ public final class AlterTableExecutor {
   private void dropConstraint(TableDescriptor table, AlterAction.DropConstraint drop) {
     IndexDescriptor index = table.index(drop.name());
     if (index != null && index.constraint()) {
-      editor.cascadeEffects().runAlter(table.id(), () -> dropKey(table, index, drop));
+      String part = editor.names().part("constraint", index.name(), table);
+      editor
+          .cascadeEffects()
+          .runAlter(table.id(), () -> dropKey(table, index, part, drop.cascade()));
       return;
     }
     List<CheckDescriptor> checks =
@@ -427,13 +430,12 @@ public final class AlterTableExecutor {
     editor.put(table.withChecks(checks).withForeignKeys(keys));
   }
 
+  /// @param dropped names what the statement drops
   private void dropKey(
-      TableDescriptor table, IndexDescriptor index, AlterAction.DropConstraint drop) {
-    new DropExecutor(editor)
-        .removeForeignKeysTo(
-            table, index, editor.names().part("constraint", index.name(), table), drop.cascade());
+      TableDescriptor table, IndexDescriptor index, String dropped, boolean cascade) {
+    new DropExecutor(editor).removeForeignKeysTo(table, index, dropped, cascade);
     // Without CASCADE they are checked last, because the statement may add another key.
-    if (index.primary() && drop.cascade()) {
+    if (index.primary() && cascade) {
       new DropExecutor(editor).removeGroupingsBy(table);
     }
     TableDescriptor free = editor.snapshot().table(table.id());
