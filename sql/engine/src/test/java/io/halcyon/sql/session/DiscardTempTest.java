@@ -26,6 +26,9 @@ class DiscardTempTest {
       strings = {
         "reset all; discard temp",
         "begin read only; discard temp; commit",
+        "discard temp; select 1",
+        "begin; select 1; discard temp; select 1; commit",
+        "begin isolation level read committed; discard temp; select 1; commit",
         "begin; create temp table u (a int) on commit delete rows; discard temp; commit"
       })
   void dropsEverythingInATransaction(String sql) {
@@ -36,6 +39,19 @@ class DiscardTempTest {
     assertThatThrownBy(() -> session.run("select pg_temp.f()")).hasMessageContaining("not exist");
     session.run("create temp table t (id serial primary key)");
     assertThat(session.run("table t")).isEmpty();
+  }
+
+  @Test
+  void uncoversAPermanentTableAtOnce() {
+    session.run("create table public.t (id int)");
+    session.run("begin; discard temp; insert into t values (7); commit");
+    assertThat(session.run("table public.t")).containsExactly("7");
+  }
+
+  @Test
+  void leavesAnOpenCursorItsRows() {
+    session.run("begin; declare c cursor for table t; discard temp");
+    assertThat(session.run("fetch all c")).containsExactly("1");
   }
 
   @Test

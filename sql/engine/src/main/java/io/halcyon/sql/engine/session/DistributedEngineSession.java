@@ -380,7 +380,13 @@ public final class DistributedEngineSession implements EngineSession {
     if (!current.hasBegun()) {
       temporary.clear();
     } else if (current.attempt() != null || !temporary.isEmpty()) {
-      var _ = binding.withCatalog(TemporaryTables::dropAll);
+      scope.run(() -> {
+        EngineTransaction transaction = current.getOrBegin();
+        // The next statement would otherwise replace the attempt, and so undo this.
+        transaction.markUsed();
+        openStatements.materializeAll();
+        TemporaryTables.dropAll(transaction);
+      });
     }
   }
 

@@ -71,8 +71,8 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
     return known.isEmpty();
   }
 
-  /// Drops all temporary objects in a transaction, and returns how many there were.
-  public static int dropAll(EngineTransaction transaction) {
+  /// Drops all temporary objects in a transaction.
+  public static void dropAll(EngineTransaction transaction) {
     List<Descriptor> objects =
         Lists.filter(
             transaction.snapshot().temporary(), each -> !(each instanceof SchemaDescriptor));
@@ -91,7 +91,6 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
     if (!objects.isEmpty()) {
       transaction.edit().removeAll(Lists.map(objects, Descriptor::id));
     }
-    return objects.size();
   }
 
   /// Returns a catalog version with the temporary objects overlaid. Objects with columns of a
