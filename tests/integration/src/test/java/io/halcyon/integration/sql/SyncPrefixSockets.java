@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import javax.net.SocketFactory;
 
@@ -15,13 +16,13 @@ public final class SyncPrefixSockets extends SocketFactory {
 
   /// What a driver sends between Execute and Sync.
   enum Prefix {
-    NONE(new byte[0]),
-    CLOSE(new byte[] {'C', 0, 0, 0, 6, 'P', 0}),
-    FLUSH(new byte[] {'H', 0, 0, 0, 4});
+    NONE(""),
+    CLOSE("C\0\0\0\6P\0"),
+    FLUSH("H\0\0\0\4");
 
-    private final byte[] message;
+    private final String message;
 
-    Prefix(byte[] message) {
+    Prefix(String message) {
       this.message = message;
     }
 
@@ -57,9 +58,9 @@ public final class SyncPrefixSockets extends SocketFactory {
         boolean ends = sync >= 0 && Arrays.equals(buf, sync, count, SYNC, 0, SYNC.length);
         socket.write(
             ends
-                ? ByteBuffer.allocate(count + prefix.message.length)
+                ? ByteBuffer.allocate(count + prefix.message.length())
                     .put(buf, 0, sync)
-                    .put(prefix.message)
+                    .put(prefix.message.getBytes(StandardCharsets.US_ASCII))
                     .put(SYNC)
                     .array()
                 : toByteArray());
