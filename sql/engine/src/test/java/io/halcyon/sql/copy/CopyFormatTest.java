@@ -114,8 +114,14 @@ class CopyFormatTest {
 
   @Test
   void endMarkEndsTheData() {
-    byte[] bytes = "1\\t2\t\\N\n\\.\nrest\n".getBytes(StandardCharsets.UTF_8);
+    byte[] bytes = "1\\t2\t\\N\n\\.\n".getBytes(StandardCharsets.UTF_8);
     assertThat(read(TEXT, bytes, 3)).containsExactly(Arrays.asList("1\t2", null));
+  }
+
+  @Test
+  void dataAfterTheEndMarkIsAnError() {
+    assertThatThrownBy(() -> read(TEXT, "1\n\\.\nrest\n".getBytes(StandardCharsets.UTF_8), 3))
+        .hasMessageContaining("data follows the end-of-data marker");
   }
 
   @Test
