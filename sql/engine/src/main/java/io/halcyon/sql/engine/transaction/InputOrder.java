@@ -111,6 +111,7 @@ public final class InputOrder implements ReadObserver {
     if (clockSnapshot == 0) {
       clockSnapshot = takeSnapshot(current);
     }
+    startTimes.beforeClockReading();
     current.storage().commitAfterPresent();
   }
 

@@ -19,6 +19,9 @@ public final class StartTimeOrder {
   /// Only a row this young may hold the very millisecond in which it is read.
   private static final long TIE_MILLIS = 5;
 
+  /// A snapshot that is this much older than a start time is a read of the past.
+  private static final long PAST_MILLIS = 1_000;
+
   /// The longest wait for this router's clock to pass a timestamp. Timestamps are further ahead
   /// only after all wall clocks were set back, and times then have no order anyway.
   private static final long WAIT_MILLIS_MAX = 1_500;
@@ -99,9 +102,11 @@ public final class StartTimeOrder {
     if (outdated) {
       // The snapshot is later than that if this router's clock is behind.
       passedMillis = Math.clamp(HlcTimestamp.millisOf(snapshot), seen, now + WAIT_MILLIS_MAX);
-    } else if (!usedByAnyAttempt && snapshot != 0) {
+    } else if (!usedByAnyAttempt
+        && validAt != 0
+        && micros <= Calendar.ofUnixMillis(HlcTimestamp.millisOf(snapshot) + PAST_MILLIS)) {
       // Its reads also reflect deletions, which have no version here.
-      passedMillis = seen - HlcTimestamp.millisOf(newestRead) > TIE_MILLIS ? seen - 1 : seen;
+      passedMillis = mayTie(seen) ? seen : seen - 1;
     }
     if (outdated || !usedByAnyAttempt || validAt == 0) {
       validAt = snapshot;
@@ -113,14 +118,26 @@ public final class StartTimeOrder {
     if (passedMillis == 0 || micros > Calendar.ofUnixMillis(passedMillis)) {
       return micros;
     }
-    awaitPassed(now);
+    awaitPassed(passedMillis, now);
     return Calendar.ofUnixMillis(passedMillis + 1);
   }
 
+  private boolean mayTie(long seen) {
+    return seen - HlcTimestamp.millisOf(newestRead) <= TIE_MILLIS;
+  }
+
+  /// Keeps `clock_timestamp()` from preceding a start time that has yet to be moved past a tie.
+  void beforeClockReading() {
+    if (!inUse && validAt != 0 && (outdated || mayTie(seenMillis))) {
+      long now = clock.wallMillis();
+      awaitPassed(Math.min(seenMillis, now), now);
+    }
+  }
+
   /// Waits, so that no later transaction gets an earlier time.
-  private void awaitPassed(long now) {
-    long deadline = clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(passedMillis + 1 - now);
-    while (clock.wallMillis() <= passedMillis && clock.monotonicNanos() - deadline < 0) {
+  private void awaitPassed(long millis, long now) {
+    long deadline = clock.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(millis + 1 - now);
+    while (clock.wallMillis() <= millis && clock.monotonicNanos() - deadline < 0) {
       LockSupport.parkNanos(PAUSE_NANOS);
     }
   }

@@ -193,6 +193,16 @@ class StartTimeOrderIT {
   }
 
   @Test
+  void theClockDoesNotPrecedeATimeThatMoves() {
+    for (int i = 0; i < 100; i++) {
+      assertThat(
+              first.run(
+                  "UPDATE account SET n = n + 1 WHERE id = 1 RETURNING clock_timestamp() >= now()"))
+          .isEqualTo("t");
+    }
+  }
+
+  @Test
   void theTimeFollowsADeletionThatWasObserved() {
     first.ok("BEGIN");
     second.ok(
