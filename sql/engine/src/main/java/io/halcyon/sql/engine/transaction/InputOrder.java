@@ -260,7 +260,7 @@ public final class InputOrder implements ReadObserver {
   }
 
   /// The rows that shards evaluate may be as new as the snapshot. That is reason enough to change a
-  /// start time that nobody knows; otherwise it takes a row that is newer.
+  /// start time that no client knows; otherwise it takes a row that is newer.
   private void checkStartTimes(EngineTransaction current, KeyRange range) {
     long snapshot = current.storage().readTimestamp();
     startTimes.onSnapshot(snapshot, current.schemaBound().hasLocked());
