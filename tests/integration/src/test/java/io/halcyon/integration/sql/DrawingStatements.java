@@ -8,6 +8,7 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Random transactions that draw sequence values and read the clock, and meet in a ledger and in
@@ -20,7 +21,7 @@ final class DrawingStatements {
           CREATE TABLE ledger (id bigserial PRIMARY KEY, step int, balance int);
           CREATE SEQUENCE ticket;
           CREATE TABLE stamp (step int PRIMARY KEY, ticket bigint, at timestamptz);
-          CREATE TABLE entry (step int PRIMARY KEY, began timestamptz DEFAULT now(), arrived timestamptz);
+          CREATE TABLE entry (step int PRIMARY KEY, began timestamptz DEFAULT now(), arrived timestamptz, seen int);
           CREATE TABLE account (id int PRIMARY KEY, mail text UNIQUE, n int, step int);
           CREATE FUNCTION book() RETURNS trigger LANGUAGE plpgsql AS
             'BEGIN INSERT INTO ledger (step, balance) VALUES (new.step, new.n); RETURN NULL; END';
@@ -78,8 +79,8 @@ final class DrawingStatements {
           "INSERT INTO stamp SELECT $, NULL, <clock> FROM stamp HAVING count(*) >= 0",
           "INSERT INTO entry VALUES ($, DEFAULT, NULL)",
           "INSERT INTO entry VALUES ($, <now>, NULL)",
-          "INSERT INTO entry SELECT $, <now>, NULL FROM entry HAVING count(*) >= 0",
-          "INSERT INTO entry SELECT $, NULL, statement_timestamp() FROM entry HAVING count(*) >= 0",
+          "INSERT INTO entry SELECT $, <now>, NULL, count(*) FROM entry",
+          "INSERT INTO entry SELECT $, NULL, statement_timestamp(), count(*) FROM entry",
           "UPDATE account SET n = n + 1, step = $ WHERE id = #");
 
   private static final List<String> OTHERS =
@@ -113,12 +114,27 @@ final class DrawingStatements {
 
   private DrawingStatements() {}
 
-  static List<Step> transaction(int session, RandomGenerator random) {
+  /// Transactions that choose evenly among all tables seldom meet twice in one. So in most sets
+  /// they prefer one table.
+  static List<List<Step>> transactions(int sessions, RandomGenerator random) {
+    String table = oneOf(List.of("", "ledger", "stamp", "entry", "entry"), random);
+    List<String> preferred = DRAWS.stream().filter(form -> form.contains(table)).toList();
+    return IntStream.range(0, sessions)
+        .mapToObj(session -> transaction(session, preferred, random))
+        .toList();
+  }
+
+  private static List<Step> transaction(
+      int session, List<String> preferred, RandomGenerator random) {
     List<Step> steps = new ArrayList<>();
     int statements = random.nextInt(1, 5);
     for (int i = 0; i < statements; i++) {
       boolean undone = statements > 1 && random.nextInt(5) == 0;
-      String form = oneOf(random.nextBoolean() ? DRAWS : OTHERS, random);
+      String form =
+          oneOf(
+              List.of(preferred, preferred, preferred, DRAWS, OTHERS, OTHERS)
+                  .get(random.nextInt(6)),
+              random);
       if (undone && random.nextBoolean()) {
         form = RAISING;
       } else if (!undone && DRAWS.contains(form) && random.nextInt(4) == 0) {

@@ -90,9 +90,7 @@ class SerialOrderIT {
   @SeededTest(runs = 160)
   void someSerialOrderExplainsResultsAndKeptValues(RandomGenerator random) throws Exception {
     List<List<Step>> transactions =
-        IntStream.range(0, random.nextInt(2, SESSIONS_MAX + 1))
-            .mapToObj(session -> DrawingStatements.transaction(session, random))
-            .toList();
+        DrawingStatements.transactions(random.nextInt(2, SESSIONS_MAX + 1), random);
 
     Outcome outcome =
         sessions.play(SERIALIZABLE, InterleavedSessions.interleave(transactions, random));
