@@ -369,12 +369,15 @@ public final class Settings {
       }
       throw unknown(name);
     }
+    requireChangeable(name);
+    put(name, SettingValues.checked(name.toLowerCase(Locale.ROOT), text, get(name)));
+  }
+
+  private static void requireChangeable(String name) {
     if (SettingValues.isFixed(name)) {
       throw new SqlError(
           SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"%s\" cannot be changed".formatted(name));
     }
-
-    put(name, SettingValues.checked(name.toLowerCase(Locale.ROOT), text, get(name)));
   }
 
   /// Sets a setting until the transaction ends.
@@ -427,6 +430,7 @@ public final class Settings {
 
   /// Resets a setting to the session's initial value.
   public void reset(String name) {
+    requireChangeable(name);
     put(name, initial(name));
     markAssigned(name, false);
   }

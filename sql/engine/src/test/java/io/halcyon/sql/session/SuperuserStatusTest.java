@@ -40,6 +40,14 @@ class SuperuserStatusTest {
   }
 
   @Test
+  void aFixedSettingCannotBeReset() {
+    assertThat(admin.sqlState("reset is_superuser")).isEqualTo("55P02");
+    assertThat(admin.sqlState("set is_superuser to default")).isEqualTo("55P02");
+    assertThat(admin.sqlState("select set_config('is_superuser', null, false)")).isEqualTo("55P02");
+    assertThat(admin.sqlState("reset server_version")).isEqualTo("55P02");
+  }
+
+  @Test
   void eachChangeOfRoleIsReported() {
     SessionRunner session = login("root", Map.of());
     session.run("set session authorization clerk");
