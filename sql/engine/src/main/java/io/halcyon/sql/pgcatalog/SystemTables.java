@@ -88,6 +88,11 @@ public final class SystemTables implements Tables {
     return table == null ? null : table.relation();
   }
 
+  /// Returns whether `PUBLIC` may read a system table. The others hold password verifiers.
+  public static boolean isPublic(String table) {
+    return !table.equals("pg_authid") && !table.equals("pg_shadow");
+  }
+
   /// Returns all system tables, by schema and name.
   public static Map<String, Map<String, RelationDescriptor>> byName() {
     return BY_NAME;

@@ -158,7 +158,11 @@ public final class InMemoryStorage implements Storage {
   public synchronized StorageTransaction begin(TransactionMode mode) {
     transactions.incrementAndGet();
     counts().transactions++;
-    return new InMemoryTransaction(this, committed, false);
+    Long readAt = mode.readAt();
+    var data = readAt == null ? committed : history.getOrDefault(readAt, committed);
+    var transaction = new InMemoryTransaction(this, data, false);
+    transaction.readAt = readAt;
+    return transaction;
   }
 
   @Override

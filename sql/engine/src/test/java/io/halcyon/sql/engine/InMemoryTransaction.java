@@ -56,6 +56,9 @@ final class InMemoryTransaction implements StorageTransaction {
   private boolean exclusive;
   private final boolean readOnly;
 
+  /// Null unless a client reads the past.
+  @Nullable Long readAt;
+
   /// @param base the data at its snapshot; null for a transaction that only locks
   InMemoryTransaction(
       InMemoryStorage storage, @Nullable PSortedMap<byte[], byte[]> base, boolean readOnly) {
@@ -463,7 +466,7 @@ final class InMemoryTransaction implements StorageTransaction {
 
   @Override
   public long readTimestamp() {
-    return storage.now;
+    return readAt == null ? storage.now : readAt;
   }
 
   @Override

@@ -326,7 +326,7 @@ public final class Routines {
   }
 
   /// Returns the possible transitive callees of a function. Every overload of a called name counts.
-  List<FunctionDescriptor> calledBy(FunctionDescriptor function) {
+  public List<FunctionDescriptor> calledBy(FunctionDescriptor function) {
     List<FunctionDescriptor> found = new ArrayList<>();
     Set<String> seen = new HashSet<>(namesCalledBy(function));
     Deque<String> left = new ArrayDeque<>(seen);

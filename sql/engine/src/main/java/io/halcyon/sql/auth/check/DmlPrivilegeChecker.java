@@ -81,9 +81,6 @@ public final class DmlPrivilegeChecker implements Catalog {
   private boolean policiesApplied;
   private boolean namesRowType;
 
-  /// A privilege that a view, policy or aggregate needs, and the role that must have it.
-  private record IndirectAccess(PrivilegeChecker reader, Privilege privilege, int relation) {}
-
   /// @param session the session whose user is checked and whose audit log records denials
   public DmlPrivilegeChecker(CatalogView catalog, SessionContext session) {
     this.catalog = catalog;
@@ -205,7 +202,10 @@ public final class DmlPrivilegeChecker implements Catalog {
   @Override
   public @Nullable RelationDescriptor relation(List<String> name) {
     RelationDescriptor found = recordTable(catalog.relation(name));
-    if (found != null && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
+    if (found != null && found.kind() == RelationDescriptor.Kind.VIRTUAL) {
+      return recordIndirectRead(Objects.requireNonNullElse(policyRole, privilegeChecker), found);
+    }
+    if (found != null) {
       read.add(parts.attach(found));
       int columns = (int) found.columns().stream().filter(column -> !column.hidden()).count();
       names.put(Relation.written(name), new Relation.Found((int) found.id(), columns));
@@ -250,10 +250,10 @@ public final class DmlPrivilegeChecker implements Catalog {
         : PrivilegeChecker.ofOwner(catalog.snapshot(), (int) view);
   }
 
-  /// Records a relation that a view or policy references.
+  /// Records a relation that a view or policy references, or a system table.
   @Nullable RelationDescriptor recordIndirectRead(
       PrivilegeChecker reader, @Nullable RelationDescriptor found) {
-    if (found != null && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
+    if (found != null) {
       indirect.add(parts.attach(new IndirectAccess(reader, Privilege.SELECT, (int) found.id())));
     }
     return recordTable(found);
@@ -385,10 +385,7 @@ public final class DmlPrivilegeChecker implements Catalog {
     }
     changes.forEach(each -> require(each.dml()));
     parts.reachable(locked).forEach(relation -> require(Privilege.UPDATE, relation));
-    parts
-        .reachable(indirect)
-        .forEach(
-            each -> each.reader().requireColumns(each.privilege(), each.relation(), List.of()));
+    parts.reachable(indirect).forEach(each -> each.require(privilegeChecker));
     requireColumns();
   }
 

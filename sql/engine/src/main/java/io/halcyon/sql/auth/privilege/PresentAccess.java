@@ -33,8 +33,7 @@ record PresentAccess(CatalogSnapshot past, CatalogSnapshot present, PrivilegeChe
     if (isTemporary(object)) {
       return true;
     }
-    Descriptor now = present.find(object);
-    if (now != null && !isRedefined(then, now) && !guardsRows(then)) {
+    if (!hasChanged(then) && !guardsRows(then)) {
       return granted.test(user);
     }
     return owns(object) || user.hasAnyRole(role -> PredefinedRole.implies(role, privilege, then));
@@ -51,16 +50,23 @@ record PresentAccess(CatalogSnapshot past, CatalogSnapshot present, PrivilegeChe
     return object == SchemaDescriptor.TEMPORARY.id() || past.temporarySchemaOf(object) != null;
   }
 
-  /// Returns whether an object shows a part of its owner's rows, which other rows may select.
+  /// Returns whether an object shows a part of its owner's rows, which other rows may select, or
+  /// runs an outdated function as its owner.
   private boolean guardsRows(Descriptor object) {
     return switch (object) {
       case ViewDescriptor view ->
           view.has(ViewDescriptor.BARRIER) && !view.has(ViewDescriptor.INVOKER);
       case FunctionDescriptor function ->
           function.definer()
-              && past.routines().of(function.id()).reach() != FunctionDescriptor.Reach.NONE;
+              && (past.routines().of(function.id()).reach() != FunctionDescriptor.Reach.NONE
+                  || Lists.any(past.routines().calledBy(function), this::hasChanged));
       default -> false;
     };
+  }
+
+  private boolean hasChanged(Descriptor then) {
+    Descriptor now = present.find(then.id());
+    return now == null || isRedefined(then, now);
   }
 
   /// The old definition of a view or function may reveal what the new one hides.

@@ -211,6 +211,18 @@ public final class PrivilegeChecker {
     }
   }
 
+  /// Checks an object that the user reaches with another role's privileges. They must not show the
+  /// user more of the past than a grant on the object would.
+  ///
+  /// @throws SqlError 42501 if the catalog is a past one, and that version is for its owner only
+  public void requireEarlierVersion(Privilege privilege, int object) {
+    if (present != null && !present.allows(privilege, object, _ -> true)) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied for %s as of an earlier time".formatted(describe(object)));
+    }
+  }
+
   /// Returns false if `row_security` is off, so that a statement must fail instead of being
   /// filtered by policies.
   public static boolean isRowSecurityOn(SessionContext session) {

@@ -14,13 +14,10 @@ import io.halcyon.sql.text.scalar.AclText;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.List;
-import java.util.Set;
 
 /// The initial privileges on system schemas, tables and functions. `pg_init_privs` lists them too,
 /// so that `pg_dump` does not mistake them for grants. Stateless.
 final class PgInitialPrivileges {
-  private static final Set<String> SUPERUSERS_ONLY = Set.of("pg_authid", "pg_shadow");
-
   private PgInitialPrivileges() {}
 
   static List<SystemTable> tables() {
@@ -28,12 +25,7 @@ final class PgInitialPrivileges {
   }
 
   static SqlArray of(SystemTable table, CatalogSnapshot catalog, SessionContext session) {
-    return acl("r", isReadable(table.relation().name()) ? "r" : "", catalog, session);
-  }
-
-  /// Returns whether `PUBLIC` may read a system table.
-  static boolean isReadable(String table) {
-    return !SUPERUSERS_ONLY.contains(table);
+    return acl("r", SystemTables.isPublic(table.relation().name()) ? "r" : "", catalog, session);
   }
 
   static SqlArray ofSchemas(CatalogSnapshot catalog, SessionContext session) {

@@ -135,7 +135,7 @@ public record RelationArgument(long oid, String name, Kind kind, int owned) {
       case SYSTEM ->
           privilege == Privilege.SELECT
               && !grantable
-              && (PgInitialPrivileges.isReadable(name)
+              && (SystemTables.isPublic(name)
                   || role.hasPrivilegesOf(PredefinedRole.READ_ALL_DATA));
       case OTHER -> role.owns(owned);
       case TABLE, VIEW, SEQUENCE ->

@@ -1,17 +1,13 @@
 package io.halcyon.sql.pgcatalog.schema;
 
-import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.auth.privilege.KeyPrivileges;
-import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.PredefinedRole;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.pgcatalog.AclColumns;
 import io.halcyon.sql.pgcatalog.SystemRow;
 import io.halcyon.sql.pgcatalog.SystemRows;
@@ -40,9 +36,6 @@ final class RoleRows {
 
   /// Produces `pg_authid`, from which `pg_dumpall` reads password verifiers.
   static void secrets(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    if (!PrivilegeChecker.of(catalog, session).hasPrivilegesOf(PredefinedRole.READ_ALL_DATA)) {
-      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for table pg_authid");
-    }
     for (RoleDescriptor role : AclColumns.roles(catalog)) {
       var _ =
           role(role, AclColumns.name(role, catalog, session), rows)
@@ -89,9 +82,6 @@ final class RoleRows {
   }
 
   static void shadow(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    if (!PrivilegeChecker.of(catalog, session).hasPrivilegesOf(PredefinedRole.READ_ALL_DATA)) {
-      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for view pg_shadow");
-    }
     for (SystemRow user : SystemRow.of("pg_user", catalog, session)) {
       if (catalog.find((int) user.number("usesysid")) instanceof RoleDescriptor role) {
         var _ = rows.next().copy(user).set("passwd", role.password());
