@@ -220,6 +220,12 @@ public record RoleDescriptor(
     return memberships.getOrDefault(group, Membership.PLAIN).admin();
   }
 
+  /// Returns who granted the role's membership or admin option in a group; the first role if it has
+  /// neither.
+  public int grantorIn(int group) {
+    return memberships.getOrDefault(group, Membership.PLAIN).grantor();
+  }
+
   /// @param membership null to end it
   public RoleDescriptor withMembership(int group, @Nullable Membership membership) {
     Builder builder = new Builder(this);
@@ -232,10 +238,10 @@ public record RoleDescriptor(
   }
 
   /// Returns a copy that has the admin option on a group, and is no member of it.
-  public RoleDescriptor onlyAdministering(int group) {
+  public RoleDescriptor onlyAdministering(int group, int grantor) {
     Builder builder = new Builder(withMembership(group, null));
     builder.memberships = new HashMap<>(memberships);
-    builder.memberships.put(group, new Membership(FIRST_ID, true));
+    builder.memberships.put(group, new Membership(grantor, true));
     return builder.build();
   }
 
@@ -243,7 +249,7 @@ public record RoleDescriptor(
   public RoleDescriptor withMembershipOf(RoleDescriptor other, int group) {
     Membership membership = other.membershipIn(group);
     return membership == null && other.administers(group)
-        ? onlyAdministering(group)
+        ? onlyAdministering(group, other.grantorIn(group))
         : withMembership(group, membership);
   }
 
@@ -259,6 +265,7 @@ public record RoleDescriptor(
         .distinct()
         .filter(group ->
             administers(group) != other.administers(group)
+                || grantorIn(group) != other.grantorIn(group)
                 || !Objects.equals(membershipIn(group), other.membershipIn(group)))
         .toList();
   }

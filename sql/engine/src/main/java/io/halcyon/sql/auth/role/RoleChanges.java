@@ -39,7 +39,11 @@ import org.jspecify.annotations.Nullable;
 public final class RoleChanges {
   /// The attributes that a role can give or take only if it has them.
   private static final Set<Attribute> DELEGATED =
-      Set.of(Attribute.CREATE_DATABASE, Attribute.BYPASS_ROW_SECURITY, Attribute.REPLICATION);
+      Set.of(
+          Attribute.SUPERUSER,
+          Attribute.CREATE_DATABASE,
+          Attribute.BYPASS_ROW_SECURITY,
+          Attribute.REPLICATION);
 
   private static final Set<String> SERVERS = Set.of("node", "router");
   private static final Map<String, Attribute> FLAGS =
@@ -146,6 +150,7 @@ public final class RoleChanges {
     Set<Attribute> attributes = create.kind().equals("USER") ? Set.of(Attribute.LOGIN) : Set.of();
     RoleDescriptor made = RoleDescriptor.of(transaction.ids().take(1), name, attributes);
     RoleDescriptor whole = changed(made, create.options());
+    create.options().forEach(option -> requireOwnAttribute(option.name()));
     put(whole);
     memberships().administerCreated(whole);
     memberships().apply(whole, create.options());
@@ -160,6 +165,9 @@ public final class RoleChanges {
         role,
         alter.options().stream().allMatch(option -> option.name().equals("password")));
     RoleDescriptor changed = changed(role, alter.options());
+    for (Option option : alter.options()) {
+      requireOwnAttribute(option.name().replaceFirst("^no", ""));
+    }
     if (role.id() == RoleDescriptor.FIRST.id() && !changed.is(Attribute.SUPERUSER)) {
       throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "the first role must remain a superuser");
     }
@@ -241,19 +249,21 @@ public final class RoleChanges {
     if (promoted && !privilegeChecker().isSuperuser()) {
       throw denied("must be superuser to create superusers");
     }
-    FLAGS.forEach((word, attribute) -> {
-      if (DELEGATED.contains(attribute) && attributes.contains(attribute) != role.is(attribute)) {
-        requireOwnAttribute(attribute, word.toUpperCase(java.util.Locale.ROOT));
-      }
-    });
     return role.with(attributes, password).expiring(validUntil).limited(connections, requests);
   }
 
-  private void requireOwnAttribute(Attribute attribute, String word) {
+  /// Does nothing unless the word names one of the {@link #DELEGATED} attributes.
+  private void requireOwnAttribute(String word) {
+    Attribute attribute = FLAGS.get(word);
+    if (attribute == null || !DELEGATED.contains(attribute)) {
+      return;
+    }
     PrivilegeChecker user = privilegeChecker();
     RoleDescriptor own = user.role();
     if (!user.isSuperuser() && (own == null || !own.is(attribute))) {
-      throw denied("must have the %s attribute to give or take it".formatted(word));
+      throw denied(
+          "must have the %s attribute to give or take it"
+              .formatted(word.toUpperCase(java.util.Locale.ROOT)));
     }
   }
 

@@ -271,6 +271,8 @@ public final class Footprints {
       if (now.memberOf().contains(group) || now.administers(group)) {
         read(STRUCTURE, role);
         read(STRUCTURE, group);
+        // A revocation of the grantor's admin option must see this membership.
+        footprint.read(CatalogItem.of(new Access(now.grantorIn(group), group)));
       }
     }
     for (DefaultPrivilege each : differing(created ? Set.of() : old.defaults(), now.defaults())) {

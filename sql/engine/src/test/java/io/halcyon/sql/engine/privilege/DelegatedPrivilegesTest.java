@@ -90,6 +90,75 @@ class DelegatedPrivilegesTest {
     fails(ann, "drop role bob", "42501");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"nocreatedb", "nobypassrls", "noreplication", "nosuperuser"})
+  void aRoleCannotAlterAnAttributeThatItLacks(String option) {
+    admin.run("alter role ann createrole");
+    ann.run("create role made " + option);
+
+    fails(ann, "alter role made " + option, "42501");
+    admin.run("alter role ann " + option.substring(2));
+    ann.run("alter role made " + option);
+  }
+
+  private List<String> teamMembers() {
+    return admin.run(
+        "select member::regrole::text from pg_auth_members where roleid = 'team'::regrole order by 1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "revoke team from ann, '', other",
+    "revoke admin option for team from ann, '', ann other",
+    "revoke team from ann, ', inherit false, set false', other"
+  })
+  void membershipsDependOnTheAdminOptionOfTheirGrantor(String revoke, String bare, String left) {
+    admin.run("create role carl");
+    admin.run("create role other in role team");
+    admin.run("grant team to ann with admin option" + bare);
+    ann.run("grant team to bob with admin option" + bare);
+    admin.as("bob").run("grant team to bob, carl");
+
+    fails(admin, revoke, "2BP01");
+    fails(admin, "alter group team drop user ann", "2BP01");
+    admin.run(revoke + " cascade");
+    assertThat(teamMembers()).containsExactly(left.split(" "));
+    assertThat(role("bob").groups()).isEmpty();
+  }
+
+  @Test
+  void theGrantorIsTheRoleThatHoldsTheAdminOption() {
+    admin.run("create role leads role ann");
+    admin.run("grant team to leads with admin option");
+    ann.run("grant team to bob");
+    admin.run("revoke leads from ann");
+
+    fails(admin, "revoke team from leads", "2BP01");
+    admin.run("revoke team from leads, bob");
+    assertThat(teamMembers()).isEmpty();
+  }
+
+  @Test
+  void anAdministratorCannotDetachItsOptionFromItsGrantor() {
+    admin.run("alter role bob createrole");
+    admin.run("grant team to ann with admin option");
+    ann.run("grant team to bob with admin option");
+    admin.as("bob").run("revoke team from bob");
+    admin.as("bob").run("grant team to bob with admin option, inherit false, set false");
+
+    admin.run("revoke team from ann cascade");
+    assertThat(role("bob").groups()).isEmpty();
+  }
+
+  @Test
+  void aRevocationDoesNotMissAnOverlappingGrant() {
+    admin.run("grant team to ann with admin option");
+    Runnable grant = () -> ann.run("grant team to bob");
+
+    assertThatThrownBy(() -> admin.block(grant, "revoke team from ann cascade", "meanwhile"))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("40001"));
+  }
+
   @Test
   void aCreatorAdministersItsRoleWithoutBeingAMember() {
     String state =
