@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -20,12 +21,13 @@ import io.halcyon.sql.session.SilentClient;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.SuperuserStatus;
 import io.halcyon.sql.session.Timeouts;
+import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.storage.TransactionOptions.Scope;
 import io.halcyon.sql.text.scalar.Calendar;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.IntFunction;
 
 /// The schema changes of an erasure. Each runs in a new session of the table's owner, because it
@@ -36,9 +38,16 @@ import java.util.function.IntFunction;
 record ErasureDdl(
     CatalogCache catalogs, IntFunction<DistributedEngineSession> sessions, PhysicalClock clock)
     implements SqlErasure.Ddl {
-  /// Other statements queue behind DDL that waits, so it gives up, and the erasure tries again.
+  /// Other statements queue behind DDL that waits, so it gives up, and the erasure tries again. A
+  /// stale read could return deleted rows.
   private static final Map<String, String> SETTINGS =
-      Map.of("lock_timeout", "5s", "default_transaction_read_only", "off");
+      Map.of(
+          "lock_timeout",
+          "5s",
+          "default_transaction_read_only",
+          "off",
+          SettingValues.MAX_STALENESS,
+          "0");
 
   private interface Work {
     /// @param name the table's qualified name
@@ -118,8 +127,9 @@ record ErasureDdl(
     DatabaseDescriptor database = catalog.in(catalog.databaseOf(table)).database();
     String owner = catalog.owner(table.id()).name();
     String name = QuotedName.joined(List.of(catalog.schemaName(table.schema()), table.name()));
-    // A view's query may depend on the time zone, for example.
-    Map<String, String> values = new HashMap<>(database.settingsOf(catalog.publicRole()));
+    // A view's query may depend on the search path or the time zone, for example.
+    Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    values.putAll(SessionStartup.settingsOf(catalog, database, catalog.owner(table.id())));
     values.putAll(SETTINGS);
     Settings settings = new Settings(owner, values);
     settings.locale(database.collation());

@@ -11,6 +11,7 @@ import io.halcyon.sql.settings.PlpgsqlSettings;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The database and initial settings of a session that has been authorized to connect.
 ///
@@ -57,6 +58,21 @@ public record SessionStartup(
               "permission denied for database \"%s\"".formatted(database.name()))
           .withDetail("User does not have CONNECT privilege.");
     }
+    return of(catalog, database, role, privilegeChecker.isSuperuser());
+  }
+
+  /// Returns the settings with which a role's sessions in a database begin, whether or not it may
+  /// connect.
+  public static Map<String, String> settingsOf(
+      CatalogSnapshot catalog, DatabaseDescriptor database, RoleDescriptor role) {
+    return of(catalog, database, role, false).stored();
+  }
+
+  private static SessionStartup of(
+      CatalogSnapshot catalog,
+      DatabaseDescriptor database,
+      @Nullable RoleDescriptor role,
+      boolean superuser) {
     // Later entries take precedence, as in PostgreSQL.
     Map<String, String> stored = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     Map<String, String> sources = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -71,7 +87,7 @@ public record SessionStartup(
       add.accept("user", role.settings());
       add.accept("database user", database.settingsOf(role));
     }
-    return new SessionStartup(catalog, database, stored, sources, privilegeChecker.isSuperuser());
+    return new SessionStartup(catalog, database, stored, sources, superuser);
   }
 
   /// Returns the session's initial settings.

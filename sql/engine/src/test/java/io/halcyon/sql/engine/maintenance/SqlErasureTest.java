@@ -97,6 +97,35 @@ class SqlErasureTest {
         .containsExactly("empty");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "alter role all set search_path = app",
+        "alter role all set search_path = public; alter database halcyon set search_path = app",
+        "alter database halcyon set search_path = public; alter role keeper set search_path = app",
+        "alter role keeper set search_path = public;"
+            + " alter role keeper in database halcyon set search_path = app"
+      })
+  void aMaterializedViewIsRefreshedWithTheSettingsOfItsOwner(String settings) {
+    sql.run(
+        """
+        create role keeper; create schema app authorization keeper;
+        create table app.src as select 1 as i; create table public.src as select 999 as i;
+        grant select on app.src, public.src to keeper;
+        create function app.f() returns setof int language sql as 'select i from src';
+        create materialized view app.m as
+          select app.f() as i, timestamptz '2020-01-01 20:00+00'::date::text as day;
+        alter materialized view app.m owner to keeper;
+        alter role keeper set timezone = 'Asia/Tokyo';
+        alter role keeper set default_transaction_read_only = on
+        """);
+    sql.run(settings);
+
+    erasure().deleteCopies(engine.now());
+
+    assertThat(sql.run("table app.m")).containsExactly("1,2020-01-02");
+  }
+
   @Test
   void aMaterializedViewThatCannotBeRefreshedIsNamed() {
     sql.run("create table t as select 1 as n; create materialized view m as select 1 / n from t");
