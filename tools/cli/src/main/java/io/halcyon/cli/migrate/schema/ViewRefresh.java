@@ -2,34 +2,57 @@ package io.halcyon.cli.migrate.schema;
 
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.Sql;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Computes a materialized view of the copy. Stateless.
 public final class ViewRefresh {
   public static final String KIND = "MATERIALIZED VIEW DATA";
 
-  private ViewRefresh() {}
-
-  /// Returns the query that sets the search path with which the owner of a view begins its
-  /// sessions.
-  private static String ownersPath(String view) {
-    return """
-    select set_config('search_path', coalesce((
-      select substr(setting, length('search_path=') + 1)
-      from pg_db_role_setting, unnest(setconfig) setting
-      where setting like 'search\\_path=%%'
-        and setdatabase in (0, (select oid from pg_database where datname = current_database()))
+  /// The assignments with which the owner of a view begins its sessions. Later rows override
+  /// earlier ones.
+  private static final String OWNERS_SETTINGS =
+      """
+      select unnest(setconfig) from pg_db_role_setting
+      where setdatabase in (0, (select oid from pg_database where datname = current_database()))
         and setrole in (0, (select relowner from pg_class c join pg_namespace n on n.oid = relnamespace
                             where nspname || '.' || relname = %s))
-      order by setrole = 0, setdatabase = 0 limit 1), '"$user", public'), false)
-    """
-        .formatted(Sql.literal(view));
+      order by setrole <> 0, setdatabase <> 0
+      """;
+
+  private ViewRefresh() {}
+
+  /// Runs the statement as the view's owner would, since its query may depend on the search path,
+  /// the time zone or a custom setting. After a failure, the caller must roll back or close the
+  /// session.
+  public static void run(Database target, String view, String statement) {
+    Map<String, String> owners = new TreeMap<>(Map.of("search_path", "\"$user\", public"));
+    for (String setting : target.texts(OWNERS_SETTINGS.formatted(Sql.literal(view)))) {
+      String[] assignment = setting.split("=", 2);
+      if (decidesResults(assignment[0])) {
+        owners.put(assignment[0], assignment[1]);
+      }
+    }
+    Map<String, String> before = new TreeMap<>();
+    for (String name : owners.keySet()) {
+      before.put(
+          name,
+          target.row("select current_setting(%s, true)".formatted(Sql.literal(name))).text(0));
+    }
+    set(target, owners);
+    target.execute(statement);
+    set(target, before);
   }
 
-  /// Runs the statement as the view's owner would, since the functions that the view calls may need
-  /// a search path. After a failure, the caller must roll back or close the session.
-  public static void run(Database target, String view, String statement) {
-    target.execute(ownersPath(view));
-    target.execute(statement);
-    target.execute("set search_path = ''");
+  private static boolean decidesResults(String name) {
+    return name.equals("search_path")
+        || ServerDefaults.changesValues(name)
+        || (name.contains(".") && !name.startsWith("halcyon."));
+  }
+
+  private static void set(Database target, Map<String, String> settings) {
+    settings.forEach((name, value) ->
+        target.execute(
+            "select set_config(%s, %s, false)".formatted(Sql.literal(name), Sql.literal(value))));
   }
 }
