@@ -202,6 +202,78 @@ class MigrationCheckIT {
     }
   }
 
+  @Test
+  void disabledForeignKeysAndLostRestrictionsStopTheMigration() {
+    create(
+        "restricted",
+        "",
+        """
+        create table parent (id int primary key);
+        create table child (id int primary key, p int references parent on delete cascade);
+        alter table parent disable trigger all;
+        create table log (id int primary key) partition by range (id);
+        create table log1 partition of log for values from (0) to (9); create table log2 partition of log default;
+        create function note() returns trigger language plpgsql as 'begin return null; end';
+        create trigger noted after insert on log for each row execute function note();
+        alter table log1 disable trigger noted;
+        create materialized view day as select timestamptz '2020-01-01 20:00+00'::date::text;
+        revoke usage on schema information_schema from public;
+        revoke select on information_schema.tables from public;
+        revoke execute on function information_schema._pg_truetypid from public;
+        revoke execute on function pg_ls_waldir from pg_monitor;
+        create role app; create role limited; grant limited to app; create role known;
+        grant select on information_schema.sql_parts to app;
+        alter role app set role limited; alter role known set role limited;
+        alter role app in database restricted set session_authorization = limited
+        """);
+    try (Database first = Database.openDefault(Address.parse(Side.TARGET, target()))) {
+      first.execute("create role known");
+      List<String> losses =
+          List.of(
+              "disabled constraint triggers of public.parent",
+              "revocation from PUBLIC on built-in schema information_schema",
+              "revocation from PUBLIC on catalog information_schema.tables",
+              "revocation from PUBLIC on built-in function"
+                  + " information_schema._pg_truetypid(pg_attribute,pg_type)",
+              "revocation from pg_monitor on built-in function pg_ls_waldir()",
+              "role of app",
+              "session_authorization of app");
+      Run check = migrate("check");
+      assertThat(errors(check)).as("%s", check).containsExactlyInAnyOrderElementsOf(losses);
+      assertThat(check.out()).contains("grant to app on catalog information_schema.sql_parts");
+
+      List<String> start = new ArrayList<>(List.of("start"));
+      losses.forEach(name -> start.add("--exclude=" + name));
+      Run started = migrate(start.toArray(String[]::new));
+      assertThat(started.out()).doesNotContain("nothing that would be copied");
+      try (Database target = Database.open(Address.parse(Side.TARGET, target()))) {
+        // The source's server is in Tokyo.
+        assertThat(target.texts("table public.day"))
+            .as("%s", started)
+            .containsExactly("2020-01-02");
+      }
+
+      postgres.execute(
+          name,
+          """
+          alter table log2 disable trigger noted;
+          alter table child disable trigger all; revoke update on pg_settings from public;
+          revoke select (subname) on pg_subscription from public; grant select on pg_authid to app
+          """);
+      Run cutover = migrate("cutover");
+      assertThat(cutover.err())
+          .as("%s", started)
+          .contains("constraint triggers of public.child", "setting role of known")
+          .contains("PUBLIC on catalog pg_settings", "PUBLIC on catalog pg_subscription.subname")
+          .contains("grant to app on catalog pg_authid", "state of trigger public.log2 noted")
+          .doesNotContain("public.parent", "information_schema", "pg_ls_waldir", "of app");
+      assertThat(cutover.code()).isEqualTo(1);
+      assertThat(migrate("abandon").code()).isZero();
+    } finally {
+      postgres.execute(name, "drop owned by app; drop role app, limited, known");
+    }
+  }
+
   private static List<String> errors(Run check) {
     return check
         .out()

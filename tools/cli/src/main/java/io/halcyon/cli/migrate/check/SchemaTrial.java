@@ -7,6 +7,7 @@ import io.halcyon.cli.migrate.database.ShellWord;
 import io.halcyon.cli.migrate.database.Side;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
+import io.halcyon.cli.migrate.schema.Catalog;
 import io.halcyon.cli.migrate.schema.CopyComparison;
 import io.halcyon.cli.migrate.schema.DatabaseLocale;
 import io.halcyon.cli.migrate.schema.Roles;
@@ -54,14 +55,15 @@ final class SchemaTrial {
   /// @param dependents the labels of the objects that fail only because it has
   private record Refusal(SchemaObject object, String reason, Set<String> dependents) {}
 
-  /// The settings that decide what statements do, and not only how the server runs them.
-  private static final String BEHAVIOUR_SETTINGS =
-      "select name from pg_settings where category ~ 'Statement Behavior|Platform Compatibility'"
-          + " and name !~ 'vacuum|tablespace|toast|^gin_'";
+  /// The settings that decide only how the server runs statements, and not what they do or may do.
+  /// `pg_settings` lacks `role`, `session_authorization` and custom settings.
+  private static final String DISPENSABLE_SETTINGS =
+      "select name from pg_settings where name ~ 'vacuum|tablespace|toast|^gin_' or category !~"
+          + " 'Statement Behavior|Platform Compatibility|Preloading|Authentication|Customized'";
 
   private final Database source;
   private final Set<String> excluded;
-  private final List<String> behaviourSettings;
+  private final List<String> dispensableSettings;
   private final List<Table> tables;
   private final Dependencies dependencies;
   private final List<Refusal> refusals = new ArrayList<>();
@@ -78,7 +80,7 @@ final class SchemaTrial {
     this.tables = tables;
     this.excluded = excluded;
     this.dependencies = Dependencies.read(source);
-    this.behaviourSettings = source.texts(BEHAVIOUR_SETTINGS);
+    this.dispensableSettings = source.texts(DISPENSABLE_SETTINGS);
   }
 
   /// Returns the objects that cannot be created.
@@ -207,7 +209,7 @@ final class SchemaTrial {
   /// Returns one finding for each cause.
   List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
-    Set<String> grants = new TreeSet<>();
+    Set<String> grants = new TreeSet<>(Catalog.undumpedGrants(source));
     for (Refusal refusal : refusals) {
       if (refusal.object().isGrantOnBuiltIn()) {
         grants.add(refusal.object().label());
@@ -219,7 +221,7 @@ final class SchemaTrial {
       findings.add(
           Finding.warning(
               "grants on built-in objects",
-              "Halcyon cannot grant " + Finding.list(grants),
+              "Halcyon cannot keep these: " + Finding.list(grants),
               "They are left out of the copy."));
     }
     findings.addAll(details);
@@ -238,7 +240,7 @@ final class SchemaTrial {
     boolean ofValues =
         object.kind().equals(SchemaObject.VALUE_SETTING)
             || (object.kind().equals(SchemaObject.SETTING)
-                && behaviourSettings.contains(object.name().replaceFirst(" of .*", "")));
+                && !dispensableSettings.contains(object.name().replaceFirst(" of .*", "")));
     String kind = ofValues ? "setting" : object.kind().toLowerCase(Locale.ROOT);
     String problem = "%s: %s".formatted(kind, refusal.reason());
     if (!refusal.dependents().isEmpty()) {

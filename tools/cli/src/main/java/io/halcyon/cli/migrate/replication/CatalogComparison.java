@@ -61,7 +61,7 @@ record CatalogComparison(Migration migration, SchemaChanges changes) {
           .removeIf(name ->
               !source.hasBaseline()
                   || !source.hasChanged(name)
-                  || name.matches("(role|membership|password) .*"));
+                  || name.matches("(role|membership|password|setting \\S+ of) .*"));
     }
     return differences;
   }

@@ -33,7 +33,7 @@ public record Catalog(Map<String, Definition> definitions, List<String> extensio
       queries.add(CatalogQueries.PASSWORDS);
     }
     if (database.side() == Side.SOURCE) {
-      queries.add(CatalogQueries.REVOCATIONS);
+      queries.add(CatalogQueries.BUILT_IN_PRIVILEGES);
       boolean files =
           mayRead(database, "pg_file_settings")
               && database
@@ -50,6 +50,14 @@ public record Catalog(Map<String, Definition> definitions, List<String> extensio
         database.texts(
             "select distinct extnamespace::regnamespace::text from pg_extension"
                 + " where extnamespace <> 'pg_catalog'::regnamespace"));
+  }
+
+  /// Names the source's grants on the information schema, which a dump omits.
+  public static List<String> undumpedGrants(Database source) {
+    return source.query(CatalogQueries.BUILT_IN_PRIVILEGES).stream()
+        .map(row -> definition(row).name())
+        .filter(name -> name.matches("grant to .* information_schema\\b.*"))
+        .toList();
   }
 
   private static boolean mayRead(Database database, String catalog) {
@@ -113,14 +121,15 @@ public record Catalog(Map<String, Definition> definitions, List<String> extensio
     return digests;
   }
 
-  /// Returns the digests without the attributes and memberships of these roles.
+  /// Returns the digests without the attributes, memberships and settings of these roles.
   public Map<String, String> digestsWithout(Set<String> roles) {
     Map<String, String> digests = digests();
     for (Definition each : definitions.values()) {
       String role =
           switch (each.kind()) {
             case Definition.ROLE -> each.label();
-            case Definition.MEMBERSHIP -> each.parent().substring("role ".length());
+            case Definition.MEMBERSHIP, Definition.SETTING ->
+                each.parent().replaceFirst("^role ", "");
             default -> "";
           };
       if (roles.contains(role)) {

@@ -150,6 +150,19 @@ public final class CatalogQueries {
           from pg_trigger t join relations c on c.oid = tgrelid
           where not tgisinternal and tgparentid = 0 and tgname <> 'halcyon_migration_fence'
           union all
+          select 'state of trigger', label || ' ' || t.tgname, name, t.tgenabled::text
+          from pg_trigger t join pg_trigger p on p.oid = t.tgparentid join relations c on c.oid = t.tgrelid
+          where t.tgenabled <> p.tgenabled and t.tgname <> 'halcyon_migration_fence'
+            and t.tgconstraint not in (select oid from pg_constraint where contype <> 't')
+          union all
+          select 'disabled constraint triggers of', label, name,
+            string_agg(conname, ', ' order by conname collate "C")
+          from (select distinct tgrelid, conname::text
+                from pg_trigger join pg_constraint k on k.oid = tgconstraint
+                where tgisinternal and contype <> 't' and tgenabled <> 'O') t
+            join relations c on c.oid = tgrelid
+          group by label, name
+          union all
           select 'policy', label || ' ' || polname, name,
             concat_ws(' ', case when not polpermissive then 'restrictive' end, 'for ' || polcmd::text,
               (select 'to ' || string_agg(rolname::text, ', ' order by rolname::text collate "C")
@@ -267,29 +280,59 @@ public final class CatalogQueries {
         'lc_numeric', 'lc_time', 'array_nulls', 'transform_null_equals', 'standard_conforming_strings')
       """;
 
-  /// What `PUBLIC` may no longer do with PostgreSQL's built-in objects. Halcyon has no such
-  /// revocations.
-  static final String REVOCATIONS =
+  /// How the privileges on the objects of PostgreSQL and its extensions differ from their initial
+  /// ones. Halcyon has no such changes. `pg_init_privs` lacks the information schema, all of which
+  /// `PUBLIC` may read except for a few relations. {@link #OTHERS} has the grants of functions to
+  /// ordinary roles.
+  static final String BUILT_IN_PRIVILEGES =
       """
-      select 'revocation from PUBLIC on', label, '', '' from (
-        select oid, tableoid, 'built-in function ' || oid::regprocedure as label from pg_proc
-        where pronamespace = 'pg_catalog'::regnamespace and proacl is not null
-          and not has_function_privilege('public', oid, 'execute')
+      with members as (
+        select classid, objid, 'extension ' || extname as extension
+        from pg_depend join pg_extension e on e.oid = refobjid where deptype = 'e'),
+      objects (class, id, part, schema, label, owner, acl, usual) as (
+        select tableoid, oid, 0, oid, 'built-in schema ' || nspname, nspowner, nspacl,
+          case when nspname = 'information_schema' then 'USAGE' end
+        from pg_namespace where nspacl is not null
         union all
-        select oid, tableoid, 'catalog ' || relname from pg_class
-        where relnamespace = 'pg_catalog'::regnamespace and relacl is not null
-          and not has_table_privilege('public', oid, 'select')
+        select tableoid, oid, 0, relnamespace, 'catalog ' || oid::regclass, relowner, relacl,
+          case when relnamespace = to_regnamespace('information_schema')
+            and relname !~ '^(_pg_.*|sql_parts|transforms)$' then 'SELECT' end
+        from pg_class where relacl is not null
         union all
-        select oid, tableoid, 'built-in type ' || typname from pg_type
-        where typnamespace = 'pg_catalog'::regnamespace and typacl is not null
-          and not has_type_privilege('public', oid, 'usage')
+        select c.tableoid, c.oid, attnum, relnamespace, 'catalog ' || c.oid::regclass || '.' || attname,
+          relowner, attacl, null
+        from pg_attribute join pg_class c on c.oid = attrelid
+        where attacl is not null or (attrelid, attnum) in (select objoid, objsubid from pg_init_privs)
         union all
-        select oid, tableoid, 'language ' || lanname from pg_language
-        where lanpltrusted and not has_language_privilege('public', oid, 'usage')
-      ) denied (id, class, label)
-      where not exists (
-        select from pg_init_privs where objoid = id and classoid = class and objsubid = 0
-          and not exists (select from aclexplode(initprivs) where grantee = 0))
+        select tableoid, oid, 0, pronamespace, 'built-in function ' || oid::regprocedure, proowner,
+          proacl, 'EXECUTE'
+        from pg_proc where proacl is not null
+        union all
+        select tableoid, oid, 0, typnamespace, 'built-in type ' || typname, typowner, typacl, 'USAGE'
+        from pg_type where typacl is not null
+        union all
+        select tableoid, oid, 0, 'pg_catalog'::regnamespace::oid, 'language ' || lanname, lanowner,
+          lanacl, 'USAGE'
+        from pg_language where lanpltrusted and lanacl is not null),
+      built_in as (
+        select o.*, initprivs, coalesce(extension, '') as parent
+        from objects o join pg_namespace n on n.oid = schema
+          left join members on classid = class and objid = id
+          left join pg_init_privs on classoid = class and objoid = id and objsubid = part
+        where nspname in ('pg_catalog', 'information_schema', 'pg_toast') or extension is not null)
+      select distinct change || coalesce(rolname::text, 'PUBLIC') || ' on', label, parent, ''
+      from built_in, lateral (
+          with initial as (
+            select grantee, privilege_type from aclexplode(initprivs)
+            union select 0, usual where initprivs is null and usual is not null),
+          present as (select grantee, privilege_type from aclexplode(acl))
+          select 'revocation from ', grantee from (table initial except table present) lost
+          union all
+          select 'grant to ', grantee from (table present except table initial) gained
+        ) changes (change, grantee)
+        left join pg_roles r on r.oid = grantee
+      where grantee = 0 or (grantee <> owner and not rolsuper and rolname !~ '^halcyon_migration_'
+        and (change <> 'grant to ' or class <> 'pg_proc'::regclass or rolname ~ '^pg_'))
       """;
 
   /// Stands for `pg_file_settings` where the session may not read that.

@@ -3,7 +3,6 @@ package io.halcyon.cli.migrate.schema;
 import io.halcyon.cli.migrate.database.Database;
 import io.halcyon.cli.migrate.database.Sql;
 import io.halcyon.cli.migrate.database.Table;
-import io.halcyon.core.runtime.Lists;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +21,11 @@ public final class CopyComparison {
   private static final Pattern ARGUMENT_SCHEMA = Pattern.compile("(?<=[(, ])\\w+\\.");
   private static final Pattern INNER_PARENTHESES = Pattern.compile("\\([^()]*\\)");
   private static final Pattern LITERAL = Pattern.compile("'[^']*'");
+
+  private static final Pattern BUILT_IN =
+      Pattern.compile("(?:built-in \\w+|catalog|language) ([^(]+).*");
+  private static final Pattern DUMPED_PRIVILEGES =
+      Pattern.compile("(\\w+\\.|)[A-Z]+ \"?([^(\"]+).*");
 
   /// Halcyon has these catalogs, and no copy fills them.
   private static final Set<String> UNCOPIED_CATALOGS =
@@ -76,7 +80,12 @@ public final class CopyComparison {
         }
       } else if (right == null) {
         if (!mayBeMissing(any)) {
-          differences.put(name, "it is missing in Halcyon");
+          differences.put(
+              name,
+              any.kind().equals(Definition.DISABLED_TRIGGERS)
+                  ? "the copy would enforce %s, which PostgreSQL does not until ENABLE TRIGGER ALL"
+                      .formatted(any.text())
+                  : "it is missing in Halcyon");
         }
       } else if (!outline(left).equals(outline(right))) {
         differences.put(name, "it" + SchemaChanges.describe(left.text(), right.text()));
@@ -114,12 +123,20 @@ public final class CopyComparison {
     return switch (definition.kind()) {
       case Definition.SETTING -> true;
       case Definition.MEMBERSHIP -> label.contains(" in pg_");
-      case "revocation from PUBLIC on" -> {
-        String name = label.replaceFirst("^(built-in )?\\w+ (\\w+).*", "$2");
-        yield Lists.any(excluded, each -> each.contains(" " + name));
-      }
-      default -> label.startsWith("built-in function ");
+      case String kind when kind.startsWith("revocation from ") -> excludesPrivilegesOf(label);
+      case String kind -> kind.startsWith("grant to ") && BUILT_IN.matcher(label).matches();
     };
+  }
+
+  /// Returns whether the user has excluded a built-in object's privileges by the dump's name for
+  /// them, such as `pg_catalog.TABLE pg_cast`.
+  private boolean excludesPrivilegesOf(String label) {
+    String name = BUILT_IN.matcher(label).replaceFirst("$1");
+    return excluded.stream()
+        .map(DUMPED_PRIVILEGES::matcher)
+        .anyMatch(each ->
+            each.matches()
+                && (name.equals(each.group(2)) || name.equals(each.group(1) + each.group(2))));
   }
 
   /// Returns a definition's text without its expressions, and without what is compared as a column.

@@ -15,6 +15,7 @@ public record Definition(String kind, String label, String parent, String text) 
   static final String SETTING = "setting";
   static final String SERVER_DEFAULT = "server default";
   static final String INDEX = "index";
+  static final String DISABLED_TRIGGERS = "disabled constraint triggers of";
   static final String COLUMN_ORDER = "column order of";
   public static final String QUERY = "query of";
 
