@@ -9,25 +9,27 @@ import java.util.TreeMap;
 public final class ViewRefresh {
   public static final String KIND = "MATERIALIZED VIEW DATA";
 
-  /// The assignments with which the owner of a view begins its sessions. Later rows override
-  /// earlier ones.
-  private static final String OWNERS_SETTINGS =
-      """
-      select unnest(setconfig) from pg_db_role_setting
-      where setdatabase in (0, (select oid from pg_database where datname = current_database()))
-        and setrole in (0, (select relowner from pg_class c join pg_namespace n on n.oid = relnamespace
-                            where nspname || '.' || relname = %s))
-      order by setrole <> 0, setdatabase <> 0
-      """;
-
   private ViewRefresh() {}
+
+  /// Returns the query for the assignments with which the owner of a view begins its sessions.
+  /// Later rows override earlier ones.
+  private static String ownersSettings(String view) {
+    return """
+    select unnest(setconfig) from pg_db_role_setting
+    where setdatabase in (0, (select oid from pg_database where datname = current_database()))
+      and setrole in (0, (select relowner from pg_class c join pg_namespace n on n.oid = relnamespace
+                          where nspname || '.' || relname = %s))
+    order by setrole <> 0, setdatabase <> 0
+    """
+        .formatted(Sql.literal(view));
+  }
 
   /// Runs the statement as the view's owner would, since its query may depend on the search path,
   /// the time zone or a custom setting. After a failure, the caller must roll back or close the
   /// session.
   public static void run(Database target, String view, String statement) {
     Map<String, String> owners = new TreeMap<>(Map.of("search_path", "\"$user\", public"));
-    for (String setting : target.texts(OWNERS_SETTINGS.formatted(Sql.literal(view)))) {
+    for (String setting : target.texts(ownersSettings(view))) {
       String[] assignment = setting.split("=", 2);
       if (decidesResults(assignment[0])) {
         owners.put(assignment[0], assignment[1]);
