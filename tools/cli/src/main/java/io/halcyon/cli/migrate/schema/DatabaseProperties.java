@@ -97,6 +97,12 @@ final class DatabaseProperties {
         "%s SET %s = %s".formatted(alter, Sql.name(name).replace(".", "\".\""), written));
   }
 
+  /// Returns whether two settings are lists of the same names, however those are quoted.
+  static boolean areEqualLists(Definition left, Definition right) {
+    return LISTS.contains(left.label().split(" ", 2)[0])
+        && literals(left.text()).equals(literals(right.text()));
+  }
+
   /// Quotes each name of a list, since any role can store any text as its search path.
   private static String literals(String list) {
     List<String> names =

@@ -159,6 +159,7 @@ public record SchemaChanges(Snapshot source, Snapshot target, Set<String> exclud
     return switch (left.kind()) {
       // A column that one side lacks is a difference of its own.
       case Definition.COLUMN_ORDER -> !names(left.text()).equals(names(right.text()));
+      case Definition.SETTING -> DatabaseProperties.areEqualLists(left, right);
       default -> reprinted.test(left, right);
     };
   }

@@ -72,6 +72,16 @@ class SchemaChangesTest {
   }
 
   @Test
+  void searchPathsAreComparedByTheirNames() {
+    assertThat(compare(searchPath("App, b"), searchPath("app, \"b\""))).isEmpty();
+    assertThat(compare(searchPath("App, b"), searchPath("\"App\", b"))).hasSize(1);
+  }
+
+  private static Snapshot searchPath(String text) {
+    return side(List.of(), new Definition(Definition.SETTING, "search_path", "", text));
+  }
+
+  @Test
   void aChangedDefaultOfTheServerMustBecomeASetting() {
     List<Definition> old = List.of(new Definition("server default", "timezone", "", "UTC"));
     Snapshot source = side(old, new Definition("server default", "timezone", "", "CET"));
