@@ -1,6 +1,6 @@
 package io.halcyon.rpc.version;
 
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import java.util.Optional;
@@ -13,15 +13,14 @@ import java.util.Optional;
 /// version to {@link #newestSupported}. An upgrade can therefore be rolled back until it is
 /// finalized.
 ///
-/// To change a format, add it to {@link FirstVersion}, raise `newest`, write the new format only if
+/// To change a format, write the new format only if
 /// {@link #of(ClusterState)} allows it, and keep reading the old one as long as `oldest` includes
 /// it.
 ///
 /// @param oldest at least 1
 public record ClusterVersions(int oldest, int newest) {
   /// The cluster versions that this build supports.
-  public static final ClusterVersions BUILD =
-      new ClusterVersions(1, FirstVersion.RECORDED_REFERENCES);
+  public static final ClusterVersions BUILD = new ClusterVersions(1, Finalization.AFTER);
 
   public ClusterVersions {
     if (oldest < 1 || newest < oldest) {
