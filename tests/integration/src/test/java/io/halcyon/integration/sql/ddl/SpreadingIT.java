@@ -11,6 +11,7 @@ import io.halcyon.client.FeedEvent;
 import io.halcyon.client.FeedSpec;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.testing.Eventually;
+import io.halcyon.integration.sql.Moments;
 import io.halcyon.proto.v1.TableMove;
 import io.halcyon.router.sql.SpreadConfig;
 import io.halcyon.router.sql.SqlConfig;
@@ -25,6 +26,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -162,7 +164,7 @@ class SpreadingIT {
     List<String> versions = rows(sql, VERSIONS);
     List<String> estimates = rows(sql, statistics);
     String third = rows(sql, "select ctid from t where id = 3").getFirst();
-    String before = rows(sql, "select clock_timestamp()").getFirst();
+    Instant before = Moments.betweenCommits(sql);
     spread();
     assertThat(rows(sql, VERSIONS)).isEqualTo(versions);
     assertThat(

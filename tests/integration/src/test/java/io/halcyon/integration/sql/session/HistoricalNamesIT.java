@@ -3,6 +3,7 @@ package io.halcyon.integration.sql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.SqlClient;
+import io.halcyon.integration.sql.Moments;
 import io.halcyon.testkit.Jdbc;
 import io.halcyon.testkit.SharedCluster;
 import java.sql.Connection;
@@ -21,7 +22,7 @@ class HistoricalNamesIT {
   private static String asOf;
 
   @BeforeAll
-  static void dropWhatThePastHas() {
+  static void dropWhatThePastHas() throws SQLException {
     SqlClient sql = CLUSTER.sql();
     sql.update(
         """
@@ -34,13 +35,10 @@ class HistoricalNamesIT {
     sql.update("alter table narrowed drop note; drop table dropped");
   }
 
-  /// The pauses keep the time apart from the commits around it, whatever the clock's resolution is.
-  private static String asOfNow() {
-    SqlClient sql = CLUSTER.sql();
-    sql.query("select pg_sleep(0.05)");
-    String now = sql.query("select now()::text").getFirst().getString(0);
-    sql.query("select pg_sleep(0.05)");
-    return " as of system time '%s'".formatted(now);
+  private static String asOfNow() throws SQLException {
+    try (Connection connection = CLUSTER.connect()) {
+      return " as of system time '%s'".formatted(Moments.betweenCommits(connection));
+    }
   }
 
   @Test

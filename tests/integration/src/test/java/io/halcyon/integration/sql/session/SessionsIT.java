@@ -4,6 +4,7 @@ import static io.halcyon.testkit.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.integration.sql.Moments;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
@@ -13,6 +14,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -324,22 +326,6 @@ class SessionsIT {
     }
   }
 
-  /// Timestamps of the database can be up to a second ahead of the clock, as after an election: a
-  /// moment of the clock shows what has just been committed only then.
-  private static String momentThatShows(Connection connection, String query, String answer)
-      throws SQLException {
-    while (true) {
-      String now = ask(connection, "select now()");
-      try {
-        if (ask(connection, query + " as of system time '" + now + "'").equals(answer)) {
-          return now;
-        }
-      } catch (SQLException e) {
-        assertThat(e.getSQLState()).as("the table is not there yet").isEqualTo("42P01");
-      }
-    }
-  }
-
   @Test
   void aSnapshotIsSharedWithOtherSessions() throws Exception {
     try (Connection one = Jdbc.connect(cluster);
@@ -374,7 +360,7 @@ class SessionsIT {
     try (Connection one = Jdbc.connect(cluster)) {
       run(one, "create table past (id int primary key, n int)");
       run(one, "insert into past values (1, 1)");
-      String before = momentThatShows(one, "select count(*) from past", "1");
+      Instant before = Moments.betweenCommits(one);
       run(one, "update past set n = 2");
       assertThat(ask(one, "select n from past as of system time '" + before + "'")).isEqualTo("1");
       run(one, "begin as of system time '" + before + "'");
@@ -390,7 +376,7 @@ class SessionsIT {
   void historicalPrivilegesGiveNoAccessToCurrentState() throws Exception {
     try (Connection one = Jdbc.connect(cluster)) {
       run(one, "create role former superuser", "create table later (v text)");
-      String before = momentThatShows(one, "select count(*) from later", "0");
+      Instant before = Moments.betweenCommits(one);
       run(one, "alter role former nosuperuser", "insert into later values ('new'), ('new')");
       run(one, "analyze later", "set role former");
       String past = " as of system time '" + before + "'";
@@ -498,10 +484,7 @@ class SessionsIT {
               .replace("$r", role)
               .replace("$p", policy));
       run(admin, "insert into members values (2)");
-      String past =
-          " as of system time '"
-              + momentThatShows(admin, "select count(*) from members", "2")
-              + "'";
+      String past = " as of system time '" + Moments.betweenCommits(admin) + "'";
       String read = "select count(*) from docs";
       run(reader, "set search_path = %1$s; set role %1$s; set app.tenant = 1".formatted(role));
       run(reader, "prepare q as " + read);
@@ -531,8 +514,7 @@ class SessionsIT {
           create function guard() returns bigint security definer language sql as 'select count(*) from guard';
           grant select on guard to removed; insert into admitted values (1)\
           """);
-      String past =
-          " as of system time '" + momentThatShows(one, "select count(*) from guard", "1") + "'";
+      String past = " as of system time '" + Moments.betweenCommits(one) + "'";
       run(one, "delete from admitted", "set role removed");
 
       assertThat(ask(one, "select guard()")).isEqualTo("0");
@@ -546,8 +528,7 @@ class SessionsIT {
   void aFormerSuperuserGainsNothingFromThePast() throws Exception {
     try (Connection one = Jdbc.connect(cluster)) {
       run(one, "create role demoted superuser replication", "create table kept (v text)");
-      String past =
-          " as of system time '" + momentThatShows(one, "select count(*) from kept", "0") + "'";
+      String past = " as of system time '" + Moments.betweenCommits(one) + "'";
       run(one, "alter role demoted nosuperuser noreplication", "set role demoted");
 
       fails(one, "select v from kept" + past, "42501");

@@ -1,0 +1,25 @@
+package io.halcyon.integration.sql;
+
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.testing.Eventually;
+import io.halcyon.sql.context.SnapshotName;
+import io.halcyon.testkit.Jdbc;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+
+/// Times for `AS OF SYSTEM TIME`.
+public final class Moments {
+  private Moments() {}
+
+  /// Returns a time after every earlier commit, and before every later one. `now()` is none, since
+  /// timestamps are up to a second ahead of the clock after an election.
+  public static Instant betweenCommits(Connection connection) throws SQLException {
+    long snapshot =
+        SnapshotName.parse(Jdbc.rows(connection, "select pg_export_snapshot()").getFirst());
+    Instant moment = Instant.ofEpochMilli(HlcTimestamp.millisOf(snapshot) + 1);
+    Eventually.holds(
+        "the clock to pass " + moment, () -> Instant.now().isAfter(moment.plusMillis(1)));
+    return moment;
+  }
+}
