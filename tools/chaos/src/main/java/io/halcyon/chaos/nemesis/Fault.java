@@ -96,6 +96,11 @@ public sealed interface Fault {
   /// @param choice selects the file and the byte; may be arbitrarily large
   record Damage(ServerId server, long choice) implements Fault {}
 
+  /// Restarts a node on an older copy of its disk.
+  ///
+  /// @param age how long the node has served since the copy
+  record OlderDisk(ServerId server, Duration age) implements Fault {}
+
   /// Makes the SST files of a shard's leader unreadable (`EIO`).
   ///
   /// @param choice selects the shard; may be arbitrarily large
@@ -280,6 +285,9 @@ public sealed interface Fault {
           "heap of %s has %d MB left, for %s"
               .formatted(f.server(), f.megabytes(), seconds(f.length()));
       case Damage f -> "kill -9 " + f.server() + " and flip a byte of its data";
+      case OlderDisk f ->
+          "restart %s on a copy of its disk from %s earlier"
+              .formatted(f.server(), seconds(f.age()));
       case ReadError _ -> "read errors in the tables of a leader";
       case LogReadError f -> "kill -9 " + f.server() + " and make a log file unreadable";
       case TornTail f -> "power cut of " + f.servers() + " with torn log tails";

@@ -238,6 +238,7 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
               any(nodes), Duration.ofMillis(random.nextInt(FULL_MILLIS_MIN, FULL_MILLIS_MAX)));
       case MEMORY -> new Fault.Memory(any(nodes), 1 << random.nextInt(HEAP_DOUBLINGS_MAX), cut());
       case DAMAGE -> new Fault.Damage(any(nodes), random.nextLong(Long.MAX_VALUE));
+      case OLDER_DISK -> new Fault.OlderDisk(any(nodes), cut());
       case READ_ERROR -> new Fault.ReadError(random.nextInt(Integer.MAX_VALUE));
       case LOG_READ_ERROR -> new Fault.LogReadError(any(nodes), random.nextInt(Integer.MAX_VALUE));
       case TORN_TAIL -> new Fault.TornTail(nodes, random.nextLong());

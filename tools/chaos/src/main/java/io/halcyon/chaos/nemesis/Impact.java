@@ -91,6 +91,7 @@ public record Impact(Set<Integer> shards, Set<ServerId> routers) {
       case Fault.FullDisk f -> List.of(f.server());
       case Fault.Memory f -> List.of(f.server());
       case Fault.Damage f -> List.of(f.server());
+      case Fault.OlderDisk f -> List.of(f.server());
       case Fault.LogReadError f -> List.of(f.server());
       case Fault.Pause f -> List.of(f.server());
       case Fault.Restart f -> List.of(f.server());

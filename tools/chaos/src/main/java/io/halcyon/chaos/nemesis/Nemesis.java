@@ -225,6 +225,7 @@ public final class Nemesis {
         // Another fault meanwhile could cost the only good copies.
         cluster.awaitReady(timeout);
       }
+      case Fault.OlderDisk older -> new OlderDisks(cluster, timeout).inflict(older);
       case Fault.ReadError error -> failReadsOfLeader(error);
       case Fault.LogReadError error -> readFaults.inLog(error.server(), error.choice());
       case Fault.TornTail torn -> {

@@ -47,6 +47,7 @@ public enum NemesisKind {
   STALL("stall", "disk", 3, "a node's log is not forced to disk at all, for 15 s"),
   FULL_DISK("full-disk", "disk", 3, "a node's disk has no space left"),
   DAMAGE("damage", "disk", 3, "a byte flips in a table or log file of a node that was killed"),
+  OLDER_DISK("older-disk", "disk", 3, "a node restarts on a copy of its disk from seconds earlier"),
   READ_ERROR("read-error", "disk", 3, "reads of the tables of a shard's leader fail with EIO"),
   LOG_READ_ERROR(
       "log-read-error", "disk", 3, "reads of a log file of a node that was killed fail with EIO"),
