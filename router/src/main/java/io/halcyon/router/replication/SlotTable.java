@@ -16,6 +16,7 @@ import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionRetries;
 import io.halcyon.sql.value.Lsn;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +32,7 @@ record SlotTable(Storage storage, Timeouts timeouts, Duration lease) {
   /// The lease of a slot that ends with it, which must outlast a failover.
   private static final Duration TEMPORARY_LEASE = Duration.ofMinutes(1);
 
-  private static final int ATTEMPTS_MAX = 10;
+  private static final int ATTEMPTS_MAX = 11;
 
   /// The slots at a timestamp, including those that have expired.
   record Listing(List<StoredSlot> slots, long timestamp) {}
@@ -162,20 +163,10 @@ record SlotTable(Storage storage, Timeouts timeouts, Duration lease) {
   }
 
   private <R> R change(Function<StorageTransaction, R> work) {
-    for (int attempt = 0; ; attempt++) {
-      try {
-        return storage.transact(work);
-      } catch (HalcyonException e) {
-        Failure failure = e.failure();
-        boolean repeatable =
-            failure instanceof Failure.Conflicted
-                || failure instanceof Failure.MustRestart
-                || failure instanceof Failure.Ambiguous;
-        if (!repeatable || attempt == ATTEMPTS_MAX) {
-          throw e;
-        }
-        timeouts.backOff(attempt);
-      }
-    }
+    return new TransactionRetries(
+            ATTEMPTS_MAX,
+            failure -> failure.isConflict() || failure instanceof Failure.Ambiguous,
+            timeouts::backOff)
+        .run(_ -> storage.transact(work));
   }
 }

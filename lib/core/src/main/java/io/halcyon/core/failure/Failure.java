@@ -137,6 +137,11 @@ public sealed interface Failure {
         || this instanceof Overloaded;
   }
 
+  /// Returns whether a transaction has lost to another one, and may succeed if it runs again.
+  default boolean isConflict() {
+    return this instanceof Conflicted || this instanceof MustRestart;
+  }
+
   /// Returns a human-readable description of the failure and, where possible, the remedy.
   default String message() {
     if (this instanceof NotLeader f) {

@@ -1,6 +1,5 @@
 package io.halcyon.sql.notify;
 
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.context.NotificationChannels;
@@ -9,6 +8,7 @@ import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.TransactionRetries;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class SessionNotifications implements NotificationChannels, AutoCloseable {
   private static final int CHANNEL_BYTES_MAX = 63;
   private static final int PAYLOAD_BYTES_MAX = 7_999;
-  private static final int TRIES = 10;
+  private static final TransactionRetries RETRIES = TransactionRetries.afterConflicts(10);
 
   /// How long `UNLISTEN` waits for earlier notifications. It outlasts a failover of their shard.
   private static final Duration UNLISTEN_TIMEOUT = Duration.ofSeconds(30);
@@ -225,21 +225,15 @@ public final class SessionNotifications implements NotificationChannels, AutoClo
   /// Writes the row in a separate transaction. No other transaction writes its keys, but a ring
   /// change, for example, can still force a retry.
   private long store() {
-    for (int attempt = 1; ; attempt++) {
+    return RETRIES.run(_ -> {
       StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
       try {
         NotificationStore.write(storage, transaction, database, notified);
         return transaction.commit();
-      } catch (HalcyonException e) {
-        boolean conflicted =
-            e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
-        if (!conflicted || attempt == TRIES) {
-          throw e;
-        }
       } finally {
         transaction.rollback();
       }
-    }
+    });
   }
 
   /// Clears the transaction's state after a commit or rollback.

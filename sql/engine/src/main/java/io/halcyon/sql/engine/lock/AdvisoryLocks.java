@@ -16,6 +16,7 @@ import io.halcyon.sql.statement.RetryControl;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionRetries;
 import io.halcyon.sql.storage.WaitTimer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ public final class AdvisoryLocks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AdvisoryLocks.class);
   private static final Duration LEASE_DURATION = Duration.ofSeconds(30);
   private static final long LEASE_TICKS = HlcTimestamp.packMillis(LEASE_DURATION.toMillis());
-  private static final int TRIES = 50;
+  private static final TransactionRetries RETRIES = TransactionRetries.afterConflicts(50);
 
   private final Storage storage;
   private final int database;
@@ -284,23 +285,13 @@ public final class AdvisoryLocks implements AutoCloseable {
 
   /// A retry locks the queue, so that many sessions take turns instead of aborting each other.
   private <R> R transactWithRetries(Name name, Function<StorageTransaction, R> work) {
-    for (int attempt = 1; ; attempt++) {
-      boolean retry = attempt > 1;
-      try {
-        return storage.transact(transaction -> {
-          if (retry) {
+    return RETRIES.run(attempt ->
+        storage.transact(transaction -> {
+          if (attempt > 0) {
             AdvisoryLockStore.lockQueue(transaction, name.space(), name.number());
           }
           return work.apply(transaction);
-        });
-      } catch (HalcyonException e) {
-        boolean conflicted =
-            e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
-        if (!conflicted || attempt == TRIES) {
-          throw e;
-        }
-      }
-    }
+        }));
   }
 
   /// Releases one hold of a session-level lock.

@@ -18,6 +18,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.RowLocks;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionRetries;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// increase in real time across all processes. Thread-safe.
 public final class Sequences {
   private static final int INDEX = 1;
-  private static final int TRIES = 50;
+  private static final TransactionRetries RETRIES = TransactionRetries.afterConflicts(50);
   private static final long POLL_MILLIS = 100;
   private static final byte[] NO_MARK = {};
 
@@ -342,17 +343,7 @@ public final class Sequences {
   }
 
   private <R> R transactWithRetries(Function<StorageTransaction, R> work) {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return storage.transact(work);
-      } catch (HalcyonException e) {
-        boolean conflicted =
-            e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
-        if (!conflicted || attempt == TRIES) {
-          throw e;
-        }
-      }
-    }
+    return RETRIES.run(_ -> storage.transact(work));
   }
 
   private static byte[] key(int sequence) {

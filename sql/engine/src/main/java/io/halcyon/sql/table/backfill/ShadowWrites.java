@@ -8,6 +8,7 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
+import io.halcyon.sql.storage.TransactionRetries;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -25,7 +26,8 @@ record ShadowWrites(
     LongSupplier notAfter,
     Runnable heartbeat) {
   /// No other transaction writes these keys, so only a leader change forces a retry.
-  private static final int ATTEMPTS_MAX = 5;
+  private static final TransactionRetries RETRIES =
+      new TransactionRetries(5, Failure.MustRestart.class::isInstance, _ -> {});
 
   /// Returns when an earlier builder's loads have ended.
   void awaitLoads() {
@@ -76,20 +78,16 @@ record ShadowWrites(
   }
 
   void runWithRetries(Consumer<StorageTransaction> work) {
-    for (int tries = 1; ; tries++) {
-      StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
-      try {
-        transaction.markBulk();
-        work.accept(transaction);
-        transaction.commit(notAfter.getAsLong());
-        return;
-      } catch (HalcyonException e) {
-        if (tries == ATTEMPTS_MAX || !(e.failure() instanceof Failure.MustRestart)) {
-          throw e;
-        }
-      } finally {
-        transaction.rollback();
-      }
-    }
+    var _ =
+        RETRIES.run(_ -> {
+          StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
+          try {
+            transaction.markBulk();
+            work.accept(transaction);
+            return transaction.commit(notAfter.getAsLong());
+          } finally {
+            transaction.rollback();
+          }
+        });
   }
 }
