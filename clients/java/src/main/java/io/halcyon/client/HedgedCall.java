@@ -125,10 +125,7 @@ final class HedgedCall<Q, R> {
     }
     if (newest) {
       moveOn = RetryRules.blamesRouter(failure);
-      long pause = session.jittered(session.retry().pauseNanos(attempts - 1));
-      if (failure instanceof Failure.Overloaded overloaded) {
-        pause += overloaded.retryAfter().toNanos();
-      }
+      long pause = session.retry().backoffNanos(attempts - 1, failure);
       nextAttemptNanos =
           session.nowNanos() + session.budgeted(pause, failure, attempts, deadlineNanos);
     }

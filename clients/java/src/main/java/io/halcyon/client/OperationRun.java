@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// Only one attempt is in flight at a time, so the state needs no lock. The connection's queue and
 /// the timers hand the object safely between threads.
 final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Call {
-  private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
   private static final Failure NOT_SENT =
       new Failure.Overloaded(
           "this client makes calls faster than the cluster answers them", Session.OVERLOAD_RETRY);
@@ -154,24 +153,12 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
       end(RetryRules.conclusion(failure, open, false));
       return;
     }
-    long remaining = deadlineNanos - session.nowNanos();
-    long pause = elsewhere && attempts < session.routers().count() ? 0 : pauseNanos(failure);
-    boolean askedToWaitTooLong = shed && pause >= remaining;
-    if (remaining <= PAUSE_NANOS_MIN || askedToWaitTooLong) {
-      end(RetryRules.conclusion(failure, open, true));
-    } else if (pause == 0) {
+    boolean failsOver = elsewhere && attempts < session.routers().count();
+    if (failsOver && deadlineNanos - session.nowNanos() > Session.ATTEMPT_NANOS_MIN) {
       attempt();
-    } else {
-      pause = session.budgeted(pause, failure, attempts, deadlineNanos);
-      session.later(this, Math.min(pause, Math.max(PAUSE_NANOS_MIN, remaining / 2)));
+    } else if (!session.retryLater(this, failure, attempts, deadlineNanos)) {
+      end(RetryRules.conclusion(failure, open, true));
     }
-  }
-
-  private long pauseNanos(Failure failure) {
-    long jittered = session.jittered(session.retry().pauseNanos(attempts - 1));
-    return failure instanceof Failure.Overloaded overloaded
-        ? overloaded.retryAfter().toNanos() + jittered
-        : jittered;
   }
 
   @Override

@@ -191,10 +191,7 @@ final class ReconnectingStream<A> implements AutoCloseable {
       streams.reconnect(router, openedNanos);
     }
     router = (router + 1) % streams.routers();
-    long pause = session.jittered(session.retry().pauseNanos(failures++));
-    if (failure instanceof Failure.Overloaded overloaded) {
-      pause += overloaded.retryAfter().toNanos();
-    }
+    long pause = session.retry().backoffNanos(failures++, failure);
     reopenNanos = session.nowNanos() + pause;
   }
 

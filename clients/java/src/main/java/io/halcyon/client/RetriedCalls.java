@@ -129,12 +129,9 @@ final class RetriedCalls {
       if (RetryRules.blamesRouter(failure)) {
         router = (router + 1) % routers;
       }
-      long pause = session.jittered(session.retry().pauseNanos(attempts - 1));
-      if (failure instanceof Failure.Overloaded overloaded) {
-        pause += overloaded.retryAfter().toNanos();
-      }
+      long pause = session.retry().backoffNanos(attempts - 1, failure);
       boolean late = pause >= deadline - session.nowNanos();
-      if (late || !session.pause(session.budgeted(pause, failure, attempts, deadline))) {
+      if (late || !session.pause(session.budgeted(pause, failure, attempts, deadline), deadline)) {
         throw ended(failure, open, late);
       }
     }

@@ -1,5 +1,7 @@
 package io.halcyon.client;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.load.Backoff;
 import java.time.Duration;
 
 /// How the client retries a call within its deadline. Reads are always safe to retry. Writes are
@@ -37,9 +39,14 @@ public record RetryPolicy(
     }
   }
 
-  /// Returns the backoff before jitter, in nanoseconds. `attempts` is 0 for the first retry.
-  long pauseNanos(int attempts) {
-    long doubled = backoffMin.toNanos() << Math.min(attempts, 20);
-    return Math.min(doubled <= 0 ? Long.MAX_VALUE : doubled, backoffMax.toNanos());
+  /// Returns the jittered backoff before a retry, of which the first is number 0.
+  long backoffNanos(int retry) {
+    return new Backoff(backoffMin, backoffMax).jitteredNanos(retry);
+  }
+
+  /// Like [#backoffNanos(int)], plus the time that an overloaded server has asked for.
+  long backoffNanos(int retry, Failure failure) {
+    return backoffNanos(retry)
+        + (failure instanceof Failure.Overloaded shed ? shed.retryAfter().toNanos() : 0);
   }
 }

@@ -22,9 +22,7 @@ final class RetryRules {
   /// Like [#mayRetry], for a program. A program is also retried, with the same request ID, after
   /// the router has exhausted its own retries of a conflict.
   static boolean mayRetryProgram(Failure failure) {
-    return mayRetry(failure)
-        || failure instanceof Failure.MustRestart
-        || failure instanceof Failure.Conflicted;
+    return mayRetry(failure) || failure.isConflict();
   }
 
   /// Returns whether the client should fail over to another router.

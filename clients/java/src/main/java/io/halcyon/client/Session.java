@@ -25,13 +25,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The state that all views of one client share: connections, request IDs, the limit on calls in
 /// flight, and retry timers. Thread-safe.
 final class Session implements AutoCloseable {
   static final Duration OVERLOAD_RETRY = Duration.ofMillis(20);
+
+  /// The least time that is worth another attempt.
+  static final long ATTEMPT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
 
   /// Enough for 100,000 calls a second that take 20 ms each.
   static final int WINDOW_PER_CONNECTION = 2048;
@@ -69,7 +71,6 @@ final class Session implements AutoCloseable {
   private final AtomicBoolean closeBegun = new AtomicBoolean();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final CountDownLatch closing = new CountDownLatch(1);
-  private final RandomGenerator random = Randomness.unseeded(); // guarded by itself
 
   Session(ClientConfig config, Supplier<String> traceparent) {
     this.traceparent = traceparent;
@@ -93,8 +94,7 @@ final class Session implements AutoCloseable {
                     + config.outstandingMax()
                     + " calls in flight",
                 OVERLOAD_RETRY));
-    this.routers =
-        new Routers(config, loops, random.nextInt(config.addresses().size()), requestClock);
+    this.routers = new Routers(config, loops, anyRouter(), requestClock);
     this.channels = new RouterChannels(config.addresses(), loops);
     this.watches = new WatchStreams(channels);
     this.spareLoop = new SpareLoop(config);
@@ -176,8 +176,24 @@ final class Session implements AutoCloseable {
     limit.leave();
   }
 
-  /// Schedules a call's next attempt after a backoff.
-  void later(Call call, long pauseNanos) {
+  /// Schedules a call's next attempt after a backoff, which takes at most half of its remaining
+  /// time.
+  ///
+  /// @param attempts the attempts of the call so far
+  /// @return false if no time is left, or less than an overloaded server has asked for
+  boolean retryLater(Call call, Failure failure, int attempts, long deadlineNanos) {
+    long remaining = deadlineNanos - nowNanos();
+    long pause = retry().backoffNanos(attempts - 1, failure);
+    if (remaining <= ATTEMPT_NANOS_MIN
+        || (failure instanceof Failure.Overloaded && pause >= remaining)) {
+      return false;
+    }
+    long budgeted = budgeted(pause, failure, attempts, deadlineNanos);
+    later(call, Math.min(budgeted, Math.max(ATTEMPT_NANOS_MIN, remaining / 2)));
+    return true;
+  }
+
+  private void later(Call call, long pauseNanos) {
     pausing.add(call);
     try {
       var ignored = timers.schedule(() -> resume(call), pauseNanos, TimeUnit.NANOSECONDS);
@@ -279,12 +295,12 @@ final class Session implements AutoCloseable {
     }
   }
 
-  /// Sleeps for `nanos`.
+  /// Sleeps for `nanos`, unless that would reach the deadline.
   ///
-  /// @return false if the client was closed or the thread was interrupted
-  boolean pause(long nanos) {
+  /// @return false if it would, the client was closed or the thread was interrupted
+  boolean pause(long nanos, long deadlineNanos) {
     try {
-      return !closing.await(nanos, TimeUnit.NANOSECONDS);
+      return nanos < deadlineNanos - nowNanos() && !closing.await(nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -304,18 +320,9 @@ final class Session implements AutoCloseable {
     return SystemClock.INSTANCE.monotonicNanos();
   }
 
-  /// Returns a random duration between half of `nanos` and `nanos`.
-  long jittered(long nanos) {
-    synchronized (random) {
-      return nanos - random.nextLong(nanos / 2 + 1);
-    }
-  }
-
   /// Returns a random router index, to spread streams and transactions across routers.
   int anyRouter() {
-    synchronized (random) {
-      return random.nextInt(config.addresses().size());
-    }
+    return (int) Randomness.below(config.addresses().size());
   }
 
   void opened(ReconnectingStream<?> stream) {

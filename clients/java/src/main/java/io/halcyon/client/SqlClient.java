@@ -133,8 +133,8 @@ public final class SqlClient {
     int routers = session.sql().routers();
     router.compareAndSet(tried, (tried + 1) % routers);
     // Try every router once before the first backoff.
-    long pause = attempt + 1 < routers ? 0 : session.jittered(session.retry().pauseNanos(attempt));
-    if (!passes || session.nowNanos() + pause - until >= 0 || !session.pause(pause)) {
+    long pause = attempt + 1 < routers ? 0 : session.retry().backoffNanos(attempt);
+    if (!passes || !session.pause(pause, until)) {
       throw failed;
     }
   }
@@ -274,8 +274,7 @@ public final class SqlClient {
 
   /// Backs off before a retry. Returns false if the call must not be retried.
   private boolean pause(int attempt, long until) {
-    long pause = session.jittered(session.retry().pauseNanos(attempt));
-    return session.nowNanos() + pause - until < 0 && session.pause(pause);
+    return session.pause(session.retry().backoffNanos(attempt), until);
   }
 
   /// Closes the idle sessions.

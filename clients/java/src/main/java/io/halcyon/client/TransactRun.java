@@ -70,7 +70,8 @@ final class TransactRun<T> {
         session.succeeded();
         return done.result();
       } else {
-        pauseOrGiveUp(((Ending.Lost<T>) ending).why(), nextPauseNanos());
+        Failure why = ((Ending.Lost<T>) ending).why();
+        pauseOrGiveUp(why, session.retry().backoffNanos(pauses++, why));
       }
     }
   }
@@ -103,7 +104,7 @@ final class TransactRun<T> {
         }
         // The first retry needs no backoff: it locks the conflicting keys, and may already hold
         // those locks.
-        pauseOrGiveUp(restart, attempts == 1 ? 0 : nextPauseNanos());
+        pauseOrGiveUp(restart, attempts == 1 ? 0 : session.retry().backoffNanos(pauses++));
         try {
           txn.restart();
         } catch (HalcyonException e) {
@@ -202,8 +203,7 @@ final class TransactRun<T> {
     if (failure instanceof Failure.TxnEnded ended) {
       return ended.cause() == Failure.EndCause.UNKNOWN;
     }
-    return failure instanceof Failure.MustRestart
-        || failure instanceof Failure.Conflicted
+    return failure.isConflict()
         || failure instanceof Failure.Overloaded
         || failure instanceof Failure.NotOwner;
   }
@@ -212,20 +212,13 @@ final class TransactRun<T> {
     router = (router + 1) % session.transactions().routers();
   }
 
-  private long nextPauseNanos() {
-    return session.jittered(session.retry().pauseNanos(pauses++));
-  }
-
-  private void pauseOrGiveUp(Failure last, long nanos) {
-    long pause = nanos;
-    if (last instanceof Failure.Overloaded overloaded) {
-      pause += overloaded.retryAfter().toNanos();
-    }
+  private void pauseOrGiveUp(Failure last, long pause) {
     boolean outOfTime = session.nowNanos() + pause - deadlineNanos >= 0;
-    if (outOfTime || attempts >= options.attemptsMax() || session.isClosed()) {
-      throw open ? ambiguous(last) : new HalcyonException(last);
-    }
-    if (!session.pause(session.budgeted(pause, last, ++failures, deadlineNanos))) {
+    if (outOfTime
+        || attempts >= options.attemptsMax()
+        || session.isClosed()
+        || !session.pause(
+            session.budgeted(pause, last, ++failures, deadlineNanos), deadlineNanos)) {
       throw open ? ambiguous(last) : new HalcyonException(last);
     }
   }

@@ -6,7 +6,6 @@ import io.halcyon.core.wire.MalformedFrameException;
 import io.halcyon.rpc.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /// The retry loop of one asynchronous unary call. It makes attempts with the same request ID until
 /// it gets a response, a non-retryable failure, or reaches the deadline.
@@ -14,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 /// Only one attempt is in flight at a time, so the state needs no lock. The channel and the timers
 /// hand the object safely between threads.
 final class UnaryRun<Q, R, T> implements Session.Call {
-  private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final Session session;
   private final String traceparent;
@@ -57,7 +55,7 @@ final class UnaryRun<Q, R, T> implements Session.Call {
                 router,
                 call.method(),
                 call.request(),
-                Math.max(PAUSE_NANOS_MIN, nanos),
+                Math.max(Session.ATTEMPT_NANOS_MIN, nanos),
                 traceparent)
             .whenComplete((response, thrown) -> {
               if (thrown == null) {
@@ -107,19 +105,8 @@ final class UnaryRun<Q, R, T> implements Session.Call {
         || attempts >= session.retry().attemptsMax()
         || session.isClosed()) {
       end(conclusion(failure, false));
-      return;
-    }
-    long remaining = deadlineNanos - session.nowNanos();
-    long pause = session.jittered(session.retry().pauseNanos(attempts - 1));
-    if (failure instanceof Failure.Overloaded overloaded) {
-      pause += overloaded.retryAfter().toNanos();
-    }
-    boolean askedToWaitTooLong = failure instanceof Failure.Overloaded && pause >= remaining;
-    if (remaining <= PAUSE_NANOS_MIN || askedToWaitTooLong) {
+    } else if (!session.retryLater(this, failure, attempts, deadlineNanos)) {
       end(conclusion(failure, true));
-    } else {
-      pause = session.budgeted(pause, failure, attempts, deadlineNanos);
-      session.later(this, Math.min(pause, Math.max(PAUSE_NANOS_MIN, remaining / 2)));
     }
   }
 

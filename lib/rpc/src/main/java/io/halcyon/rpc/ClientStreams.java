@@ -9,7 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.load.Backoff;
 import io.halcyon.core.wire.FrameReader;
 import io.halcyon.core.wire.FrameWriter;
 import io.halcyon.core.wire.MalformedFrameException;
@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +44,6 @@ final class ClientStreams {
   private static final Logger log = LoggerFactory.getLogger(ClientStreams.class);
   private static final int READY_BYTES = 256 * 1024;
   private static final int PREFETCH_FRAMES = 4;
-  private static final int DOUBLINGS_MAX = 16;
 
   /// A broken connection looks like one that reached its maximum age until its stream has ended.
   private static final Duration SUCCESSOR_DELAY = Duration.ofMillis(100);
@@ -62,7 +60,6 @@ final class ClientStreams {
   private final FrameConfig config;
   private final EventLoop loop;
   private final HlcExchange hlc;
-  private final RandomGenerator random = Randomness.unseeded();
   private final OutstandingOperations outstanding;
   private final ArrayDeque<ClientOperation> waiting = new ArrayDeque<>();
   private final FrameWriter writer = new FrameWriter();
@@ -223,23 +220,15 @@ final class ClientStreams {
     boolean wasUp = state == State.UP;
     problem = failure;
     state = State.WAITING;
-    timer = loop.schedule(this::connect, backoffNanos(), TimeUnit.NANOSECONDS);
-    failedAttempts++;
+    long pause =
+        new Backoff(config.backoffMin(), config.backoffMax()).jitteredNanos(failedAttempts++);
+    timer = loop.schedule(this::connect, pause, TimeUnit.NANOSECONDS);
     if (wasUp) {
       log.atInfo()
           .addKeyValue("address", channel.authority())
           .log("stream broke: " + failure.message());
     }
     failAll();
-  }
-
-  /// Returns the next backoff delay. It doubles up to the maximum, and jitter shortens it by up to
-  /// half.
-  private long backoffNanos() {
-    long longest = config.backoffMax().toNanos();
-    long doubled = config.backoffMin().toNanos() << Math.min(failedAttempts, DOUBLINGS_MAX);
-    long pause = doubled <= 0 ? longest : Math.min(doubled, longest);
-    return pause - random.nextLong(pause / 2 + 1);
   }
 
   private void cancelTimer() {

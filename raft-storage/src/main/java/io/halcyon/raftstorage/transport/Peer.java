@@ -2,7 +2,7 @@ package io.halcyon.raftstorage.transport;
 
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
-import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.load.Backoff;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +45,6 @@ final class Peer {
   private final Outbox outbox;
   private final AtomicLong ids = new AtomicLong();
   private final Map<Long, Outgoing> outstanding = new HashMap<>();
-  private final RandomGenerator random = Randomness.unseeded();
   private volatile @Nullable Incarnation connected;
   private volatile boolean closed;
   private @Nullable Channel channel;
@@ -231,12 +229,8 @@ final class Peer {
     if (closed || loop.isShuttingDown()) {
       return;
     }
-    long least = context.config.reconnectMin().toMillis();
-    long most = context.config.reconnectMax().toMillis();
-    long wait = Math.min(most, least << Math.min(attempts, 16));
-    attempts++;
-    long jittered = wait / 2 + random.nextLong(wait / 2 + 1);
-    backoff = loop.schedule(this::dial, jittered, TimeUnit.MILLISECONDS);
+    Backoff delays = new Backoff(context.config.reconnectMin(), context.config.reconnectMax());
+    backoff = loop.schedule(this::dial, delays.jitteredNanos(attempts++), TimeUnit.NANOSECONDS);
   }
 
   /// Ends the backoff, because the peer has dialled this node and so is up. Any thread.

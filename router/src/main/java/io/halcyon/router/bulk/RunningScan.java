@@ -6,6 +6,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.load.Backoff;
 import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.memory.MemoryReservation;
 import io.halcyon.core.ring.PlacementGroups;
@@ -63,8 +64,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owned by one thread, except {@link #cancel}.
 public final class RunningScan implements ShardScan {
-  private static final Duration PAUSE_MIN = Duration.ofMillis(1);
-  private static final Duration PAUSE_MAX = Duration.ofMillis(50);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(1), Duration.ofMillis(50));
 
   /// How often a shard may respond `NotOwner` before a newer ring names the new owner.
   private static final int REFUSALS_MAX = 50;
@@ -131,7 +131,7 @@ public final class RunningScan implements ShardScan {
     final ByteString start;
     int refusals;
 
-    Duration pause = PAUSE_MIN;
+    int retries;
     @Nullable CompletableFuture<CallResult> inFlight;
 
     /// A response that has arrived before its turn.
@@ -419,7 +419,7 @@ public final class RunningScan implements ShardScan {
     if (part.tokens != null && !page.getOfTokens()) {
       throw moved();
     }
-    part.pause = PAUSE_MIN;
+    part.retries = 0;
     int bytes = page.getOutput().size();
     meter.recordBytes(bytes);
     if (reservation != null && bytes > MessageMemoryPool.SMALL_BYTES) {
@@ -501,11 +501,9 @@ public final class RunningScan implements ShardScan {
     try (WaitTimer timer = RunningStatement.waitTimer(LockKind.INTENT)) {
       timer.waiting();
       pusher.accept(Lists.map(page.getBlockingList(), ByteString::toByteArray));
-      BlockingShardClient.pause(part.pause);
+      BlockingShardClient.pause(BACKOFF.delay(part.retries));
     }
-
-    Duration longer = part.pause.multipliedBy(2);
-    part.pause = longer.compareTo(PAUSE_MAX) < 0 ? longer : PAUSE_MAX;
+    part.retries++;
   }
 
   /// Fails the call in progress, or the next one. Callable from any thread.

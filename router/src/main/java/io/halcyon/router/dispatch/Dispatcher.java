@@ -4,7 +4,9 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.load.Backoff;
 import io.halcyon.core.load.RetryBudget;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
@@ -86,7 +88,7 @@ public final class Dispatcher {
     this.timers = timers;
     this.clock = clock;
     this.config = config;
-    this.backoff = new Backoff(config);
+    this.backoff = config.backoff();
     this.probes = new LeaderProbes(clock, config.attemptTimeout().toNanos() / 2);
     this.events = events;
     view.onChange(map -> windows.keySet().retainAll(map.addresses().keySet()));
@@ -142,7 +144,7 @@ public final class Dispatcher {
     boolean scheduled =
         LoopTimer.after(
             timers,
-            Math.min(remaining, backoff.nanos(round)),
+            Math.min(remaining, backoff.jitteredNanos(round)),
             () -> afterBackoff(round, deadlineNanos, then, failed));
     if (!scheduled) {
       failed.accept(new Failure.Unavailable("the router is shutting down"));
@@ -288,14 +290,16 @@ public final class Dispatcher {
 
   private long chooseNode(Operation operation, ShardRoute route) {
     if (operation.anyReplica && operation.attempts == 0) {
-      return nearReplicas.choose(view.current(), route, backoff.nextRandom(), nowNanos());
+      return nearReplicas.choose(
+          view.current(), route, (int) Randomness.below(Integer.MAX_VALUE), nowNanos());
     }
     long leader = route.leader();
     if (leader != 0) {
       return leader;
     }
     events.leaderMissed();
-    int turn = operation.attempts == 0 ? backoff.nextRandom() : operation.attempts;
+    int turn =
+        operation.attempts == 0 ? (int) Randomness.below(Integer.MAX_VALUE) : operation.attempts;
     // An unresponsive node costs a whole timeout. The information may be stale, though, so the node
     // is not avoided forever.
     return operation.backoffs >= BACKOFFS_AVOIDING_UNRESPONSIVE
@@ -552,7 +556,7 @@ public final class Dispatcher {
       return;
     }
     events.retried(cause);
-    long pause = Math.max(leastNanos, backoff.nanos(operation.backoffs++));
+    long pause = Math.max(leastNanos, backoff.jitteredNanos(operation.backoffs++));
     if (!LoopTimer.after(timers, Math.min(pause, remaining), () -> attempt(operation))) {
       expire(operation, false);
     }

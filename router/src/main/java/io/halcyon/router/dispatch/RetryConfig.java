@@ -1,6 +1,7 @@
 package io.halcyon.router.dispatch;
 
 import io.halcyon.core.config.Describe;
+import io.halcyon.core.load.Backoff;
 import java.time.Duration;
 
 /// Settings of retries towards nodes, prefix `router.retry`.
@@ -42,5 +43,9 @@ public record RetryConfig(
       throw new IllegalArgumentException(
           "router.retry.attempts-max must be positive: " + attemptsMax);
     }
+  }
+
+  public Backoff backoff() {
+    return new Backoff(backoffMin, backoffMax);
   }
 }

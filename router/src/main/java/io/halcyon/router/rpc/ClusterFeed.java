@@ -5,10 +5,10 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.load.Backoff;
 import io.halcyon.proto.internal.v1.MembershipGrpc;
 import io.halcyon.proto.internal.v1.WatchClusterRequest;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.rpc.state.ClusterDeltas;
@@ -109,7 +109,7 @@ final class ClusterFeed implements AutoCloseable {
 
   private void retryLater() {
     if (!closed) {
-      LoopTimer.after(loop, backoff.nanos(failures++), this::connect);
+      LoopTimer.after(loop, backoff.jitteredNanos(failures++), this::connect);
     }
   }
 

@@ -2,12 +2,12 @@ package io.halcyon.router.rpc;
 
 import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.load.Backoff;
 import io.halcyon.proto.internal.v1.MetricHistory;
 import io.halcyon.proto.internal.v1.RouterName;
 import io.halcyon.proto.v1.RouterList;
 import io.halcyon.proto.v1.RouterStatus;
 import io.halcyon.router.admin.NodeAdmin;
-import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.RetryConfig;
 import io.halcyon.router.peers.PeerRequestHandler;
 import io.halcyon.router.peers.PeerRouters;
@@ -46,7 +46,7 @@ public final class ClusterLink implements AutoCloseable {
     this.channels = new NodeChannels(loops);
     this.view = view;
     this.loop = loops.next();
-    this.backoff = new Backoff(retry);
+    this.backoff = retry.backoff();
     this.feed = new ClusterFeed(contacts, channels, view, loop, backoff, clock);
   }
 

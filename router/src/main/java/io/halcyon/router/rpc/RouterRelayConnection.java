@@ -6,13 +6,14 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.load.Backoff;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.internal.v1.RelayedAnswer;
 import io.halcyon.proto.internal.v1.RelayedQuestion;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterName;
 import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.proto.internal.v1.RoutersGrpc;
-import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.shardmap.ClusterView;
 import java.util.List;
@@ -62,7 +63,7 @@ final class RouterRelayConnection implements AutoCloseable {
     this.view = view;
     this.loop = loop;
     this.backoff = backoff;
-    this.nextNodeIndex = backoff.nextRandom();
+    this.nextNodeIndex = (int) Randomness.below(Integer.MAX_VALUE);
   }
 
   void start() {
@@ -160,7 +161,7 @@ final class RouterRelayConnection implements AutoCloseable {
               .log("attendance ended");
           var _ =
               LoopTimer.after(
-                  loop, backoff.nanos(failures++), RouterRelayConnection.this::reconnect);
+                  loop, backoff.jitteredNanos(failures++), RouterRelayConnection.this::reconnect);
         }
       });
     }

@@ -1,7 +1,9 @@
 package io.halcyon.router.sql;
 
+import io.halcyon.core.load.Backoff;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.session.Timeouts;
+import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -10,8 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 /// Implements the SQL engine's timeouts with the event loop's timer. Thread-safe.
 public final class EventLoopTimeouts implements Timeouts {
   private static final int ATTEMPTS_WITHOUT_PAUSE = 2;
-  private static final long PAUSE_MILLIS = 2;
-  private static final long PAUSE_MILLIS_MAX = 200;
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(2), Duration.ofMillis(200));
 
   private final ScheduledExecutorService timers;
 
@@ -36,8 +37,8 @@ public final class EventLoopTimeouts implements Timeouts {
     if (attempt < ATTEMPTS_WITHOUT_PAUSE) {
       return;
     }
-    long most = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS << Math.min(attempt, 10));
-    long millis = 1 + Randomness.unseeded().nextLong(most);
+    // Full jitter, which spreads the transactions of a conflict further than half would.
+    long millis = 1 + Randomness.below(BACKOFF.delay(attempt).toMillis());
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
   }
 }

@@ -1,9 +1,9 @@
 package io.halcyon.router.watch;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.load.Backoff;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
 import io.halcyon.proto.v1.WatchResponse;
-import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.shardmap.ShardMap;
@@ -371,7 +371,7 @@ public final class Watch {
   }
 
   private void reopenLater(Lane lane) {
-    LoopTimer.after(loop, backoff.nanos(lane.backoffs++), () -> openLane(lane));
+    LoopTimer.after(loop, backoff.jitteredNanos(lane.backoffs++), () -> openLane(lane));
   }
 
   /// Sends complete events while the client accepts them, then requests more from the shards.

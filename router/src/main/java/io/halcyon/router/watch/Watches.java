@@ -2,9 +2,9 @@ package io.halcyon.router.watch;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.load.Backoff;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.RetryConfig;
 import io.halcyon.rpc.CallGuard;
@@ -40,7 +40,7 @@ public final class Watches implements AutoCloseable {
     this.dispatcher = dispatcher;
     this.streams = streams;
     this.loops = loops;
-    this.backoff = new Backoff(retry);
+    this.backoff = retry.backoff();
     this.config = config;
     this.stalled = new StalledShards(dispatcher);
   }

@@ -39,6 +39,12 @@ public final class Randomness {
     return SECURE.nextLong();
   }
 
+  /// Returns a number from 0 up to but excluding `bound`, for jitter and load spreading.
+  /// Thread-safe.
+  public static long below(long bound) {
+    return ThreadLocalRandom.current().nextLong(bound);
+  }
+
   /// Returns true with probability `1 / calls`, for sampling. Thread-safe.
   public static boolean onceIn(int calls) {
     return ThreadLocalRandom.current().nextInt(calls) == 0;

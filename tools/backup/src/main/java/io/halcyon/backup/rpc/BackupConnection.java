@@ -7,6 +7,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.load.Backoff;
 import io.halcyon.proto.v1.BackupGrpc;
 import io.halcyon.proto.v1.BeginExportRequest;
 import io.halcyon.proto.v1.BeginExportResponse;
@@ -41,8 +42,7 @@ import java.util.function.Function;
 /// Every method blocks and may throw {@link HalcyonException}. Thread-safe.
 public final class BackupConnection implements Exports, BackupRegistry, AutoCloseable {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
-  private static final Duration PAUSE_MIN = Duration.ofMillis(50);
-  private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
 
   private final EventLoops loops;
   private final List<ManagedChannel> channels;
@@ -115,8 +115,7 @@ public final class BackupConnection implements Exports, BackupRegistry, AutoClos
       Function<ManagedChannel, S> service, Function<S, T> call) {
     // The retry deadline starts at the first failure, so that a hung router does not use it up.
     Long end = null;
-    Duration pause = PAUSE_MIN;
-    while (true) {
+    for (int retry = 0; ; retry++) {
       ManagedChannel channel = channels.get(Math.floorMod(next.getAndIncrement(), channels.size()));
       try {
         return call.apply(
@@ -131,8 +130,8 @@ public final class BackupConnection implements Exports, BackupRegistry, AutoClos
         if (!repeatable(failure) || clock.monotonicNanos() - end > 0) {
           throw new HalcyonException(failure, e);
         }
-        pause(failure instanceof Failure.Overloaded shed ? shed.retryAfter() : pause);
-        pause = pause.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : PAUSE_MAX;
+        pause(
+            failure instanceof Failure.Overloaded shed ? shed.retryAfter() : BACKOFF.delay(retry));
       }
     }
   }

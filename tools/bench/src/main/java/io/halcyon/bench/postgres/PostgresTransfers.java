@@ -4,12 +4,14 @@ import io.halcyon.bench.load.TransactionTarget.Completion;
 import io.halcyon.bench.load.TransferPlan;
 import io.halcyon.bench.load.TransferTarget;
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.load.Backoff;
 import io.halcyon.core.runtime.Randomness;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +34,7 @@ import java.util.random.RandomGenerator;
 /// or deadlock, the attempt is rolled back and retried with the default backoff of Halcyon's
 /// client. Thread-safe.
 public final class PostgresTransfers implements TransferTarget {
-  private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
-  private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(10), Duration.ofMillis(500));
   private static final long GIVE_UP_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final String FUNCTION =
       """
@@ -116,8 +117,7 @@ public final class PostgresTransfers implements TransferTarget {
   private static Optional<SQLException> attempts(
       Client client, int low, int high, long change, Completion completion) {
     long deadline = System.nanoTime() + GIVE_UP_NANOS;
-    long pause = PAUSE_NANOS_MIN;
-    while (true) {
+    for (int retry = 0; ; retry++) {
       try {
         client.session().transfer(low, high, change);
         return Optional.empty();
@@ -133,8 +133,7 @@ public final class PostgresTransfers implements TransferTarget {
         }
         completion.lost(String.valueOf(failed.getSQLState()));
       }
-      LockSupport.parkNanos(pause - client.random().nextLong(pause / 2 + 1));
-      pause = Math.min(2 * pause, PAUSE_NANOS_MAX);
+      LockSupport.parkNanos(BACKOFF.jitteredNanos(retry));
     }
   }
 

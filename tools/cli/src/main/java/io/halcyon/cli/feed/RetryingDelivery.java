@@ -7,6 +7,7 @@ import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.load.Backoff;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -25,8 +26,7 @@ import org.slf4j.LoggerFactory;
 /// Not thread-safe.
 final class RetryingDelivery {
   private static final Logger log = LoggerFactory.getLogger(RetryingDelivery.class);
-  private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
-  private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
   /// Opens the sink.
   interface Opener {
@@ -51,7 +51,7 @@ final class RetryingDelivery {
   private SinkBlockedException.@Nullable Reason blocked;
 
   private long deadlineNanos;
-  private Duration pause = PAUSE_MIN;
+  private int retries;
 
   /// @param messages receives messages for the operator
   RetryingDelivery(
@@ -131,7 +131,7 @@ final class RetryingDelivery {
     long now = SystemClock.INSTANCE.monotonicNanos();
     if (blocked == null) {
       deadlineNanos = now + limits.patience().toNanos();
-      pause = PAUSE_MIN;
+      retries = 0;
     }
     boolean tooLarge = failure.reason() == SinkBlockedException.Reason.TOO_LARGE;
     if (deadlineNanos - now <= 0 || (tooLarge && !limits.awaitsOperator())) {
@@ -150,11 +150,12 @@ final class RetryingDelivery {
     try {
       var _ =
           new CountDownLatch(1)
-              .await(Math.min(pause.toNanos(), deadlineNanos - now), TimeUnit.NANOSECONDS);
+              .await(
+                  Math.min(BACKOFF.delay(retries++).toNanos(), deadlineNanos - now),
+                  TimeUnit.NANOSECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while the feed was waiting");
     }
-    pause = pause.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : PAUSE_MAX;
   }
 }

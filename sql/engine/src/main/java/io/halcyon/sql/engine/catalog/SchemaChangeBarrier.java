@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.load.Backoff;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.bound.LockStrength;
@@ -45,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class SchemaChangeBarrier implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SchemaChangeBarrier.class);
   private static final long FENCE_MILLIS = 10_000;
-  private static final long PAUSE_MILLIS_MAX = 50;
+  private static final Backoff POLLING = new Backoff(Duration.ofMillis(1), Duration.ofMillis(50));
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final int TICKS_OF_RENEWAL = 3;
 
@@ -119,7 +120,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
       Thread.ofVirtual().name("halcyon-sql-schema-change").start(this::renewLoop);
     }
     leases.releaseForDdl();
-    long pause = 1;
+    int polls = 0;
     long at = timestampWithoutLeases();
     // If the wait uses up most of the fence, raise it again. The next poll sees any lease acquired
     // after the old fence expired.
@@ -127,9 +128,8 @@ public final class SchemaChangeBarrier implements AutoCloseable {
       if (at == 0) {
         try (WaitTimer timer = storage.waitTimer()) {
           timer.waiting();
-          LockWaitTimeout.sleep(Duration.ofMillis(pause));
+          LockWaitTimeout.sleep(POLLING.delay(polls++));
         }
-        pause = Math.min(2 * pause, PAUSE_MILLIS_MAX);
       } else {
         raised = raiseFence(ticks);
       }
@@ -320,7 +320,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private void backOff(List<Integer> tables, BooleanSupplier keepWaiting) {
     List<Integer> busy = tables;
     while (!busy.isEmpty() && keepWaiting.getAsBoolean()) {
-      LockWaitTimeout.sleep(Duration.ofMillis(PAUSE_MILLIS_MAX));
+      LockWaitTimeout.sleep(POLLING.max());
       try (MetadataLocks probe = new MetadataLocks(storage, LockStrength.UPDATE)) {
         busy = probe.acquireAvailable(busy);
       }
