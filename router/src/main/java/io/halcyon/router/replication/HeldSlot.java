@@ -2,28 +2,21 @@ package io.halcyon.router.replication;
 
 import static java.util.Objects.requireNonNull;
 
-import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.store.StoredSlot;
 import io.halcyon.sql.context.ReplicationSlots.Reader;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.LeaseRenewer;
 import io.halcyon.sql.value.Lsn;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A slot that a session of this router holds. Its own thread renews the lease, stores the
 /// confirmed position and moves the protection. Thread-safe.
 final class HeldSlot {
-  private static final Logger log = LoggerFactory.getLogger(HeldSlot.class);
   private static final Duration SAVE_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration SAVE_INTERVAL_MIN = Duration.ofMillis(100);
   private static final int RENEWALS_PER_LEASE = 5;
 
   /// After this time without a renewal, the client had better try another router.
@@ -33,7 +26,7 @@ final class HeldSlot {
   private final SlotProtections protections;
   private final PhysicalClock clock;
   private final long token;
-  private final Semaphore wakeups = new Semaphore(0);
+  private final LeaseRenewer renewer = new LeaseRenewer();
   private final AtomicReference<Lsn> confirmed;
 
   // Written under this object's lock.
@@ -58,7 +51,7 @@ final class HeldSlot {
   }
 
   void start() {
-    Thread.ofVirtual().name("halcyon-slot").start(this::run);
+    renewer.start("slot-" + stored.name(), SAVE_INTERVAL, _ -> maintain());
   }
 
   StoredSlot slot() {
@@ -84,7 +77,7 @@ final class HeldSlot {
   }
 
   void saveSoon() {
-    wakeups.release();
+    renewer.renewSoon();
   }
 
   /// @throws SqlError 55000 if the slot belongs to another database
@@ -116,22 +109,9 @@ final class HeldSlot {
     }
   }
 
-  private void run() {
-    try {
-      while (!stopped) {
-        var _ = wakeups.tryAcquire(SAVE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        var _ = wakeups.drainPermits();
-        maintain();
-        LockSupport.parkNanos(SAVE_INTERVAL_MIN.toNanos());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private synchronized void maintain() {
+  private synchronized boolean maintain() {
     if (stopped) {
-      return;
+      return false;
     }
     boolean due =
         clock.monotonicNanos() - renewedNanos > table.lease().toNanos() / RENEWALS_PER_LEASE;
@@ -144,9 +124,8 @@ final class HeldSlot {
       }
     } catch (SqlError e) {
       failure = e;
-    } catch (HalcyonException e) {
-      log.atDebug().addKeyValue("slot", stored.name()).setCause(e).log("saving a slot failed");
     }
+    return true;
   }
 
   /// Stores the position and renews the lease. Blocks.
@@ -160,7 +139,7 @@ final class HeldSlot {
   /// Ends the background work, and waits for it.
   synchronized void stop() {
     stopped = true;
-    wakeups.release();
+    renewer.close();
   }
 
   /// Stores the position and frees the slot. Blocks.

@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.store.LeaseStore;
 import io.halcyon.sql.engine.lock.DeadlockWatch;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
+import io.halcyon.sql.storage.LeaseRenewer;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.TableUses;
 import io.halcyon.sql.storage.TransactionLifecycle;
@@ -23,8 +24,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -72,7 +71,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private final CatalogLeases leases;
   private final PhysicalClock clock;
   private final BooleanSupplier locking;
-  private final CountDownLatch ended = new CountDownLatch(1);
+  private final LeaseRenewer renewer = new LeaseRenewer();
   private final Set<Integer> lockedIds = new HashSet<>();
   private final TableUses tableUses;
   private final TimedLeases timedLeases;
@@ -80,6 +79,8 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private final List<Request> requests = new ArrayList<>();
   private boolean gaveUp;
   private boolean renewing;
+  // For how many consecutive ticks the DDL has waited for a row. Owned by the renewer.
+  private int lockingTicks;
   private long notAfter;
   private boolean commitAmbiguous;
 
@@ -117,7 +118,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     long raised = raiseFence(ticks);
     if (!renewing) {
       renewing = true;
-      Thread.ofVirtual().name("halcyon-sql-schema-change").start(this::renewLoop);
+      renewer.start("sql-schema-change", TICK, this::onTick);
     }
     leases.releaseForDdl();
     int polls = 0;
@@ -355,35 +356,24 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   /// Renews the fence, without which writers would acquire leases and bypass the metadata locks.
   /// Releases those locks if the DDL waits for a row: the row's holder may be waiting for them, and
   /// deadlock detection would not notice.
-  private void renewLoop() {
-    int locked = 0;
-    try {
-      // Bounded, in case a session leaks its transaction.
-      long ticks = RENEWAL_TIME_MAX.dividedBy(TICK);
-      for (int tick = 1;
-          tick < ticks && !ended.await(TICK.toMillis(), TimeUnit.MILLISECONDS);
-          tick++) {
-        locked = locking.getAsBoolean() ? locked + 1 : 0;
-        if (locked >= TICKS_OF_LOCKING) {
-          releaseLocks();
-        }
-        if (tick % TICKS_OF_RENEWAL == 0) {
-          renew();
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private boolean onTick(long tick) {
+    // Bounded, in case a session leaks its transaction.
+    if (tick >= RENEWAL_TIME_MAX.dividedBy(TICK)) {
+      return false;
     }
+    lockingTicks = locking.getAsBoolean() ? lockingTicks + 1 : 0;
+    if (lockingTicks >= TICKS_OF_LOCKING) {
+      releaseLocks();
+    }
+    if (tick % TICKS_OF_RENEWAL == 0) {
+      renew();
+    }
+    return true;
   }
 
   private synchronized void renew() {
-    try {
-      if (fence != 0) {
-        var _ = raiseFence(HlcTimestamp.packMillis(FENCE_MILLIS));
-      }
-    } catch (HalcyonException e) {
-      // More attempts follow before the fence expires.
-      log.atDebug().addKeyValue("problem", e.getMessage()).log("a fence was not renewed");
+    if (fence != 0) {
+      var _ = raiseFence(HlcTimestamp.packMillis(FENCE_MILLIS));
     }
   }
 
@@ -414,7 +404,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   /// Releases the metadata locks and removes the fence.
   @Override
   public void close() {
-    ended.countDown();
+    renewer.close();
     releaseLocks();
     strictLocks.forEach(tableUses::remove);
     strictLocks.forEach(MetadataLocks::close);

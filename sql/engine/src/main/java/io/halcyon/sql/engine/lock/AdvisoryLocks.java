@@ -13,6 +13,7 @@ import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.statement.RetryControl;
+import io.halcyon.sql.storage.LeaseRenewer;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -51,6 +52,7 @@ public final class AdvisoryLocks implements AutoCloseable {
   private final int database;
   private final PhysicalClock clock;
   private final CountDownLatch closed = new CountDownLatch(1);
+  private final LeaseRenewer renewer = new LeaseRenewer();
   // Guarded by this.
   private final Map<Name, HoldCounts> held = new LinkedHashMap<>();
   // The holder id, generated when the session takes its first lock.
@@ -238,7 +240,7 @@ public final class AdvisoryLocks implements AutoCloseable {
     (lock.ofTransaction() ? ofTransaction : acquiredSinceBegin).add(lock);
     if (!renewing) {
       renewing = true;
-      Thread.ofVirtual().name("halcyon-sql-advisory-locks").start(this::renew);
+      renewer.start("sql-advisory-locks", LEASE_DURATION.dividedBy(4), _ -> renewAll());
     }
     return true;
   }
@@ -408,48 +410,32 @@ public final class AdvisoryLocks implements AutoCloseable {
     }
   }
 
-  private void renew() {
-    while (true) {
-      try {
-        if (closed.await(LEASE_DURATION.toMillis() / 4, TimeUnit.MILLISECONDS)) {
-          return;
-        }
-      } catch (InterruptedException e) {
-        return;
-      }
-      synchronized (this) {
-        if (held.isEmpty()) {
-          renewing = false;
-          return;
-        }
-        long requestedNanos = clock.monotonicNanos();
-        if (held.keySet().stream().allMatch(this::tryRenew)) {
-          renewedNanos = requestedNanos;
-        }
-      }
+  /// Returns whether any lock is held.
+  private synchronized boolean renewAll() {
+    renewing = !held.isEmpty();
+    long requestedNanos = clock.monotonicNanos();
+    if (renewing && held.keySet().stream().allMatch(this::renew)) {
+      renewedNanos = requestedNanos;
     }
+    return renewing;
   }
 
-  private boolean tryRenew(Name name) {
-    try {
-      return updateHolders(
-          name,
-          (holders, until) -> {
-            List<Holder> own = holders.stream().filter(holder -> holder.id() == id).toList();
-            holders.removeAll(own);
-            own.forEach(holder -> holders.add(new Holder(id, holder.exclusive(), until)));
-            return !own.isEmpty();
-          });
-    } catch (HalcyonException e) {
-      log.atDebug().addKeyValue("problem", e.getMessage()).log("an advisory lock was not renewed");
-      return false;
-    }
+  private boolean renew(Name name) {
+    return updateHolders(
+        name,
+        (holders, until) -> {
+          List<Holder> own = holders.stream().filter(holder -> holder.id() == id).toList();
+          holders.removeAll(own);
+          own.forEach(holder -> holders.add(new Holder(id, holder.exclusive(), until)));
+          return !own.isEmpty();
+        });
   }
 
   @Override
   public void close() {
     transactionEnded();
     unlockAll();
+    renewer.close();
     closed.countDown();
   }
 }

@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine.schemachange;
 
-import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.runtime.Randomness;
@@ -13,6 +12,7 @@ import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.catalog.store.MoveSlots;
 import io.halcyon.sql.catalog.store.PendingMoves;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.LeaseRenewer;
 import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
@@ -20,19 +20,14 @@ import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The right to run a job until a timestamp. A background thread renews the lease, and thereby
 /// notices that the job was paused or cancelled. No clock is trusted: the owner writes nothing
 /// above the expiry timestamp, and no process takes over before it. Thread-safe.
 public final class JobLease implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(JobLease.class);
   private static final int RENEWALS = 6;
 
   /// A job fails after this many takeovers without progress, because it may be what crashes its
@@ -42,7 +37,7 @@ public final class JobLease implements AutoCloseable {
   private final Storage storage;
   private final Duration length;
   private final long owner;
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private final LeaseRenewer renewer = new LeaseRenewer();
 
   // The job and its run as last stored. Written under this object's lock.
   private volatile Job job;
@@ -192,22 +187,16 @@ public final class JobLease implements AutoCloseable {
   }
 
   private JobLease startRenewing() {
-    Thread.ofVirtual().name("halcyon-sql-job-lease").start(this::renewLoop);
+    renewer.start("sql-job-lease", length.dividedBy(RENEWALS), _ -> !lost && renewIfOwned());
     return this;
   }
 
-  private void renewLoop() {
+  private boolean renewIfOwned() {
     try {
-      while (!lost && !closed.await(length.toMillis() / RENEWALS, TimeUnit.MILLISECONDS)) {
-        try {
-          renew(_ -> run);
-        } catch (HalcyonException | Lost e) {
-          // More attempts follow before the lease expires, and the owner polls for its loss.
-          log.atDebug().addKeyValue("problem", e.getMessage()).log("a job's lease was not renewed");
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      renew(_ -> run);
+      return true;
+    } catch (Lost _) {
+      return false; // the owner polls for the loss
     }
   }
 
@@ -310,6 +299,6 @@ public final class JobLease implements AutoCloseable {
   /// Stops renewing and lets the lease expire, because writes sent under it may arrive until then.
   @Override
   public void close() {
-    closed.countDown();
+    renewer.close();
   }
 }

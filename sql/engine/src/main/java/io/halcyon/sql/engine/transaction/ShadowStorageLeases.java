@@ -1,21 +1,17 @@
 package io.halcyon.sql.engine.transaction;
 
-import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.storage.LeaseRenewer;
 import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The shadow storage ids that one transaction fills, which may take hours. Renews them until the
 /// transaction ends, so that they are not garbage collected
@@ -23,7 +19,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owned by the session's thread. Renewal runs on a separate thread.
 public final class ShadowStorageLeases implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(ShadowStorageLeases.class);
   private static final Duration RENEWAL =
       Duration.ofMillis(StorageIdAllocator.LIFETIME_MILLIS / 10);
 
@@ -33,7 +28,7 @@ public final class ShadowStorageLeases implements AutoCloseable {
   private final Storage storage;
   private final ProcessMemory processMemory;
   private final Set<Integer> storageIds = new CopyOnWriteArraySet<>();
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private final LeaseRenewer renewer = new LeaseRenewer();
   private @Nullable MemoryBudget memory;
 
   public ShadowStorageLeases(Storage storage, ProcessMemory processMemory) {
@@ -60,33 +55,25 @@ public final class ShadowStorageLeases implements AutoCloseable {
     boolean first = storageIds.isEmpty();
     storageIds.add(storageId);
     if (first) {
-      Thread.ofVirtual().name("halcyon-sql-shadow-leases").start(this::renewLoop);
-    }
-  }
-
-  private void renewLoop() {
-    try {
-      for (int i = 0;
-          i < RENEWALS_MAX && !closed.await(RENEWAL.toMillis(), TimeUnit.MILLISECONDS);
-          i++) {
-        renew();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      renewer.start(
+          "sql-shadow-leases",
+          RENEWAL,
+          round -> {
+            if (round > RENEWALS_MAX) {
+              return false;
+            }
+            renew();
+            return true;
+          });
     }
   }
 
   public void renew() {
-    try {
-      // If an id has been abandoned, the commit will detect that.
-      storage.update(transaction ->
-          storageIds.forEach(storageId -> {
-            var _ = StorageIdAllocator.renew(transaction, storageId);
-          }));
-    } catch (HalcyonException | SqlError e) {
-      // More attempts follow before the ids expire.
-      log.atDebug().addKeyValue("problem", e.getMessage()).log("drafts were not renewed");
-    }
+    // If an id has been abandoned, the commit will detect that.
+    storage.update(transaction ->
+        storageIds.forEach(storageId -> {
+          var _ = StorageIdAllocator.renew(transaction, storageId);
+        }));
   }
 
   /// Publishes the ids that a catalog references. They stop being shadow storage when the
@@ -101,7 +88,7 @@ public final class ShadowStorageLeases implements AutoCloseable {
 
   @Override
   public void close() {
-    closed.countDown();
+    renewer.close();
     if (memory != null) {
       memory.close();
     }
