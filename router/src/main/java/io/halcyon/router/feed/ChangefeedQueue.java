@@ -20,7 +20,7 @@ final class ChangefeedQueue implements WatchSink {
   private static final int MESSAGES_MAX = 4;
   private static final int BYTES_MAX = 1 << 20;
 
-  sealed interface Item {
+  private sealed interface Item {
     record Message(WatchResponse response) implements Item {}
 
     record Ended(Failure failure) implements Item {}
@@ -47,6 +47,12 @@ final class ChangefeedQueue implements WatchSink {
   @Override
   public Purpose purpose() {
     return purpose;
+  }
+
+  /// A watch is overloaded when its consumer is slow, which a feed may be for any time.
+  @Override
+  public boolean resumesAfter(Failure failure) {
+    return failure instanceof Failure.Overloaded;
   }
 
   @Override
@@ -95,22 +101,32 @@ final class ChangefeedQueue implements WatchSink {
     items.add(new Item.Ended(failure));
   }
 
-  /// Waits for the next item.
-  Item next() {
+  /// Waits for the next message.
+  ///
+  /// @throws HalcyonException if the watch has ended
+  WatchResponse next() {
     try {
-      return items.take();
+      return message(items.take());
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
   }
 
   /// Like {@link #next}; returns null after the timeout.
-  @Nullable Item poll(Duration timeout) {
+  @Nullable WatchResponse poll(Duration timeout) {
     try {
-      return items.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      Item item = items.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      return item == null ? null : message(item);
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
+  }
+
+  private static WatchResponse message(Item item) {
+    return switch (item) {
+      case Item.Message(WatchResponse message) -> message;
+      case Item.Ended(Failure failure) -> throw new HalcyonException(failure);
+    };
   }
 
   private static HalcyonException interrupted(InterruptedException cause) {

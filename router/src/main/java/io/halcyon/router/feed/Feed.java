@@ -261,7 +261,7 @@ final class Feed {
     return prefixes;
   }
 
-  /// Streams changes until a source must be scanned or the watch must be restarted.
+  /// Streams changes until a source must be scanned or the set of watched keys changes.
   private void follow() {
     ChangefeedQueue queue = new ChangefeedQueue(reservation, Purpose.FEED);
     List<ByteString> prefixes = prefixes(source -> !source.unread());
@@ -276,7 +276,9 @@ final class Feed {
     try {
       boolean keepWatching = true;
       while (keepWatching) {
-        keepWatching = processNext(queue);
+        WatchResponse message = queue.next();
+        keepWatching = processMessage(message);
+        queue.release(message);
         watch.wake();
       }
     } finally {
@@ -284,27 +286,6 @@ final class Feed {
       queue.close();
       watch.cancel();
     }
-  }
-
-  /// Returns whether the watch should continue.
-  private boolean processNext(ChangefeedQueue queue) {
-    return switch (queue.next()) {
-      case ChangefeedQueue.Item.Message(var message) -> {
-        boolean keepWatching = processMessage(message);
-        queue.release(message);
-        yield keepWatching;
-      }
-      case ChangefeedQueue.Item.Ended(var why) -> restartOrThrow(why);
-    };
-  }
-
-  /// A watch fails with `Overloaded` when its consumer is slow. The feed's unsent changes are
-  /// retained, so it restarts the watch.
-  private boolean restartOrThrow(Failure failure) {
-    if (failure instanceof Failure.Overloaded && ending == null) {
-      return false;
-    }
-    throw new HalcyonException(failure);
   }
 
   /// Emits the events of a watch message.

@@ -1,7 +1,6 @@
 package io.halcyon.router.feed;
 
 import com.google.protobuf.ByteString;
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
@@ -50,28 +49,13 @@ public final class KeyChanges implements AutoCloseable {
   ///   garbage collected
   public void poll(Duration timeout, Consumer<WatchResponse> consumer) {
     Stream current = stream == null ? open() : stream;
-    switch (current.queue().poll(timeout)) {
-      case null -> {}
-      case ChangefeedQueue.Item.Message(var message) -> {
-        advance(message);
-        consumer.accept(message);
-        if (current.equals(stream)) {
-          current.queue().release(message);
-          current.watch().wake();
-        }
+    WatchResponse message = current.queue().poll(timeout);
+    if (message != null) {
+      consumer.accept(message);
+      if (current.equals(stream)) {
+        current.queue().release(message);
+        current.watch().wake();
       }
-      // A watch ends like this when its consumer is slow.
-      case ChangefeedQueue.Item.Ended(Failure.Overloaded _) -> stop();
-      case ChangefeedQueue.Item.Ended(Failure failure) -> throw new HalcyonException(failure);
-    }
-  }
-
-  private void advance(WatchResponse message) {
-    if (message.getEventsCount() > 0) {
-      cursor = Cursor.afterEvent(message.getEventsList().getLast());
-    }
-    if (message.getResolvedTimestamp() > cursor.resolved()) {
-      cursor = Cursor.after(message.getResolvedTimestamp());
     }
   }
 

@@ -25,17 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Watches the cluster's notifications while any session of this router listens, and delivers them
-/// to all listeners. A watch that ends is restarted from its cursor. If that is no longer possible,
-/// or the router has lost the shard, the listeners fail with an error that notifications may have
-/// been lost.
+/// to all listeners. The watch resumes after a failure. If that is no longer possible, or the
+/// router has lost the shard, the listeners fail with an error that notifications may have been
+/// lost.
 ///
 /// Thread-safe. Only threads that may block take the lock; event loops only read the set of
 /// listeners.
 public final class ClusterNotifications implements NotificationFeed {
   private static final Logger log = LoggerFactory.getLogger(ClusterNotifications.class);
-
-  /// How many consecutive watches may end without delivering a message.
-  private static final int EMPTY_WATCHES_MAX = 10;
 
   private final Watches watches;
   private final LongSupplier now;
@@ -55,15 +52,15 @@ public final class ClusterNotifications implements NotificationFeed {
   public void subscribe(Listener listener) {
     synchronized (lock) {
       if (subscription == null) {
-        subscription = begin(Cursor.after(now.getAsLong()), 0);
+        subscription = begin(Cursor.after(now.getAsLong()));
       }
       listeners.add(listener);
     }
   }
 
   @GuardedBy("lock")
-  private Subscription begin(Cursor after, int emptyWatches) {
-    Subscription begun = new Subscription(after, emptyWatches);
+  private Subscription begin(Cursor after) {
+    Subscription begun = new Subscription();
     begun.watch =
         watches.open(
             WatchTarget.onOneShard(NotificationStore.prefix(), NotificationStore.shardKey(), after),
@@ -89,25 +86,12 @@ public final class ClusterNotifications implements NotificationFeed {
     return now.getAsLong();
   }
 
-  /// Restarts a watch that has ended, if no notification is lost by doing so.
-  private void resume(Subscription ended, Failure failure) {
+  private void failListeners(Subscription ended, Failure failure) {
     synchronized (lock) {
       if (subscription != ended) {
         return;
       }
       subscription = null;
-      boolean lost =
-          failure instanceof Failure.OutOfRange
-              || failure instanceof Failure.Unavailable
-              || ended.emptyWatches >= EMPTY_WATCHES_MAX;
-      if (!lost) {
-        try {
-          subscription = begin(ended.cursor, ended.emptyWatches + 1);
-          return;
-        } catch (HalcyonException e) {
-          log.atDebug().setCause(e).log("notifications cannot be followed");
-        }
-      }
       log.atWarn().addKeyValue("problem", failure).log("notifications are lost to their listeners");
       SqlError why =
           Listener.possiblyLost(String.valueOf(new HalcyonException(failure).getMessage()));
@@ -118,14 +102,7 @@ public final class ClusterNotifications implements NotificationFeed {
 
   /// The sink of one watch. Called only by the watch's event loop, except for {@link #cancel}.
   private final class Subscription implements WatchSink {
-    private volatile Cursor cursor;
-    private volatile int emptyWatches;
     private @Nullable Watch watch;
-
-    Subscription(Cursor after, int emptyWatches) {
-      this.cursor = after;
-      this.emptyWatches = emptyWatches;
-    }
 
     void cancel() {
       Watch open = watch;
@@ -162,19 +139,16 @@ public final class ClusterNotifications implements NotificationFeed {
       }
       long resolved = message.getResolvedTimestamp();
       listeners.forEach(listener -> listener.deliver(rows, resolved));
-      boolean within =
-          message.getEventsCount() > 0
-              && message.getEvents(message.getEventsCount() - 1).getTimestamp() > resolved;
-      cursor =
-          within
-              ? Cursor.afterEvent(message.getEvents(message.getEventsCount() - 1))
-              : Cursor.after(resolved);
-      emptyWatches = 0;
+    }
+
+    @Override
+    public boolean resumesAfter(Failure failure) {
+      return !(failure instanceof Failure.OutOfRange || failure instanceof Failure.Unavailable);
     }
 
     @Override
     public void end(Failure failure) {
-      Thread.ofVirtual().name("halcyon-notifications").start(() -> resume(this, failure));
+      Thread.ofVirtual().name("halcyon-notifications").start(() -> failListeners(this, failure));
     }
   }
 }

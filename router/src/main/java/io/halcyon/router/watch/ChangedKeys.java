@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the changed keys under some prefixes, for the SQL engine. When its buffer is full it
-/// stops the watch, and resumes from there after the next round. It also resumes if the watch ends.
+/// stops the watch, and resumes from there after the next round.
 ///
 /// Thread-safe: the watch's event loop adds keys, and the session's thread takes them.
 public final class ChangedKeys implements KeyWatch {
@@ -30,9 +30,6 @@ public final class ChangedKeys implements KeyWatch {
   private static final int HEAP_PART = 8;
 
   private static final int KEY_OVERHEAD_BYTES = 80;
-
-  /// How many consecutive watches may end without delivering a message.
-  private static final int EMPTY_WATCHES_MAX = 10;
 
   private final Watches watches;
   private final long commitBytesMax;
@@ -54,9 +51,6 @@ public final class ChangedKeys implements KeyWatch {
 
   @GuardedBy("this")
   private @Nullable Subscription subscription;
-
-  @GuardedBy("this")
-  private int emptyWatches;
 
   @GuardedBy("this")
   private @Nullable Failure failure;
@@ -90,7 +84,7 @@ public final class ChangedKeys implements KeyWatch {
   }
 
   private synchronized void follow() {
-    if (subscription == null && !full() && bytes <= commitBytesMax) {
+    if (subscription == null && !full() && failure == null) {
       Subscription begun = new Subscription();
       Watch watch =
           watches.open(WatchTarget.feed(prefixes, Cursor.after(resolved), PROGRESS_MILLIS), begun);
@@ -142,7 +136,6 @@ public final class ChangedKeys implements KeyWatch {
       changed.merge(key, event.getTimestamp(), Math::max);
     }
     resolved = Math.max(resolved, message.getResolvedTimestamp());
-    emptyWatches = 0;
     if (full()) {
       close();
     } else if (bytes > commitBytesMax) {
@@ -156,10 +149,7 @@ public final class ChangedKeys implements KeyWatch {
   private synchronized void ended(Subscription from, Failure why) {
     if (subscription == from) {
       subscription = null;
-      emptyWatches++;
-      if (why instanceof Failure.OutOfRange || emptyWatches > EMPTY_WATCHES_MAX) {
-        failure = why;
-      }
+      failure = why;
     }
   }
 
@@ -194,6 +184,11 @@ public final class ChangedKeys implements KeyWatch {
     @Override
     public void send(WatchResponse message) {
       onMessage(this, message);
+    }
+
+    @Override
+    public boolean resumesAfter(Failure why) {
+      return !(why instanceof Failure.OutOfRange);
     }
 
     @Override

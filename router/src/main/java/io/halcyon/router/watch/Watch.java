@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// there.
 public final class Watch {
   private static final int WINDOW_MAX = 4;
+  private static final int FRUITLESS_RESUMES_MAX = 10;
 
   /// Nothing can be emitted before each shard has sent a message, so the lanes share this size.
   private static final int ALL_MESSAGES_BYTES = 16 << 20;
@@ -101,6 +102,7 @@ public final class Watch {
   private long epoch;
   private int rounds;
   private int generation;
+  private int fruitlessResumes;
   private boolean opened;
   private boolean suspended;
   private boolean ended;
@@ -181,7 +183,7 @@ public final class Watch {
                 open(map);
               }
             }),
-        this::end);
+        failure -> loop.execute(() -> fail(failure)));
   }
 
   private void open(ShardMap map) {
@@ -317,17 +319,23 @@ public final class Watch {
   /// Waits for memory once the client accepts messages, and meanwhile sends progress messages as
   /// heartbeats.
   private void whileSuspended() {
+    if (sink.isInternal()) {
+      resume();
+      return;
+    }
     long now = dispatcher.nowNanos();
-    memory.await(
-        now,
-        () -> loop.execute(this::resume),
-        () -> loop.execute(() -> finish(overloaded("the router has no memory for the watch"))));
+    memory.await(now, () -> loop.execute(this::resume), () -> loop.execute(this::onNoMemory));
     takenNanos = now;
     if (opened && now - sentNanos >= progressMillis * PROGRESS_SLACK_NANOS) {
       sentNanos = now;
       sink.send(
           WatchResponse.newBuilder().setResolvedTimestamp(merge.emitted().resolved()).build());
     }
+  }
+
+  private void onNoMemory() {
+    memory.onRefused();
+    fail(overloaded("the router has no memory for the watch"));
   }
 
   private void laneEnded(Lane lane, int attempt, Failure failure) {
@@ -345,14 +353,14 @@ public final class Watch {
         reopenLater(lane);
       }
       case Failure.OutOfRange f ->
-          finish(
+          fail(
               new Failure.OutOfRange(
                   f.detail()
                       + "; the changes in between are no longer known: watch from now, without a timestamp, then read the keys for their current values"));
-      case Failure.Invalid f -> finish(f);
-      case Failure.Denied f -> finish(f);
-      case Failure.Unsupported f -> finish(f);
-      case Failure.Internal f when Bugs.isBug(f) -> finish(f);
+      case Failure.Invalid f -> fail(f);
+      case Failure.Denied f -> fail(f);
+      case Failure.Unsupported f -> fail(f);
+      case Failure.Internal f when Bugs.isBug(f) -> fail(f);
       case Failure.Unavailable _,
           Failure.Blocked _,
           Failure.Overloaded _,
@@ -401,6 +409,7 @@ public final class Watch {
         return;
       }
       opened = true;
+      fruitlessResumes = 0;
       sentNanos = now;
       takenNanos = now;
       memory.setStalled(false, evict);
@@ -448,8 +457,7 @@ public final class Watch {
     }
     long now = dispatcher.nowNanos();
     if (!sink.ready() && now - takenNanos > config.slowClientTimeout().toNanos()) {
-      finish(overloaded("the client is not reading the watch's events"));
-      return;
+      fail(overloaded("the client is not reading the watch's events"));
     }
     drain();
     if (!lanes.isEmpty() && dispatcher.view().current().epoch() > epoch) {
@@ -492,7 +500,7 @@ public final class Watch {
     }
     reachedNanos = earliest;
     if (now - reachedNanos > sink.unreachableMax().toNanos()) {
-      finish(
+      fail(
           new Failure.Unavailable(
               "the router has had no progress from %s for %d s; %s"
                   .formatted(what, sink.unreachableMax().toSeconds(), resumePoint())));
@@ -520,6 +528,22 @@ public final class Watch {
 
   private String resumePoint() {
     return "resume after timestamp " + merge.emitted().resolved();
+  }
+
+  /// Ends the watch, or suspends it if its consumer wants it to resume.
+  private void fail(Failure failure) {
+    boolean resumes =
+        sink.resumesAfter(failure)
+            && (failure instanceof Failure.Overloaded
+                || ++fruitlessResumes <= FRUITLESS_RESUMES_MAX);
+    if (!resumes) {
+      finish(failure);
+      return;
+    }
+    suspend();
+    takenNanos = dispatcher.nowNanos();
+    reachedNanos = takenNanos;
+    wake();
   }
 
   private void finish(@Nullable Failure failure) {

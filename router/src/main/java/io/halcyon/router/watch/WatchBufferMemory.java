@@ -80,6 +80,12 @@ final class WatchBufferMemory {
     }
   }
 
+  /// Records that the wait has timed out. The next one asks for no more than a new watch would.
+  void onRefused() {
+    waiting = false;
+    droppedBytes = 0;
+  }
+
   void onGranted(long nowNanos) {
     waiting = false;
     reservedBytes = restartBytes();

@@ -23,6 +23,13 @@ public interface WatchSink {
 
   void end(Failure failure);
 
+  /// Returns whether the watch resumes after a failure instead of ending. It drops its buffer, and
+  /// continues after its last message once the consumer is ready. Except for `Overloaded`, it ends
+  /// nevertheless after ten such restarts without a message.
+  default boolean resumesAfter(Failure failure) {
+    return false;
+  }
+
   /// Returns whether the watch is internal to the router. An internal watch never waits for memory,
   /// because the requests that hold memory may be waiting for it, for example during an index
   /// build.
