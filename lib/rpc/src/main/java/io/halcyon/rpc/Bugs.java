@@ -7,6 +7,8 @@ import org.slf4j.LoggerFactory;
 /// The log entry and the failure for an exception that a handler did not expect. Stateless.
 public final class Bugs {
   private static final Logger log = LoggerFactory.getLogger(Bugs.class);
+
+  /// Part of the protocol: servers and clients of 0.4.0 mark and recognize a bug only by this text.
   private static final String PREFIX = "internal error in ";
 
   private Bugs() {}

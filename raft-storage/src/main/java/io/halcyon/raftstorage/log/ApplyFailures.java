@@ -7,7 +7,6 @@ import io.halcyon.core.id.ShardId;
 /// error.
 public final class ApplyFailures {
   private static final String STALL = "the replica does not apply its log: ";
-  private static final String EXCEPTION = "the replica cannot apply its log: ";
 
   private ApplyFailures() {}
 
@@ -18,21 +17,22 @@ public final class ApplyFailures {
 
   /// Returns the failure for a repeated stall at the same entry. The replica must be rebuilt.
   public static Failure stalledAgain(ShardId shard, String detail) {
-    return new Failure.Corrupted(shard, STALL + detail);
+    return new Failure.Corrupted(shard, STALL + detail, Failure.Origin.APPLY);
   }
 
   /// Returns the failure for an unexpected exception during apply. The replica must be rebuilt.
   public static Failure threw(String detail) {
-    return new Failure.Internal(EXCEPTION + detail);
+    return new Failure.Internal(
+        "the replica cannot apply its log: " + detail, Failure.Origin.APPLY);
   }
 
   /// Returns whether a failure is {@link #stalledAgain}. Such a replica has lost no vote or entry.
   public static boolean isRepeatedStall(Failure failure) {
-    return failure instanceof Failure.Corrupted damage && damage.detail().startsWith(STALL);
+    return failure instanceof Failure.Corrupted damage && damage.origin() == Failure.Origin.APPLY;
   }
 
   /// Returns whether a failure is {@link #threw}.
   public static boolean isException(Failure failure) {
-    return failure instanceof Failure.Internal bug && bug.detail().startsWith(EXCEPTION);
+    return failure instanceof Failure.Internal bug && bug.origin() == Failure.Origin.APPLY;
   }
 }

@@ -31,9 +31,12 @@ class ApplyWatchdogTest {
   void onlyASecondStallAtTheSameEntryAsksForARebuild() {
     assertThat(stallAt(-1)).isInstanceOf(Failure.Unavailable.class);
     assertThat(stallAt(40)).isInstanceOf(Failure.Unavailable.class);
-    Failure again = stallAt(40);
+    var again = (Failure.Corrupted) stallAt(40);
 
     assertThat(again).matches(ApplyFailures::isRepeatedStall);
+    assertThat(new Failure.Corrupted(again.shard(), again.detail()))
+        .as("damage with the same text")
+        .matches(damage -> !ApplyFailures.isRepeatedStall(damage));
     assertThat(again.message()).contains("entry 41", "node.raft.apply-timeout");
   }
 

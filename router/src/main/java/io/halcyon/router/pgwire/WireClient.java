@@ -7,7 +7,6 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.notify.Notification;
 import io.halcyon.sql.session.SuspendedPortalRows;
-import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.text.BinaryFormats;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.text.scalar.Encoding;
@@ -204,11 +203,11 @@ final class WireClient implements Client {
     if (error.sqlState().equals(SqlState.INVALID_SQL_STATEMENT_NAME)) {
       return "FetchPreparedStatement";
     }
-    if (error.sqlState().equals(SqlState.DATATYPE_MISMATCH)
-        && error.message().contains(" but expression is of type ")) {
-      return "transformAssignedExpr";
-    }
-    return error.message().equals(Prepared.RESULT_CHANGED) ? "RevalidateCachedQuery" : null;
+    return switch (error.origin()) {
+      case ASSIGNMENT -> "transformAssignedExpr";
+      case CHANGED_RESULT_TYPE -> "RevalidateCachedQuery";
+      case RAISED, OUTDATED_SNAPSHOT, OTHER -> null;
+    };
   }
 
   private void field(char name, @Nullable String value) {

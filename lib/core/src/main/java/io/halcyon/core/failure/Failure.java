@@ -89,10 +89,28 @@ public sealed interface Failure {
   record ClockSkew(String detail) implements Failure {}
 
   /// Stored data is corrupt and was not returned. Other replicas may have an intact copy.
-  record Corrupted(ShardId shard, String detail) implements Failure {}
+  record Corrupted(ShardId shard, String detail, Origin origin) implements Failure {
+    public Corrupted(ShardId shard, String detail) {
+      this(shard, detail, Origin.OTHER);
+    }
+  }
 
   /// A bug or an unexpected condition occurred. A write may or may not have been applied.
-  record Internal(String detail) implements Failure {}
+  record Internal(String detail, Origin origin) implements Failure {
+    public Internal(String detail) {
+      this(detail, Origin.OTHER);
+    }
+  }
+
+  /// What a replica was doing when it failed, which decides how its node repairs it. It is not sent
+  /// to other processes, which see `OTHER`.
+  enum Origin {
+    /// Reading a file, which the disk did not return.
+    READ,
+    /// Applying a committed log entry.
+    APPLY,
+    OTHER
+  }
 
   /// A failure that occurs only in transactions. The request was not applied. Earlier statements
   /// may need to run again, so it is never safe to retry only the failed request.

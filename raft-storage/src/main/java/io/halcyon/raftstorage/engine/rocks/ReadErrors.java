@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 /// A read error is `Corrupted`, like a checksum mismatch, because the replica has to be replaced.
 /// Unlike a mismatch it may be transient, so a replica that cannot be replaced is opened again.
 /// Errors of writes and exhausted resources (file descriptors, space) are not read errors.
+///
+/// RocksDB and the JDK report `errno` only as text, which is matched here.
 public final class ReadErrors {
-  private static final String PREFIX = "read error: ";
-
   /// RocksDB names the system call only in its message. The text of `errno` depends on the locale.
   private static final Pattern ROCKSDB_READ =
       Pattern.compile("(?i)while (pread|reading|prefetching)");
@@ -50,7 +50,7 @@ public final class ReadErrors {
 
   /// Returns whether a failure is a read error.
   public static boolean isReadError(Failure failure) {
-    return failure instanceof Failure.Corrupted damage && damage.detail().startsWith(PREFIX);
+    return failure instanceof Failure.Corrupted damage && damage.origin() == Failure.Origin.READ;
   }
 
   /// Returns whether a file exists.
@@ -100,6 +100,6 @@ public final class ReadErrors {
   }
 
   static Failure.Corrupted failure(ShardId shard, String detail) {
-    return new Failure.Corrupted(shard, PREFIX + detail);
+    return new Failure.Corrupted(shard, "read error: " + detail, Failure.Origin.READ);
   }
 }

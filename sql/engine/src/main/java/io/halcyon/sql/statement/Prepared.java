@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A bound statement that can be executed any number of times.
 public interface Prepared {
-  /// The message of {@link #asDescribed}.
-  String RESULT_CHANGED = "cached plan must not change result type";
-
   /// Returns the types of its parameters, `$1` first.
   List<SqlType> parameters();
 
@@ -55,7 +52,8 @@ public interface Prepared {
   }
 
   static SqlError resultChanged() {
-    return new SqlError(SqlState.FEATURE_NOT_SUPPORTED, RESULT_CHANGED);
+    return new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "cached plan must not change result type")
+        .from(SqlError.Origin.CHANGED_RESULT_TYPE);
   }
 
   /// Returns whether a client that has the description `described` decodes rows with the columns

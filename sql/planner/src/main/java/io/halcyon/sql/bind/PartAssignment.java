@@ -231,6 +231,7 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
               SqlState.DATATYPE_MISMATCH,
               "%s %s but expression is of type %s".formatted(wanted, part, value.type()),
               column.at())
+          .from(SqlError.Origin.ASSIGNMENT)
           .withHint("You will need to rewrite or cast the expression.");
     }
     return converted;

@@ -189,6 +189,7 @@ public final class RowExpressions {
               "column \"%s\" is of type %s but expression is of type %s"
                   .formatted(column, type, value.type()),
               BoundTrees.start(value))
+          .from(SqlError.Origin.ASSIGNMENT)
           .withHint("You will need to rewrite or cast the expression.");
     }
     return converted;

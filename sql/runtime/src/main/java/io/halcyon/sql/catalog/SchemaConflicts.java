@@ -5,22 +5,21 @@ import io.halcyon.sql.error.SqlError;
 
 /// Creates the serialization failures for conflicts with concurrent DDL. Stateless.
 public final class SchemaConflicts {
-  private static final String CACHED_TABLE_CHANGED =
-      "could not serialize access due to a concurrent write of a cached table";
-
   private SchemaConflicts() {}
 
   /// Returns the error for a transaction whose reads of a cached table are no longer current.
   public static SqlError cachedTableChanged(TableDescriptor table) {
-    return new SqlError(SqlState.SERIALIZATION_FAILURE, CACHED_TABLE_CHANGED)
+    return new SqlError(
+            SqlState.SERIALIZATION_FAILURE,
+            "could not serialize access due to a concurrent write of a cached table")
+        .from(SqlError.Origin.OUTDATED_SNAPSHOT)
         .withDetail(
             "Table \"%s\" was changed after this transaction had read it.".formatted(table.name()))
         .withHint("The transaction might succeed if retried.");
   }
 
   public static boolean isCachedTableChange(SqlError error) {
-    return error.sqlState().equals(SqlState.SERIALIZATION_FAILURE)
-        && CACHED_TABLE_CHANGED.equals(error.getMessage());
+    return error.origin() == SqlError.Origin.OUTDATED_SNAPSHOT;
   }
 
   /// Returns the error for a transaction during which the schema changed.

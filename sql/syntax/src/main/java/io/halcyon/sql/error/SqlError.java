@@ -17,7 +17,20 @@ public final class SqlError extends RuntimeException {
   private final @Nullable Subject subject;
   private final @Nullable String context;
   private final int row;
-  private final boolean raised;
+  private final Origin origin;
+
+  /// Tells errors apart that the server treats differently although they share an SQLSTATE.
+  public enum Origin {
+    /// The user's code has raised it, with an SQLSTATE of its choice.
+    RAISED,
+    /// The statement cannot go on at its snapshot, but would succeed at a new one.
+    OUTDATED_SNAPSHOT,
+    /// The result type of a prepared statement has changed.
+    CHANGED_RESULT_TYPE,
+    /// A value cannot be assigned to a column of another type.
+    ASSIGNMENT,
+    OTHER
+  }
 
   /// The schema objects that an error concerns. A component is null if it does not apply.
   public record Subject(
@@ -37,7 +50,7 @@ public final class SqlError extends RuntimeException {
       @Nullable Subject subject,
       @Nullable String context,
       int row,
-      boolean raised) {
+      Origin origin) {
     super(message, null, false, false);
     this.sqlState = sqlState;
     this.detail = detail;
@@ -46,15 +59,15 @@ public final class SqlError extends RuntimeException {
     this.subject = subject;
     this.context = context;
     this.row = row;
-    this.raised = raised;
+    this.origin = origin;
   }
 
   public SqlError(String sqlState, String message) {
-    this(sqlState, message, null, null, null, null, null, -1, false);
+    this(sqlState, message, null, null, null, null, null, -1, Origin.OTHER);
   }
 
   public SqlError(String sqlState, String message, Position at) {
-    this(sqlState, message, null, null, at, null, null, -1, false);
+    this(sqlState, message, null, null, at, null, null, -1, Origin.OTHER);
   }
 
   /// Returns the error for a PostgreSQL feature that Halcyon does not support.
@@ -73,35 +86,42 @@ public final class SqlError extends RuntimeException {
   }
 
   public SqlError withDetail(@Nullable String text) {
-    return new SqlError(sqlState, message(), text, hint, at, subject, context, row, raised);
+    return new SqlError(sqlState, message(), text, hint, at, subject, context, row, origin);
   }
 
   public SqlError withHint(String text) {
-    return new SqlError(sqlState, message(), detail, text, at, subject, context, row, raised);
+    return new SqlError(sqlState, message(), detail, text, at, subject, context, row, origin);
   }
 
   public SqlError about(Subject newSubject) {
-    return new SqlError(sqlState, message(), detail, hint, at, newSubject, context, row, raised);
+    return new SqlError(sqlState, message(), detail, hint, at, newSubject, context, row, origin);
   }
 
   /// Returns this error with a context, such as the line of a `COPY`.
   public SqlError withContext(String text) {
-    return new SqlError(sqlState, message(), detail, hint, at, subject, text, -1, raised);
+    return new SqlError(sqlState, message(), detail, hint, at, subject, text, -1, origin);
   }
 
   /// Returns this error attributed to a row of the batch that is being written.
   public SqlError inRow(int index) {
-    return new SqlError(sqlState, message(), detail, hint, at, subject, context, index, raised);
+    return new SqlError(sqlState, message(), detail, hint, at, subject, context, index, origin);
   }
 
-  /// Returns this error as one that the user's code has raised, with an SQLSTATE of its choice.
+  public SqlError from(Origin newOrigin) {
+    return new SqlError(sqlState, message(), detail, hint, at, subject, context, row, newOrigin);
+  }
+
+  public Origin origin() {
+    return origin;
+  }
+
+  /// Returns this error as one that the user's code has raised.
   public SqlError asRaised() {
-    return new SqlError(sqlState, message(), detail, hint, at, subject, context, row, true);
+    return from(Origin.RAISED);
   }
 
-  /// See {@link #asRaised}.
   public boolean isRaised() {
-    return raised;
+    return origin == Origin.RAISED;
   }
 
   /// Returns the context; null if there is none.
@@ -117,13 +137,13 @@ public final class SqlError extends RuntimeException {
   /// Returns this error with a position in the statement, unless it already has one.
   public SqlError at(Position place) {
     return at == null
-        ? new SqlError(sqlState, message(), detail, hint, place, subject, context, row, raised)
+        ? new SqlError(sqlState, message(), detail, hint, place, subject, context, row, origin)
         : this;
   }
 
   /// Returns this error without a position.
   public SqlError withoutPosition() {
-    return new SqlError(sqlState, message(), detail, hint, null, subject, context, row, raised);
+    return new SqlError(sqlState, message(), detail, hint, null, subject, context, row, origin);
   }
 
   /// Returns the schema objects that the error concerns, or null.
