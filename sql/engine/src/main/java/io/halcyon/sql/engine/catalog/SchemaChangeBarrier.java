@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.load.Backoff;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.bound.LockStrength;
@@ -12,6 +13,7 @@ import io.halcyon.sql.catalog.store.LeaseStore;
 import io.halcyon.sql.engine.lock.DeadlockWatch;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
+import io.halcyon.sql.storage.LeaseRenewer;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.TableUses;
 import io.halcyon.sql.storage.TransactionLifecycle;
@@ -22,8 +24,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class SchemaChangeBarrier implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SchemaChangeBarrier.class);
   private static final long FENCE_MILLIS = 10_000;
-  private static final long PAUSE_MILLIS_MAX = 50;
+  private static final Backoff POLLING = new Backoff(Duration.ofMillis(1), Duration.ofMillis(50));
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final int TICKS_OF_RENEWAL = 3;
 
@@ -71,7 +71,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private final CatalogLeases leases;
   private final PhysicalClock clock;
   private final BooleanSupplier locking;
-  private final CountDownLatch ended = new CountDownLatch(1);
+  private final LeaseRenewer renewer = new LeaseRenewer();
   private final Set<Integer> lockedIds = new HashSet<>();
   private final TableUses tableUses;
   private final TimedLeases timedLeases;
@@ -79,6 +79,8 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private final List<Request> requests = new ArrayList<>();
   private boolean gaveUp;
   private boolean renewing;
+  // For how many consecutive ticks the DDL has waited for a row. Owned by the renewer.
+  private int lockingTicks;
   private long notAfter;
   private boolean commitAmbiguous;
 
@@ -116,10 +118,10 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     long raised = raiseFence(ticks);
     if (!renewing) {
       renewing = true;
-      Thread.ofVirtual().name("halcyon-sql-schema-change").start(this::renewLoop);
+      renewer.start("sql-schema-change", TICK, this::onTick);
     }
     leases.releaseForDdl();
-    long pause = 1;
+    int polls = 0;
     long at = timestampWithoutLeases();
     // If the wait uses up most of the fence, raise it again. The next poll sees any lease acquired
     // after the old fence expired.
@@ -127,9 +129,8 @@ public final class SchemaChangeBarrier implements AutoCloseable {
       if (at == 0) {
         try (WaitTimer timer = storage.waitTimer()) {
           timer.waiting();
-          LockWaitTimeout.sleep(Duration.ofMillis(pause));
+          LockWaitTimeout.sleep(POLLING.delay(polls++));
         }
-        pause = Math.min(2 * pause, PAUSE_MILLIS_MAX);
       } else {
         raised = raiseFence(ticks);
       }
@@ -320,7 +321,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private void backOff(List<Integer> tables, BooleanSupplier keepWaiting) {
     List<Integer> busy = tables;
     while (!busy.isEmpty() && keepWaiting.getAsBoolean()) {
-      LockWaitTimeout.sleep(Duration.ofMillis(PAUSE_MILLIS_MAX));
+      LockWaitTimeout.sleep(POLLING.max());
       try (MetadataLocks probe = new MetadataLocks(storage, LockStrength.UPDATE)) {
         busy = probe.acquireAvailable(busy);
       }
@@ -355,35 +356,24 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   /// Renews the fence, without which writers would acquire leases and bypass the metadata locks.
   /// Releases those locks if the DDL waits for a row: the row's holder may be waiting for them, and
   /// deadlock detection would not notice.
-  private void renewLoop() {
-    int locked = 0;
-    try {
-      // Bounded, in case a session leaks its transaction.
-      long ticks = RENEWAL_TIME_MAX.dividedBy(TICK);
-      for (int tick = 1;
-          tick < ticks && !ended.await(TICK.toMillis(), TimeUnit.MILLISECONDS);
-          tick++) {
-        locked = locking.getAsBoolean() ? locked + 1 : 0;
-        if (locked >= TICKS_OF_LOCKING) {
-          releaseLocks();
-        }
-        if (tick % TICKS_OF_RENEWAL == 0) {
-          renew();
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private boolean onTick(long tick) {
+    // Bounded, in case a session leaks its transaction.
+    if (tick >= RENEWAL_TIME_MAX.dividedBy(TICK)) {
+      return false;
     }
+    lockingTicks = locking.getAsBoolean() ? lockingTicks + 1 : 0;
+    if (lockingTicks >= TICKS_OF_LOCKING) {
+      releaseLocks();
+    }
+    if (tick % TICKS_OF_RENEWAL == 0) {
+      renew();
+    }
+    return true;
   }
 
   private synchronized void renew() {
-    try {
-      if (fence != 0) {
-        var _ = raiseFence(HlcTimestamp.packMillis(FENCE_MILLIS));
-      }
-    } catch (HalcyonException e) {
-      // More attempts follow before the fence expires.
-      log.atDebug().addKeyValue("problem", e.getMessage()).log("a fence was not renewed");
+    if (fence != 0) {
+      var _ = raiseFence(HlcTimestamp.packMillis(FENCE_MILLIS));
     }
   }
 
@@ -414,7 +404,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   /// Releases the metadata locks and removes the fence.
   @Override
   public void close() {
-    ended.countDown();
+    renewer.close();
     releaseLocks();
     strictLocks.forEach(tableUses::remove);
     strictLocks.forEach(MetadataLocks::close);

@@ -13,9 +13,11 @@ import io.halcyon.sql.context.ClusterLocks;
 import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.statement.RetryControl;
+import io.halcyon.sql.storage.LeaseRenewer;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionRetries;
 import io.halcyon.sql.storage.WaitTimer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,12 +46,13 @@ public final class AdvisoryLocks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AdvisoryLocks.class);
   private static final Duration LEASE_DURATION = Duration.ofSeconds(30);
   private static final long LEASE_TICKS = HlcTimestamp.packMillis(LEASE_DURATION.toMillis());
-  private static final int TRIES = 50;
+  private static final TransactionRetries RETRIES = TransactionRetries.afterConflicts(50);
 
   private final Storage storage;
   private final int database;
   private final PhysicalClock clock;
   private final CountDownLatch closed = new CountDownLatch(1);
+  private final LeaseRenewer renewer = new LeaseRenewer();
   // Guarded by this.
   private final Map<Name, HoldCounts> held = new LinkedHashMap<>();
   // The holder id, generated when the session takes its first lock.
@@ -237,7 +240,7 @@ public final class AdvisoryLocks implements AutoCloseable {
     (lock.ofTransaction() ? ofTransaction : acquiredSinceBegin).add(lock);
     if (!renewing) {
       renewing = true;
-      Thread.ofVirtual().name("halcyon-sql-advisory-locks").start(this::renew);
+      renewer.start("sql-advisory-locks", LEASE_DURATION.dividedBy(4), _ -> renewAll());
     }
     return true;
   }
@@ -284,23 +287,13 @@ public final class AdvisoryLocks implements AutoCloseable {
 
   /// A retry locks the queue, so that many sessions take turns instead of aborting each other.
   private <R> R transactWithRetries(Name name, Function<StorageTransaction, R> work) {
-    for (int attempt = 1; ; attempt++) {
-      boolean retry = attempt > 1;
-      try {
-        return storage.transact(transaction -> {
-          if (retry) {
+    return RETRIES.run(attempt ->
+        storage.transact(transaction -> {
+          if (attempt > 0) {
             AdvisoryLockStore.lockQueue(transaction, name.space(), name.number());
           }
           return work.apply(transaction);
-        });
-      } catch (HalcyonException e) {
-        boolean conflicted =
-            e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
-        if (!conflicted || attempt == TRIES) {
-          throw e;
-        }
-      }
-    }
+        }));
   }
 
   /// Releases one hold of a session-level lock.
@@ -417,48 +410,32 @@ public final class AdvisoryLocks implements AutoCloseable {
     }
   }
 
-  private void renew() {
-    while (true) {
-      try {
-        if (closed.await(LEASE_DURATION.toMillis() / 4, TimeUnit.MILLISECONDS)) {
-          return;
-        }
-      } catch (InterruptedException e) {
-        return;
-      }
-      synchronized (this) {
-        if (held.isEmpty()) {
-          renewing = false;
-          return;
-        }
-        long requestedNanos = clock.monotonicNanos();
-        if (held.keySet().stream().allMatch(this::tryRenew)) {
-          renewedNanos = requestedNanos;
-        }
-      }
+  /// Returns whether any lock is held.
+  private synchronized boolean renewAll() {
+    renewing = !held.isEmpty();
+    long requestedNanos = clock.monotonicNanos();
+    if (renewing && held.keySet().stream().allMatch(this::renew)) {
+      renewedNanos = requestedNanos;
     }
+    return renewing;
   }
 
-  private boolean tryRenew(Name name) {
-    try {
-      return updateHolders(
-          name,
-          (holders, until) -> {
-            List<Holder> own = holders.stream().filter(holder -> holder.id() == id).toList();
-            holders.removeAll(own);
-            own.forEach(holder -> holders.add(new Holder(id, holder.exclusive(), until)));
-            return !own.isEmpty();
-          });
-    } catch (HalcyonException e) {
-      log.atDebug().addKeyValue("problem", e.getMessage()).log("an advisory lock was not renewed");
-      return false;
-    }
+  private boolean renew(Name name) {
+    return updateHolders(
+        name,
+        (holders, until) -> {
+          List<Holder> own = holders.stream().filter(holder -> holder.id() == id).toList();
+          holders.removeAll(own);
+          own.forEach(holder -> holders.add(new Holder(id, holder.exclusive(), until)));
+          return !own.isEmpty();
+        });
   }
 
   @Override
   public void close() {
     transactionEnded();
     unlockAll();
+    renewer.close();
     closed.countDown();
   }
 }
