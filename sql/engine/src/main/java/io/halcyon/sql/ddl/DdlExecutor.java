@@ -12,7 +12,6 @@ import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.auth.check.DdlPrivilegeChecker;
 import io.halcyon.sql.auth.role.RoleChanges;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
@@ -126,13 +125,12 @@ public final class DdlExecutor {
         .requireUnaffected(before, editor.snapshot(), tag);
     editor.cascadeEffects().report();
     checkPrivilegesAndAssignOwners(statement, before);
-    CatalogVersionGate.require(editor.storage(), before, editor.snapshot());
     transaction.temporary().defined(transaction.edit().requireWithinSizeLimit());
     transaction.catalogChanged();
     List<DescriptorDiff> differences = DescriptorDiff.between(before, editor.snapshot());
     ReferenceRecorder.update(editor.snapshot(), differences);
     ColumnCountLimits.validate(differences);
-    SessionLifetimes.validate(differences, editor.snapshot(), editor.storage().clusterVersion());
+    SessionLifetimes.validate(differences, editor.snapshot());
     UniqueNames.validate(before, editor.snapshot(), differences);
     RangeDdlExecutor.requireDistinctConstructors(differences, editor.snapshot());
     new DependencyValidator(editor).validate(before, differences, onlyRenames(statement));
@@ -157,9 +155,7 @@ public final class DdlExecutor {
   private String dispatch(Statement statement, boolean autocommit) {
     return switch (statement) {
       case RoleStatement.DropOwned owned -> new DropExecutor(editor).dropOwned(owned);
-      case RoleStatement role ->
-          new RoleChanges(editor.transaction(), editor.session(), editor.storage().clusterVersion())
-              .run(role);
+      case RoleStatement role -> new RoleChanges(editor.transaction(), editor.session()).run(role);
       case TableStatement.CreateTable create -> new CreateTableExecutor(editor).create(create);
       case TableStatement.CreateIndex create ->
           new CreateIndexExecutor(editor).create(create, autocommit);

@@ -4,10 +4,8 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.auth.login.SessionStartup;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.engine.apply.SubscriptionWorker;
 import io.halcyon.sql.engine.catalog.CatalogCache;
@@ -244,11 +242,7 @@ public final class DistributedSqlEngine implements SqlEngine {
   @Override
   public SessionStartup admit(String database, String user, boolean authenticated) {
     try {
-      CatalogSnapshot catalog = catalog();
-      // At an older cluster version, any name means the only database, as it does on the older
-      // routers.
-      String name = CatalogVersionGate.hasDatabases(storage, catalog) ? database : "";
-      return SessionStartup.of(catalog, name, user, authenticated);
+      return SessionStartup.of(catalog(), database, user, authenticated);
     } catch (HalcyonException e) {
       throw new SqlError(
               SqlState.CANNOT_CONNECT_NOW, "the catalog cannot be read: " + e.failure().message())
@@ -367,10 +361,8 @@ public final class DistributedSqlEngine implements SqlEngine {
 
   /// See {@link MoveReport#all}. Blocks.
   public List<MoveReport> moves() {
-    return storage.clusterVersion() < FirstVersion.COLOCATION
-        ? List.of()
-        : storage.readSnapshot(
-            snapshot -> MoveReport.all(snapshot, catalogs.snapshot(snapshot).whole()));
+    return storage.readSnapshot(
+        snapshot -> MoveReport.all(snapshot, catalogs.snapshot(snapshot).whole()));
   }
 
   /// Starts the SQL part of an erasure. Blocks.

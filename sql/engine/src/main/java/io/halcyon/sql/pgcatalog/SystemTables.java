@@ -119,11 +119,6 @@ public final class SystemTables implements Tables {
   }
 
   @Override
-  public boolean joinsAtShards() {
-    return stored.joinsAtShards();
-  }
-
-  @Override
   public @Nullable BatchSource openJoined(JoinAccess access, EvaluationContext context) {
     return stored.openJoined(access, context);
   }

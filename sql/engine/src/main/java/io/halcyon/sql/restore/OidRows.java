@@ -11,7 +11,6 @@ import io.halcyon.sql.catalog.PartitionBound;
 import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.ddl.dependency.DependencyValidator;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.engine.session.SandboxedFunctionCalls;
@@ -243,10 +242,7 @@ final class OidRows {
   private static EvaluationContext context(TableLayout layout, CatalogSnapshot catalog) {
     return Executor.contextWithoutTables(
         SandboxedFunctionCalls.of(
-            catalog,
-            layout.table(),
-            ClusterVersionCheck.ALREADY_CHECKED,
-            () -> MemoryBudget.alone(FUNCTION_BYTES_MAX)));
+            catalog, layout.table(), () -> MemoryBudget.alone(FUNCTION_BYTES_MAX)));
   }
 
   private Batch withStoredValues(Batch rows, StorageReads transaction) {

@@ -3,7 +3,6 @@ package io.halcyon.sql.restore;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -76,11 +75,7 @@ public final class TableRestore {
   /// @throws SqlError if the tables cannot be restored into the cluster
   public Map<Integer, Integer> begin(Storage storage) {
     CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
-    if (scope.isAll()) {
-      CatalogVersionGate.require(storage, target, saved.snapshot());
-    }
     List<Descriptor> objects = selectObjects(target).objects();
-    CatalogVersionGate.require(storage, target, objects);
     return new RestoredPlacement(saved.snapshot(), target, objects, scope.isAll())
         .allocateShadowIds(storage, storageIds(objects));
   }
@@ -208,7 +203,7 @@ public final class TableRestore {
       }
     }
     loaded.oidRows.forEach(rows -> rows.rewrite(transaction, edit.snapshot(), renumbering));
-    edit.write(transaction, level, _ -> false);
+    edit.write(transaction, _ -> false);
     return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
   }
 

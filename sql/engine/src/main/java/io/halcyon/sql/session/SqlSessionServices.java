@@ -10,7 +10,6 @@ import io.halcyon.sql.context.AuditAndQuotaHook;
 import io.halcyon.sql.context.ClientConnection;
 import io.halcyon.sql.context.ClusterActivity;
 import io.halcyon.sql.context.ClusterLocks;
-import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.DisplayNames;
 import io.halcyon.sql.context.NoticeSink;
@@ -109,11 +108,6 @@ final class SqlSessionServices
   @Override
   public RoleSwitch roleSwitch() {
     return this;
-  }
-
-  @Override
-  public ClusterVersionCheck clusterVersion() {
-    return engine.lastStatementServices().clusterVersion();
   }
 
   @Override

@@ -1,18 +1,11 @@
 package io.halcyon.sql.settings;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
-import io.halcyon.sql.catalog.CatalogVersionGate;
-import io.halcyon.sql.catalog.KeyBlocks;
-import io.halcyon.sql.catalog.Placement;
 import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.lexer.QuotedName;
-import io.halcyon.sql.text.scalar.BytesText;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -28,9 +21,6 @@ public final class StoredSettings {
   private static final int CHARS_MAX = 16_384;
 
   private static final Set<String> OF_ONE_SESSION = Set.of("role", "session_authorization");
-
-  /// The cluster version from which every router knows all of PostgreSQL's settings.
-  private static final int ALL_SETTINGS = 14;
 
   /// Settings that earlier releases accepted and stored without validation.
   private static final Pattern ONCE_UNCHECKED =
@@ -58,30 +48,12 @@ public final class StoredSettings {
     }
   }
 
-  /// Returns whether a router of an earlier release would refuse to start a session with this
-  /// value.
-  private static boolean isNew(String name, String value) {
-    if (name.equalsIgnoreCase(BytesText.SETTING)) {
-      return !value.equalsIgnoreCase("hex");
-    }
-    boolean known =
-        SettingValues.defaults().containsKey(name)
-            || ONCE_UNCHECKED.matcher(name).matches()
-            || name.equalsIgnoreCase(QuotedName.QUOTE_ALL)
-            || (SettingValues.isIgnored(name) && !SettingValues.needsNotice(name));
-    return !known && !name.contains(".");
-  }
-
   /// Returns the settings after a `SET` or `RESET`.
   ///
-  /// @param clusterVersion the cluster version
   /// @throws SqlError if the setting does not exist, the value is invalid, or the user may not set
   ///   it
   public static Map<String, String> changed(
-      Map<String, String> before,
-      SessionStatement change,
-      SessionContext session,
-      int clusterVersion) {
+      Map<String, String> before, SessionStatement change, SessionContext session) {
     Map<String, String> after = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     after.putAll(before);
     switch (change) {
@@ -97,20 +69,6 @@ public final class StoredSettings {
               Objects.requireNonNullElse(session.services().settings().find(name), ""),
               session);
       default -> throw SqlError.unsupported("storing this kind of setting", change.at());
-    }
-    if (clusterVersion < ALL_SETTINGS
-        && after.entrySet().stream().anyMatch(each -> isNew(each.getKey(), each.getValue()))) {
-      throw CatalogVersionGate.versionTooLow();
-    }
-    if (clusterVersion < FirstVersion.LOGICAL_REPLICATION
-        && Lists.any(
-            after.entrySet(),
-            each -> SettingValues.namesUserConfiguration(each.getKey(), each.getValue()))) {
-      throw CatalogVersionGate.versionTooLow();
-    }
-    if (clusterVersion < FirstVersion.COLOCATION
-        && (after.containsKey(Placement.SETTING) || after.containsKey(KeyBlocks.SETTING))) {
-      throw CatalogVersionGate.versionTooLow();
     }
     return Map.copyOf(after);
   }

@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Has the shards evaluate plan fragments at a transaction's snapshot.
 public interface ShardEvaluation {
-  /// Returns whether {@link #scanAtShards} can read a range. Below cluster version 16 the range
-  /// must have no buffered writes.
+  /// Returns whether {@link #scanAtShards} can read a range.
   boolean canScanAtShards(KeyRange range);
 
   /// Has the shards evaluate a fragment over the first range. The fragment joins it with the other

@@ -56,7 +56,6 @@ public final class TableLayout {
   private final Map<Integer, byte[]> rowKeyMappings = new ConcurrentHashMap<>();
   private final Map<Integer, VectorIndex> vectorIndexes = new ConcurrentHashMap<>();
   private final List<Integer> keyColumns;
-  private final boolean callsFunctions;
   private final boolean needsCatalog;
   private final boolean formatsBySettings;
   private final boolean formatsDates;
@@ -86,8 +85,9 @@ public final class TableLayout {
             .map(part -> table.ordinal(part.column()))
             .distinct()
             .toList();
-    this.callsFunctions = !UserCalls.in(invariants()).isEmpty();
-    this.needsCatalog = callsFunctions || Lists.any(invariants(), SearchObjects::mayNeedCatalog);
+    this.needsCatalog =
+        !UserCalls.in(invariants()).isEmpty()
+            || Lists.any(invariants(), SearchObjects::mayNeedCatalog);
     this.formatsDates = Lists.any(invariants(), TableLayout::formatsDates);
     this.formatsBySettings =
         Lists.any(
@@ -113,11 +113,6 @@ public final class TableLayout {
     boolean formats = expression.type().equals(Types.HSTORE);
     return BoundTrees.anyChild(
         expression, child -> (formats && child.type().isRow()) || formatsDates(child));
-  }
-
-  /// Returns whether any of the {@link #invariants} calls a user-defined function.
-  public boolean callsFunctions() {
-    return callsFunctions;
   }
 
   /// Returns the context in which a statement evaluates the {@link #invariants}.

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyWatch;
@@ -28,7 +29,7 @@ import org.pcollections.TreePMap;
 /// that tests also cover pagination.
 public final class InMemoryStorage implements Storage {
   /// The cluster version.
-  public int level = Integer.MAX_VALUE;
+  public int level = Finalization.AFTER;
 
   static final int PAGE = 7;
 
@@ -69,6 +70,9 @@ public final class InMemoryStorage implements Storage {
   /// Called with each key that a commit is about to store; may throw.
   public volatile Consumer<byte[]> committing = _ -> {};
 
+  /// The keys that commits do not store.
+  volatile Predicate<byte[]> ignored = _ -> false;
+
   /// Called when a lock-holder transaction begins; may block.
   public volatile Runnable keeping = () -> {};
 
@@ -83,9 +87,6 @@ public final class InMemoryStorage implements Storage {
 
   /// Called with each key that a bulk load is about to store; may throw.
   public volatile Consumer<byte[]> loading = _ -> {};
-
-  /// Whether interrupted jobs resume from their checkpoints. Their loads are never undone.
-  public boolean resumesJobs;
 
   /// Whether loaded keys are also visible at the previous timestamp. Set it where a whole statement
   /// runs at one timestamp, because a load precedes the commit that references it.
@@ -222,7 +223,7 @@ public final class InMemoryStorage implements Storage {
 
   @Override
   public boolean supportsLoadDeadlines() {
-    return resumesJobs;
+    return true;
   }
 
   @Override

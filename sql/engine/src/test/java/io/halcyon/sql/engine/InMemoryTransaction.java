@@ -38,7 +38,6 @@ import org.pcollections.PSortedMap;
 
 /// A transaction on an {@link InMemoryStorage}. It takes no locks and validates no reads.
 final class InMemoryTransaction implements StorageTransaction {
-  private static final int OWN_WRITES_LEVEL = 16;
 
   private final InMemoryStorage storage;
   private final boolean sees;
@@ -235,8 +234,7 @@ final class InMemoryTransaction implements StorageTransaction {
 
   @Override
   public boolean canScanAtShards(KeyRange range) {
-    return storage.evaluates
-        && (storage.level >= OWN_WRITES_LEVEL || writesIn(range, 1, 0).writes().isEmpty());
+    return storage.evaluates;
   }
 
   private PSortedMap<byte[], byte[]> overlaid(List<WritePage.Write> writes) {
@@ -441,6 +439,7 @@ final class InMemoryTransaction implements StorageTransaction {
     }
     List<byte[]> changed =
         written.stream()
+            .filter(storage.ignored.negate())
             .filter(key -> now.containsKey(key) && !Arrays.equals(base.get(key), now.get(key)))
             .toList();
     changed.forEach(storage.committing);

@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.ObjectAccess;
 import io.halcyon.sql.context.PartialServices;
@@ -31,11 +30,6 @@ record RunnerServices(SessionIdentity identity, SessionSettings settings)
   @Override
   public RoleSwitch roleSwitch() {
     return this;
-  }
-
-  @Override
-  public ClusterVersionCheck clusterVersion() {
-    return ClusterVersionCheck.ALREADY_CHECKED;
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.halcyon.sql.pgoutput;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.EngineRunner;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -18,7 +18,7 @@ class LogicalDecoderTest {
 
   /// Transactions are then decoded from their net changes.
   private void withoutChangeRecords() {
-    db.storage.level = FirstVersion.CHANGE_RECORDS - 1;
+    EarlierForms.withoutChangeRecords(db.storage);
   }
 
   @Test

@@ -3,13 +3,13 @@ package io.halcyon.sql.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
+import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.InMemoryStorage;
 import java.util.List;
@@ -19,19 +19,18 @@ import org.junit.jupiter.api.Test;
 
 /// Objects that were stored without references get them, and protect what they use meanwhile.
 class ReferenceMigrationTest {
-  private static final int BEFORE = FirstVersion.RECORDED_REFERENCES - 1;
 
   private final EngineRunner old = new EngineRunner();
   private final InMemoryStorage storage = old.storage;
 
   @BeforeEach
   void createObjectsBeforeTheUpgrade() {
-    storage.level = BEFORE;
     old.block(
         "create function half(n int) returns int immutable language sql as 'select n / 2'",
         "create function half(n text) returns text immutable language sql as 'select n'",
         "create table t (id serial primary key, n int check (half(n) < 9), spare int)",
         "create view v as select n from t");
+    EarlierForms.withoutReferences(storage);
   }
 
   private static CatalogSnapshot stored(InMemoryStorage storage) {
@@ -55,15 +54,13 @@ class ReferenceMigrationTest {
   }
 
   @Test
-  void dropsAreExactBeforeTheUpgradeAndNothingIsStored() {
-    requireExactDrops(new EngineRunner(storage));
-
+  void dropsAreExactWithoutStoredReferences() {
     assertThat(withoutReferences(storage)).containsExactly("t", "v");
+    requireExactDrops(new EngineRunner(storage));
   }
 
   @Test
   void theFirstDdlAfterTheUpgradeStoresTheReferencesOnce() {
-    storage.level = FirstVersion.RECORDED_REFERENCES;
     EngineRunner router = new EngineRunner(storage);
     Descriptor table = (Descriptor) relation("t");
 
@@ -77,7 +74,6 @@ class ReferenceMigrationTest {
 
   @Test
   void dmlBindsAndStoresNoReferences() {
-    storage.level = FirstVersion.RECORDED_REFERENCES;
     EngineRunner router = new EngineRunner(storage);
 
     router.run("insert into t (n) values (1)");
@@ -88,33 +84,19 @@ class ReferenceMigrationTest {
 
   @Test
   void aWriterCommitsAcrossTheMigrationOfItsTable() {
-    storage.level = FirstVersion.RECORDED_REFERENCES;
     EngineRunner other = new EngineRunner(storage);
 
-    old.block(() -> other.run("create schema first"), "insert into t (n) values (1)", "meanwhile");
+    new EngineRunner(storage)
+        .block(() -> other.run("create schema first"), "insert into t (n) values (1)", "meanwhile");
 
     assertThat(withoutReferences(storage)).isEmpty();
     assertThat(other.run("table v")).containsExactly("1");
   }
 
   @Test
-  void aRouterThatHasNotLearnedOfTheUpgradeLeavesNoStaleReferences() {
-    storage.level = FirstVersion.RECORDED_REFERENCES;
-    old.run("create schema first");
-    storage.level = BEFORE;
-
-    old.run("create or replace view v as select spare as n from t");
-
-    assertThat(withoutReferences(storage)).containsExactly("v");
-    assertThatThrownBy(() -> new EngineRunner(storage).run("alter table t drop spare"))
-        .hasMessageContaining("other objects depend on it");
-  }
-
-  @Test
   void aViewThatDoesNotBindIsKeptAndBlocksNoOtherDdl() {
     Relation broken = relation("v").saying("SELECT gone(1), n FROM t");
     storage.store(CatalogStore.objectKey(broken.id()), DescriptorCodec.format((Descriptor) broken));
-    storage.level = FirstVersion.RECORDED_REFERENCES;
     EngineRunner router = new EngineRunner(storage);
 
     router.run("create schema first");

@@ -1,13 +1,9 @@
 package io.halcyon.sql.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.engine.SessionRunner;
-import io.halcyon.sql.error.SqlError;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,17 +107,5 @@ class RestoredColocationTest {
             SessionRunner.inDatabase(target.storage, "shop")
                 .run("select placement, mode, tablespace from halcyon_table_placement"))
         .containsExactly("spread,auto,eu");
-  }
-
-  @Test
-  void aClusterWhoseUpgradeIsNotFinalizedRefusesBeforeItLoads() {
-    target.storage.level = FirstVersion.COLOCATION - 1;
-
-    assertThatThrownBy(() -> restore(List.of(), "shop", "", target))
-        .isInstanceOfSatisfying(
-            SqlError.class,
-            error ->
-                assertThat(error.sqlState()).isEqualTo(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE));
-    assertThat(groupsOfKeys(target)).isEmpty();
   }
 }

@@ -1,17 +1,13 @@
 package io.halcyon.sql.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Predefined roles, admin options and privileges on types and built-in functions, through each
 /// kind of restore.
@@ -103,19 +99,5 @@ class RestoredPrivilegesTest {
     assertThat(sql.run(PRIVILEGES))
         .containsExactly("ann,f,f,f,f", "bob,f,f,f,f", "eve,f,f,f,f", "pg_monitor,f,f,f,f");
     assertThat(sql.run(COMMENT)).containsExactly("ids");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"cluster", "database", "table"})
-  void anEarlierClusterVersionRefusesThem(String scope) {
-    InMemoryStorage target = scope.equals("cluster") ? new InMemoryStorage() : withOtherRoleIds();
-    target.level = FirstVersion.PREDEFINED_ROLES - 1;
-    MemoryBackup backup = new MemoryBackup(source.storage);
-
-    assertThatThrownBy(() ->
-            backup.restore(
-                scope.equals("cluster") ? CLUSTER : scope.equals("table") ? TABLE : DATABASE,
-                target))
-        .hasMessageContaining("upgrade finalize");
   }
 }

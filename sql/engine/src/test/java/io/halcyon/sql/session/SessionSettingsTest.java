@@ -236,21 +236,6 @@ class SessionSettingsTest {
         .containsExactly(List.of("de_DE.UTF-8"));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"geqo = off", "bytea_output = escape", "array_nulls = on"})
-  void aSettingThatOlderRoutersRefuseIsStoredOnlyAfterTheUpgrade(String assignment) {
-    String ofRole = "alter role ann set " + assignment;
-    String ofFunction =
-        "create function f() returns int language sql as 'select 1' set " + assignment;
-    sql.storage.level = 13;
-    sql.run("create role ann; alter role ann set work_mem = '8MB'; alter role ann set a.b = 1");
-
-    assertThat(sql.ask(ofRole).lines().getFirst()).startsWith("! 55000");
-    assertThat(sql.ask(ofFunction).lines().getFirst()).startsWith("! 55000");
-    sql.storage.level = 14;
-    assertThat(sql.run(ofRole + ";" + ofFunction + "; select f()")).containsExactly("1");
-  }
-
   @Test
   void anInvalidValueThatAnEarlierReleaseHasStoredLocksNobodyOut() {
     SessionRunner old = new SessionRunner(sql.storage, "test", Map.of("work_mem", "lots"));

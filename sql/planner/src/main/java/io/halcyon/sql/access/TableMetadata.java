@@ -35,9 +35,4 @@ public interface TableMetadata {
   default boolean locksOnRead(TableAccess access) {
     return false;
   }
-
-  /// Returns whether a plan may push joins down to the shards.
-  default boolean joinsAtShards() {
-    return false;
-  }
 }

@@ -1,6 +1,5 @@
 package io.halcyon.sql.bind;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
@@ -9,7 +8,6 @@ import io.halcyon.sql.bound.ReferenceListener;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
-import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -106,9 +104,6 @@ final class BindContext {
 
   /// Records the function that a call or an operator resolves to.
   void resolved(io.halcyon.sql.function.Function function, Position at) {
-    if (Extension.needsVersion17(function) && !at.stored()) {
-      session.services().clusterVersion().requireAtLeast(FirstVersion.LOGICAL_REPLICATION);
-    }
     if (resolutions != null && view == 0) {
       resolutions.add(function, at);
     }

@@ -2,7 +2,6 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Catalog;
@@ -17,7 +16,6 @@ import io.halcyon.sql.function.Casts;
 import io.halcyon.sql.function.Casts.Pathway;
 import io.halcyon.sql.function.Coercibility;
 import io.halcyon.sql.function.CommonType;
-import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.UserCasts;
 import io.halcyon.sql.text.CheckedNames;
 import io.halcyon.sql.text.TextFormats;
@@ -98,9 +96,6 @@ final class Coercion {
   /// domain.
   @Nullable BoundExpression toDeclared(
       BoundExpression operand, SqlType target, int modifier, Cast.Context context, Position at) {
-    if (Extension.needsVersion17(target.oid()) && !at.stored()) {
-      session.services().clusterVersion().requireAtLeast(FirstVersion.LOGICAL_REPLICATION);
-    }
     BoundExpression value = toTarget(operand, target.declaredAs(null), modifier, context, at);
     if (value == null || (value.type().domain() == null && target.domain() == null)) {
       return value;

@@ -2,7 +2,6 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bound.BoundExpression;
@@ -45,9 +44,6 @@ record SampleBinder(BindContext context, QueryBinder queries, Scope scope) {
       BoundQuery rows, RelationDescriptor table, TableRef.Sample sample, ColumnUse reads) {
     requireMethod(sample);
     Position at = sample.at();
-    if (!at.stored()) {
-      context.session.services().clusterVersion().requireAtLeast(FirstVersion.LOGICAL_REPLICATION);
-    }
     BoundExpression percent = argument(sample.arguments().getFirst(), Types.FLOAT4, "TABLESAMPLE");
     Expression repeatable = sample.seed();
     List<BoundExpression> hashed = new ArrayList<>();

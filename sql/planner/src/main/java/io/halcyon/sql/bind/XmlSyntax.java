@@ -1,6 +1,5 @@
 package io.halcyon.sql.bind;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.SpecialForm;
 import io.halcyon.sql.bound.BoundExpression;
@@ -41,10 +40,6 @@ record XmlSyntax(BindContext context, ExpressionBinder expressions) {
 
   private BoundExpression call(
       String kernel, BoundExpression operand, SqlType result, Position at) {
-    // Earlier routers could not parse a view or a default with this syntax.
-    if (!at.stored()) {
-      context.session.services().clusterVersion().requireAtLeast(FirstVersion.LOGICAL_REPLICATION);
-    }
     Function function =
         Function.internal(
             kernel, kernel, true, Function.Volatility.IMMUTABLE, List.of(operand.type()));

@@ -222,9 +222,4 @@ public final class CatalogFixture implements TableMetadata {
   public boolean readsFreely() {
     return true;
   }
-
-  @Override
-  public boolean joinsAtShards() {
-    return true;
-  }
 }

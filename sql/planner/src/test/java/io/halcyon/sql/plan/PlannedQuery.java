@@ -6,7 +6,6 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bound.BoundQuery;
-import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionlessServices;
@@ -35,9 +34,7 @@ public record PlannedQuery(PhysicalPlan plan, PlanNode root) {
     SessionContext session =
         SessionContext.FOR_TEXTS.with(
             new SessionlessServices(
-                FixedIdentity.UNAUTHENTICATED,
-                new OneSetting(RuleName.SETTING, setting),
-                ClusterVersionCheck.ALREADY_CHECKED));
+                FixedIdentity.UNAUTHENTICATED, new OneSetting(RuleName.SETTING, setting)));
     EvaluationContext context =
         new EvaluationContext(
             session,

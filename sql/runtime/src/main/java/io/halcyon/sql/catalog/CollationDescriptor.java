@@ -1,10 +1,8 @@
 package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.type.Collation;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -12,11 +10,6 @@ import org.jspecify.annotations.Nullable;
 public record CollationDescriptor(
     int id, int schema, String name, Collation definition, @Nullable String comment)
     implements Descriptor {
-  /// Matches a `COLLATE` clause as the printer writes it. Strings and quoted names match too, so
-  /// that they are skipped.
-  private static final Pattern CLAUSE =
-      Pattern.compile("'[^']*+'|\"[^\"]*+\"| COLLATE ((?:\"[^\"]*+\"|[\\w$.]++)++)");
-
   public CollationDescriptor {
     definition = definition.withOid(id);
   }
@@ -39,17 +32,6 @@ public record CollationDescriptor(
       case DatabaseDescriptor database -> Stream.ofNullable(database.collation()).toList();
       default -> List.of();
     };
-  }
-
-  /// Returns the names in the `COLLATE` clauses of stored SQL. User-defined collations are
-  /// schema-qualified.
-  public static List<List<String>> namesIn(List<String> texts) {
-    return texts.stream()
-        .filter(text -> text.contains(" COLLATE "))
-        .flatMap(text -> CLAUSE.matcher(text).results())
-        .filter(found -> found.group(1) != null)
-        .map(found -> QuotedName.parts(found.group(1)))
-        .toList();
   }
 
   public boolean matches(@Nullable Collation collation) {

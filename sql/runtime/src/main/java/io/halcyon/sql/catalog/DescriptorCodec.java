@@ -5,9 +5,9 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.value.Lsn;
 import java.io.IOException;
@@ -23,11 +23,14 @@ public final class DescriptorCodec {
           .addMixIn(Lsn.class, LsnAsNumber.class)
           .build();
 
-  /// The prefix of an object that an earlier release must not read. That release would ignore
-  /// unknown fields and so, for example, restore an inverted index from a backup as an ordered one.
+  /// Starts the mark of the cluster version that a reader must know. An earlier release would
+  /// ignore unknown fields and so, for example, restore an inverted index from a backup as an
+  /// ordered one.
   public static final String NEEDS_LEVEL = "needs_level_";
 
   private static final Pattern MARK = Pattern.compile(NEEDS_LEVEL + "([0-9]{1,4}) ");
+
+  private static final String WRITTEN_MARK = NEEDS_LEVEL + Finalization.BEFORE + " ";
 
   /// Stores an LSN as its position.
   private abstract static class LsnAsNumber {
@@ -50,12 +53,8 @@ public final class DescriptorCodec {
   /// Returns the stored form of an object.
   public static byte[] format(Descriptor descriptor) {
     try {
-      ObjectWriter writer = JSON.writerFor(Descriptor.class);
-      int level = CatalogVersionGate.requiredVersion(descriptor);
-      return level > 0
-          ? (NEEDS_LEVEL + level + " " + writer.writeValueAsString(descriptor))
-              .getBytes(StandardCharsets.UTF_8)
-          : writer.writeValueAsBytes(descriptor);
+      return (WRITTEN_MARK + JSON.writerFor(Descriptor.class).writeValueAsString(descriptor))
+          .getBytes(StandardCharsets.UTF_8);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("a descriptor that is no JSON", e);
     }
@@ -68,7 +67,7 @@ public final class DescriptorCodec {
     Matcher mark =
         MARK.matcher(new String(stored, 0, Math.min(stored.length, 32), StandardCharsets.US_ASCII));
     int from = mark.lookingAt() ? mark.end() : 0;
-    if (from > 0 && Integer.parseInt(mark.group(1)) > CatalogVersionGate.NEWEST) {
+    if (from > 0 && Integer.parseInt(mark.group(1)) > Finalization.AFTER) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
           "a catalog object needs cluster version %s: install a newer release"

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 public interface SessionServices {
   /// The services of code that runs outside a session, such as the conversion of stored values.
   SessionServices NONE =
-      new SessionlessServices(
-          FixedIdentity.UNAUTHENTICATED, SessionSettings.NONE, ClusterVersionCheck.ALREADY_CHECKED);
+      new SessionlessServices(FixedIdentity.UNAUTHENTICATED, SessionSettings.NONE);
 
   SessionIdentity identity();
 
@@ -22,8 +21,6 @@ public interface SessionServices {
   ObjectAccess objectAccess();
 
   RoleSwitch roleSwitch();
-
-  ClusterVersionCheck clusterVersion();
 
   SessionSettings settings();
 

@@ -1,8 +1,7 @@
 package io.halcyon.sql.context;
 
 /// The services of code that has neither a session nor a catalog, and therefore no privilege.
-public record SessionlessServices(
-    SessionIdentity identity, SessionSettings settings, ClusterVersionCheck clusterVersion)
+public record SessionlessServices(SessionIdentity identity, SessionSettings settings)
     implements PartialServices {
   @Override
   public UserPrivileges privileges() {

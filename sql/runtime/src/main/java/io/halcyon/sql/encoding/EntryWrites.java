@@ -43,9 +43,6 @@ public interface EntryWrites {
   /// Returns the values of keys that never change, without locking or validating them.
   List<byte @Nullable []> peek(List<byte[]> keys);
 
-  /// Returns whether the cluster version allows {@linkplain OutOfLineValues out-of-line values}.
-  boolean allowsOutOfLineValues();
-
   /// Returns the version that rows are written with.
   default int rowVersion() {
     return RowVersions.NONE;

@@ -1,13 +1,11 @@
 package io.halcyon.sql.encoding;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.TypeCodec;
 import io.halcyon.sql.bytes.ValueCodec;
-import io.halcyon.sql.catalog.ScalarTypeUse;
 import io.halcyon.sql.catalog.SearchObjects;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Extension;
@@ -71,26 +69,7 @@ public final class ExpressionCodec {
   ///
   /// @param width the number of input columns
   public static boolean writes(BoundExpression expression, int width) {
-    return writes(expression, width, 0)
-        && ScalarTypeUse.isKnownToAllNodes(expression)
-        && (!needsVersion14(expression) || provesVersion14(expression));
-  }
-
-  private static boolean needsVersion14(BoundExpression expression) {
-    SqlType type = expression.type();
-    return type.hasLinguisticOrder()
-        || (Extension.has(type)
-            && Extension.of(type) != Extension.CITEXT
-            && !Extension.needsVersion17(type.oid()))
-        || Lists.any(BoundTrees.functions(expression), Extension::needsVersion14)
-        || BoundTrees.anyChild(expression, ExpressionCodec::needsVersion14);
-  }
-
-  /// A table can have such a column only once all nodes are upgraded.
-  private static boolean provesVersion14(BoundExpression expression) {
-    return expression instanceof BoundExpression.Column
-        ? needsVersion14(expression)
-        : BoundTrees.anyChild(expression, ExpressionCodec::provesVersion14);
+    return writes(expression, width, 0);
   }
 
   private static boolean writes(BoundExpression expression, int width, int depth) {
@@ -130,11 +109,9 @@ public final class ExpressionCodec {
     return function.volatility() == Function.Volatility.IMMUTABLE
         && !function.readsSettings()
         && !function.returnsSet()
-        // Nodes of release 0.2.0 know these functions, but cannot evaluate them.
-        && !function.implementation().startsWith("hashtext")
         && Kernels.has(function)
         // Password hashing is slow by design, and would stall a node.
-        && !(Extension.needsVersion14(function) && Extension.of(function) == Extension.PGCRYPTO)
+        && !Extension.isPasswordOrCipher(function)
         && Functions.find(function.id()) != null;
   }
 

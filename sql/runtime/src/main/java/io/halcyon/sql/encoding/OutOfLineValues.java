@@ -7,7 +7,6 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.ValueCodec;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.ValueLimit;
@@ -223,16 +222,9 @@ public final class OutOfLineValues {
   ///
   /// @param before the row stored under the same key; null for none
   /// @param keepsKeys whether this is an update that changes no key column
-  /// @throws SqlError 55000 if the row needs out-of-line values and the cluster version is too old
   public void write(
       byte[] key, byte[] whole, byte @Nullable [] before, boolean keepsKeys, EntryWrites writes) {
     Split stored = split(key, whole);
-    if (!stored.outOfLine().isEmpty() && !writes.allowsOutOfLineValues()) {
-      throw CatalogVersionGate.versionTooLow()
-          .withDetail(
-              "A row of table \"%s\" has %d bytes; until then it may have %d."
-                  .formatted(table.name(), whole.length, StoredKey.VALUE_BYTES_MAX));
-    }
     if (keepsKeys) {
       writes.putKeepingKeys(key, stored.row());
     } else {

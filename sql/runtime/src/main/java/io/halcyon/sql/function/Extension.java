@@ -120,9 +120,9 @@ public enum Extension {
     return all.isEmpty() || Lists.any(all, each -> of(each) == null) ? null : of(all.getFirst());
   }
 
-  /// Returns whether a function requires cluster version 14.
-  public static boolean needsVersion14(Function function) {
-    return function.id() >= 15_100 && function.id() < 15_270;
+  /// Returns whether a function is among those of `pgcrypto` for passwords and encryption.
+  public static boolean isPasswordOrCipher(Function function) {
+    return function.id() >= 15_100 && function.id() < 15_270 && of(function) == PGCRYPTO;
   }
 
   /// Returns whether a function requires cluster version 17.
@@ -133,11 +133,6 @@ public enum Extension {
   /// Returns whether a type requires cluster version 17.
   public static boolean needsVersion17(int type) {
     return type >= Types.LTREE.oid() && type <= Types.EARTH.declaredOid();
-  }
-
-  /// Returns whether a schema may list this extension only from cluster version 17.
-  public boolean needsVersion17() {
-    return this == LTREE || this == INTARRAY || this == CUBE || this == EARTHDISTANCE;
   }
 
   /// Returns the extension functions with a name.

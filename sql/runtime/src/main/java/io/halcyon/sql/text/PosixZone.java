@@ -113,10 +113,6 @@ public final class PosixZone extends ZoneRulesProvider {
         : ZoneId.of(id);
   }
 
-  public static boolean is(ZoneId zone) {
-    return zone.getId().startsWith(PREFIX);
-  }
-
   /// Returns the abbreviation of an offset in a zone's rule; null if the zone has no POSIX rule.
   static @Nullable String abbreviation(ZoneId zone, int offsetSeconds) {
     PosixZone known = KNOWN.get(zone.getId());

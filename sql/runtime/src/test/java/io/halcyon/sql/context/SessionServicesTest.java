@@ -13,12 +13,7 @@ import org.junit.jupiter.api.Test;
 /// No check passes because an implementation has forgotten it.
 class SessionServicesTest {
   private static final List<Class<?>> CHECKING =
-      List.of(
-          SessionIdentity.class,
-          UserPrivileges.class,
-          ObjectAccess.class,
-          RoleSwitch.class,
-          ClusterVersionCheck.class);
+      List.of(SessionIdentity.class, UserPrivileges.class, ObjectAccess.class, RoleSwitch.class);
 
   @Test
   void noServiceHasADefaultMethod() {

@@ -21,7 +21,6 @@ final class Cursor {
   private TokenKind kind = TokenKind.END;
   private String text = "";
   private int depth;
-  private boolean countsAllLinks;
 
   Cursor(TokenList tokens, int nestingMax, boolean stored) {
     this.stored = stored;
@@ -183,25 +182,11 @@ final class Cursor {
   /// and then.
   ///
   /// @param before how many links precede it
-  /// @param full what it takes if {@link #countAllLinks} was called
   /// @return how many levels it takes
-  int flatLink(int before, int full) {
-    int levels = countsAllLinks ? full : before % Binary.SEGMENT_LINKS == 0 ? 1 : 0;
+  int flatLink(int before) {
+    int levels = before % Binary.SEGMENT_LINKS == 0 ? 1 : 0;
     deepen(levels);
     return levels;
-  }
-
-  /// Counts a {@link #flatLink} that has turned out to make the tree deeper.
-  ///
-  /// @return how many levels more it takes
-  int nestedLink() {
-    int levels = countsAllLinks ? 0 : 1;
-    deepen(levels);
-    return levels;
-  }
-
-  void countAllLinks() {
-    countsAllLinks = true;
   }
 
   void unlink(int levels) {

@@ -130,7 +130,7 @@ final class ExpressionParser {
         cursor.link();
         chained++;
       } else {
-        chained += cursor.flatLink(operators, 1);
+        chained += cursor.flatLink(operators);
       }
       left = infix(left, level, restricted);
       operators = left instanceof Binary ? operators + 1 : 0;

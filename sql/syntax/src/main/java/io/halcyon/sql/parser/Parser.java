@@ -90,22 +90,6 @@ public final class Parser {
     return expression;
   }
 
-  /// Returns whether a stored query or expression is too deep for the releases that count each link
-  /// of a chain as a level of nesting.
-  public static boolean hasLongChain(String stored) {
-    if (stored.length() < 2 * ParserConfig.DEFAULT.nestingMax()) {
-      return false;
-    }
-    Grammar grammar = new Parser(ParserConfig.DEFAULT).grammar(stored, true);
-    grammar.cursor.countAllLinks();
-    try {
-      Object _ = grammar.queries.atQuery() ? script(grammar) : expression(grammar);
-      return false;
-    } catch (SyntaxError refused) {
-      return refused.sqlState().equals(SqlState.STATEMENT_TOO_COMPLEX);
-    }
-  }
-
   private Grammar grammar(String sql, boolean stored) {
     if (sql.length() > config.statementCharsMax()) {
       throw new SyntaxError(

@@ -280,7 +280,7 @@ final class PrimaryParser {
     Deque<Position> opened = new ArrayDeque<>();
     int levels = 0;
     while (cursor.at("(")) {
-      levels += cursor.flatLink(opened.size() * PARENTHESIS_LINKS, 2);
+      levels += cursor.flatLink(opened.size() * PARENTHESIS_LINKS);
       opened.push(cursor.position());
       cursor.advance();
     }
@@ -292,7 +292,10 @@ final class PrimaryParser {
       cursor.expect(")");
       Parenthesized inner = result;
       result = continued(opened.pop(), inner);
-      levels += isFlat(inner, result) ? 0 : cursor.nestedLink();
+      if (!isFlat(inner, result)) {
+        cursor.link();
+        levels++;
+      }
     }
     cursor.unlink(levels);
     cursor.leave();

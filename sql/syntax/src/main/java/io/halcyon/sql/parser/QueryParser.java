@@ -106,7 +106,7 @@ final class QueryParser {
       Query.SetOperation link = new Query.SetOperation(at, operator, all, left, right);
       if (links > 0 && link.continues((Query.SetOperation) left.body())) {
         cursor.leave();
-        chained += cursor.flatLink(links, 2);
+        chained += cursor.flatLink(links);
       } else {
         chained += 2;
       }

@@ -2,7 +2,6 @@ package io.halcyon.sql.auth.role;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement;
@@ -21,8 +20,7 @@ import java.util.Objects;
 
 /// Executes `GRANT` and `REVOKE` of roles, and the membership options of `CREATE ROLE` and `ALTER
 /// ROLE`.
-record MembershipChanges(
-    CatalogTransaction transaction, SessionContext session, int clusterVersion) {
+record MembershipChanges(CatalogTransaction transaction, SessionContext session) {
   /// @return the command tag
   String run(GrantRole grant) {
     RoleSpec by = grant.grantedBy();
@@ -152,14 +150,11 @@ record MembershipChanges(
       session.services().notices().send(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
       return;
     }
-    // Earlier cluster versions have memberships, but cannot store their grantors.
-    int stored =
-        clusterVersion < FirstVersion.PREDEFINED_ROLES ? RoleDescriptor.FIRST.id() : grantor;
     // There is one grantor for both, and an admin option must stay dependent on its own.
     int ofOption = member.grantorIn(group.id());
     boolean dependent = member.administers(group.id()) && ofOption != RoleDescriptor.FIRST.id();
     Membership joined =
-        new Membership(dependent ? ofOption : stored, admin || member.administers(group.id()));
+        new Membership(dependent ? ofOption : grantor, admin || member.administers(group.id()));
     transaction.edit().put(member.withMembership(group.id(), joined));
   }
 

@@ -63,10 +63,8 @@ public final class RoleChanges {
 
   private final CatalogTransaction transaction;
   private final SessionContext session;
-  private final int clusterVersion;
 
-  public RoleChanges(CatalogTransaction transaction, SessionContext session, int clusterVersion) {
-    this.clusterVersion = clusterVersion;
+  public RoleChanges(CatalogTransaction transaction, SessionContext session) {
     this.transaction = transaction;
     this.session = session;
   }
@@ -80,7 +78,7 @@ public final class RoleChanges {
   }
 
   private MembershipChanges memberships() {
-    return new MembershipChanges(transaction, session, clusterVersion);
+    return new MembershipChanges(transaction, session);
   }
 
   private void put(RoleDescriptor role) {
@@ -98,7 +96,7 @@ public final class RoleChanges {
           new PrivilegeChanges(transaction, session).run(grant);
       case RoleStatement.GrantKeys grant -> new KeyGrants(transaction, session).run(grant);
       case RoleStatement.AlterSettings settings ->
-          new SettingChanges(transaction, session, clusterVersion).run(settings);
+          new SettingChanges(transaction, session).run(settings);
       case RoleStatement.AlterDefaultPrivileges defaults ->
           new DefaultPrivileges(transaction, session).run(defaults);
       case RoleStatement.ReassignOwned reassign -> Owners.reassign(transaction, session, reassign);

@@ -15,7 +15,7 @@ import java.util.Map;
 
 /// Executes `ALTER ROLE … SET` and `ALTER DATABASE … SET`, which set the defaults of later
 /// sessions.
-record SettingChanges(CatalogTransaction transaction, SessionContext session, int clusterVersion) {
+record SettingChanges(CatalogTransaction transaction, SessionContext session) {
   /// @return the command tag
   String run(RoleStatement.AlterSettings alter) {
     CatalogSnapshot catalog = transaction.snapshot();
@@ -34,8 +34,7 @@ record SettingChanges(CatalogTransaction transaction, SessionContext session, in
           SqlState.INSUFFICIENT_PRIVILEGE, "must be superuser to alter settings globally");
     }
     Map<String, String> before = database == null ? role.settings() : database.settingsOf(role);
-    Map<String, String> after =
-        StoredSettings.changed(before, alter.setting(), session, clusterVersion);
+    Map<String, String> after = StoredSettings.changed(before, alter.setting(), session);
     if (!after.equals(before)) {
       transaction
           .edit()

@@ -1,7 +1,6 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
@@ -27,9 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param accessIds what roles have lost, as in {@link ActingRoles#accessIds}
 public record AffectedTables(
     SortedSet<Integer> tables, SortedSet<Integer> forReaders, List<Integer> accessIds) {
-  /// @param level the cluster version. Below {@link FirstVersion#ROLE_VALIDATION} a revocation
-  ///   affects every table on which the privilege may have been used.
-  public static AffectedTables between(CatalogSnapshot from, CatalogSnapshot to, int level) {
+  public static AffectedTables between(CatalogSnapshot from, CatalogSnapshot to) {
     CatalogSnapshot before = from.whole();
     CatalogSnapshot after = to.whole();
     List<DescriptorDiff> changes = DescriptorDiff.between(before, after);
@@ -39,11 +36,8 @@ public record AffectedTables(
     Revocations revocations =
         new Revocations(before, after, Lists.map(changes, each -> each.latest().id()));
     Set<Access> lost = revocations.forDml();
-    Set<Integer> reached =
-        lost.isEmpty() || level >= FirstVersion.ROLE_VALIDATION
-            ? revocations.objectsThroughOwners()
-            : revocations.objectsOfAnyRole();
-    for (int table : Lists.filter(reached, id -> isStoredTable(id, before))) {
+    for (int table :
+        Lists.filter(revocations.objectsThroughOwners(), id -> isStoredTable(id, before))) {
       tables.add(table);
       forReaders.add(table);
     }

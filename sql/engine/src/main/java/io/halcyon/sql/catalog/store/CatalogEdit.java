@@ -8,11 +8,9 @@ import io.halcyon.sql.catalog.IdSet;
 import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.SchemaDescriptor;
-import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.reference.CapturedNames;
 import io.halcyon.sql.storage.ReadsAndWrites;
 import io.halcyon.sql.storage.Savepoints;
-import io.halcyon.sql.storage.StorageWrites;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -20,7 +18,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -37,18 +34,16 @@ public final class CatalogEdit {
 
   /// @param shared the ids of the written or removed persistent objects
   /// @param temporary the ids of the written or removed temporary objects
-  /// @param truncated the ids of the tables that were truncated
   /// @param steps the last step that has a footprint; null if there is none
   /// @param recorded the catalog after that step
   private record State(
       CatalogSnapshot catalog,
       IdSet shared,
       IdSet temporary,
-      IdSet truncated,
       @Nullable Step steps,
       CatalogSnapshot recorded) {
     State(CatalogSnapshot unchanged) {
-      this(unchanged, IdSet.EMPTY, IdSet.EMPTY, IdSet.EMPTY, null, unchanged);
+      this(unchanged, IdSet.EMPTY, IdSet.EMPTY, null, unchanged);
     }
 
     boolean isEmpty() {
@@ -116,19 +111,6 @@ public final class CatalogEdit {
     replace(List.of(descriptor), List.of());
   }
 
-  /// Replaces a table with a version whose storage is new and empty.
-  public void truncate(TableDescriptor emptied) {
-    put(emptied);
-    state =
-        new State(
-            state.catalog(),
-            state.shared(),
-            state.temporary(),
-            state.truncated().with(List.of(emptied.id()), true),
-            state.steps(),
-            state.recorded());
-  }
-
   /// Removes an object.
   public void remove(int id) {
     removeAll(List.of(id));
@@ -154,8 +136,7 @@ public final class CatalogEdit {
       shared = shared.with(List.of(id), latest != null && !own);
       temporary = temporary.with(List.of(id), own);
     }
-    State next =
-        new State(catalog, shared, temporary, state.truncated(), state.steps(), state.recorded());
+    State next = new State(catalog, shared, temporary, state.steps(), state.recorded());
     state = next.isEmpty() ? new State(base) : next;
   }
 
@@ -175,7 +156,7 @@ public final class CatalogEdit {
             state.steps(),
             Footprints.ofEdits(from, to, changes.getOrDefault(false, List.of()), roles),
             Footprints.ofEdits(from, to, changes.getOrDefault(true, List.of()), roles));
-    state = new State(to, state.shared(), state.temporary(), state.truncated(), step, to);
+    state = new State(to, state.shared(), state.temporary(), step, to);
     return step.stored;
   }
 
@@ -244,7 +225,7 @@ public final class CatalogEdit {
           || new PinnedFunctions(committed).outdatedIn(both, theirs, false) != null) {
         throw SchemaConflicts.changedMeanwhile();
       }
-      return new State(both, own.shared(), own.temporary(), own.truncated(), own.steps(), both);
+      return new State(both, own.shared(), own.temporary(), own.steps(), both);
     }
   }
 
@@ -262,39 +243,16 @@ public final class CatalogEdit {
   }
 
   /// Returns what the edits affect; see {@link AffectedTables#between}.
-  public AffectedTables affected(int level) {
-    return AffectedTables.between(stored(base), stored(snapshot()), level);
+  public AffectedTables affected() {
+    return AffectedTables.between(stored(base), stored(snapshot()));
   }
 
   /// Writes the edits.
   ///
-  /// @param level the cluster version
   /// @param locked selects the tables that the transaction has locked against readers
-  public void write(ReadsAndWrites transaction, int level, IntPredicate locked) {
-    new CatalogWriter(transaction, level)
-        .write(stored(base), stored(snapshot()), state.shared(), affected(level), locked);
-  }
-
-  /// Records why tables have new storage, if a publication may have to know.
-  ///
-  /// @param written selects the tables whose rows the transaction has written, except by a rewrite
-  public void writeReplacedStorage(StorageWrites transaction, IntPredicate written) {
-    CatalogSnapshot after = snapshot().whole();
-    Map<Integer, ReplacedStorage.Cause> causes = new TreeMap<>();
-    for (int id : state.shared()) {
-      if (base.whole().find(id) instanceof TableDescriptor old
-          && after.find(id) instanceof TableDescriptor table
-          && old.storage() != table.storage()) {
-        if (state.truncated().contains(id)) {
-          causes.put(table.storage(), ReplacedStorage.Cause.TRUNCATE);
-        } else if (!written.test(id)) {
-          causes.put(table.storage(), ReplacedStorage.Cause.REWRITE);
-        }
-      }
-    }
-    if (!causes.isEmpty() && !after.publications().all().isEmpty()) {
-      ReplacedStorage.write(transaction, causes);
-    }
+  public void write(ReadsAndWrites transaction, IntPredicate locked) {
+    new CatalogWriter(transaction)
+        .write(stored(base), stored(snapshot()), state.shared(), affected(), locked);
   }
 
   private static CatalogSnapshot stored(CatalogSnapshot catalog) {

@@ -3,12 +3,10 @@ package io.halcyon.sql.catalog.store;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.Grant;
-import io.halcyon.sql.catalog.PrivilegeUse;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -21,20 +19,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Assembles objects from the catalog's rows. A row is an object or, from {@link
-/// FirstVersion#INCREMENTAL_CATALOG} on, one {@link Grant} of a role. The row of a role with
-/// separate grant rows starts with the marker of that cluster version or of {@link
-/// FirstVersion#PREDEFINED_ROLES}; any other role has its grants inline.
+/// Assembles objects from the catalog's rows. A row is an object, or one {@link Grant} of a role.
+/// The row of a role with separate grant rows starts with a mark. Any other role was stored by an
+/// earlier release, and has its grants inline until it is written again.
 ///
 /// A row id is `object id (32 bits) | 0`, or `role id | object id` for a grant, whose key is the
 /// role's followed by the object id. Not thread-safe.
 final class CatalogRows {
-  private static final Marks FIRST = new Marks(FirstVersion.INCREMENTAL_CATALOG);
+  /// The marks of rows that earlier releases stored.
+  private static final Marks FIRST = new Marks(12);
 
-  /// For rows of which an earlier release, restoring a backup, would lose a part.
-  private static final Marks LATER = new Marks(FirstVersion.PREDEFINED_ROLES);
+  /// The marks that are written. Other releases recognize these rows by the exact number.
+  private static final Marks LATER = new Marks(18);
 
-  /// The prefixes of the rows of roles and of grants that need a cluster version.
+  /// The prefixes of the rows of roles and of grants that are stored apart.
   private static final class Marks {
     final byte[] role;
     final byte[] grant;
@@ -86,11 +84,11 @@ final class CatalogRows {
   }
 
   static byte[] formatSplit(RoleDescriptor role) {
-    return format((PrivilegeUse.in(role) ? LATER : FIRST).role, role.withoutObjects());
+    return format(LATER.role, role.withoutObjects());
   }
 
-  static byte[] format(Grant grant, CatalogSnapshot catalog) {
-    return format((PrivilegeUse.in(grant, catalog) ? LATER : FIRST).grant, grant);
+  static byte[] format(Grant grant) {
+    return format(LATER.grant, grant);
   }
 
   private static byte[] format(byte[] mark, Object value) {

@@ -2,7 +2,6 @@ package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -91,8 +90,7 @@ public final class CatalogStore {
       for (int at = Long.BYTES; at < value.length; at += Integer.BYTES) {
         changed.add(CatalogRows.rowId(ByteBuffer.wrap(value).getInt(at), 0));
       }
-    } else if (known.version() == 0
-        || storage.clusterVersion() < FirstVersion.INCREMENTAL_CATALOG) {
+    } else if (known.version() == 0) {
       changed = null;
     } else if (version > known.version()) {
       changed = LOG.between(transaction, known.version(), version);

@@ -1,9 +1,7 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.DescriptorDiff;
@@ -34,15 +32,10 @@ final class CatalogWriter {
   private static final int MIGRATED_MAX = 1000;
 
   private final ReadsAndWrites transaction;
-  private final int level;
-  private final boolean incremental;
   private final SortedSet<Long> changedRows = new TreeSet<>();
 
-  /// @param level the cluster version
-  CatalogWriter(ReadsAndWrites transaction, int level) {
+  CatalogWriter(ReadsAndWrites transaction) {
     this.transaction = transaction;
-    this.level = level;
-    this.incremental = level >= FirstVersion.INCREMENTAL_CATALOG;
   }
 
   /// Writes the change. Each affected table is written with its next version, even if it is
@@ -60,8 +53,6 @@ final class CatalogWriter {
       IntPredicate locked) {
     Map<Integer, DescriptorDiff> changes = new TreeMap<>();
     ids.forEach(id -> changes.put(id, new DescriptorDiff(before.find(id), after.find(id))));
-    // A restore adds grants without a statement.
-    CatalogVersionGate.requireGrants(level, changes.values(), after);
     affected
         .accessIds()
         .forEach(id -> ReadVersions.write(transaction, id, before.version() + 1, true));
@@ -83,7 +74,7 @@ final class CatalogWriter {
         changes.put(role.id(), new DescriptorDiff(before.find(role.id()), pruned));
       }
     }
-    changes.forEach((id, change) -> writeObject(id, change, after));
+    changes.forEach(this::writeObject);
     writeReferences(Lists.filter(changes.values(), CatalogWriter::redefines), after);
     writeVersion(before.version() + 1);
   }
@@ -97,21 +88,20 @@ final class CatalogWriter {
   /// Writes the references of redefined objects, and of others that have no row yet. The latter
   /// migrates the objects of earlier cluster versions.
   private void writeReferences(List<DescriptorDiff> redefined, CatalogSnapshot after) {
-    boolean enabled = level >= FirstVersion.RECORDED_REFERENCES && !redefined.isEmpty();
-    References references = (enabled ? ReferenceRecorder.complete(after) : after).references();
+    if (redefined.isEmpty()) {
+      return;
+    }
+    References references = ReferenceRecorder.complete(after).references();
     Set<Integer> ids = new TreeSet<>();
     for (DescriptorDiff change : redefined) {
       if (change.versions().anyMatch(each -> !StoredTexts.of(each).isEmpty())) {
         ids.add(change.latest().id());
       }
     }
-    if (enabled) {
-      references.unstored().stream().limit(MIGRATED_MAX).forEach(ids::add);
-    }
+    references.unstored().stream().limit(MIGRATED_MAX).forEach(ids::add);
     for (int id : ids) {
-      RecordedReferences recorded = enabled ? references.current(id) : null;
+      RecordedReferences recorded = references.current(id);
       changedRows.add(CatalogRows.rowId(id, 0));
-      // Another router may have learned of the cluster version before this one, and written a row.
       if (recorded == null) {
         transaction.delete(ReferenceRows.key(id));
       } else {
@@ -129,31 +119,30 @@ final class CatalogWriter {
     return left;
   }
 
-  private void writeObject(int id, DescriptorDiff change, CatalogSnapshot after) {
+  private void writeObject(int id, DescriptorDiff change) {
     changedRows.add(CatalogRows.rowId(id, 0));
-    boolean split =
-        change.versions().anyMatch(RoleDescriptor.class::isInstance) && writeGrants(change, after);
+    if (change.versions().anyMatch(RoleDescriptor.class::isInstance)) {
+      writeGrants(change);
+    }
     Descriptor now = change.newDescriptor();
     if (now == null) {
       transaction.delete(CatalogStore.objectKey(id));
     } else {
       transaction.put(
           CatalogStore.objectKey(id),
-          split ? CatalogRows.formatSplit(change.newRole()) : DescriptorCodec.format(now));
+          now instanceof RoleDescriptor role
+              ? CatalogRows.formatSplit(role)
+              : DescriptorCodec.format(now));
     }
   }
 
-  /// Returns false if the role keeps its grants inline.
-  private boolean writeGrants(DescriptorDiff change, CatalogSnapshot after) {
+  /// Writes the changed grants, or all if they were inline.
+  private void writeGrants(DescriptorDiff change) {
     RoleDescriptor role = change.newRole();
-    // Another router may have learned of the cluster version before this one.
     boolean wasSplit =
         change.oldDescriptor() != null
             && CatalogRows.isSplit(
                 transaction.peek(List.of(CatalogStore.objectKey(role.id()))).getFirst());
-    if (!wasSplit && !incremental) {
-      return false;
-    }
     List<Integer> changed = change.oldRole().objectsDifferingIn(role);
     changed.forEach(object -> changedRows.add(CatalogRows.rowId(role.id(), object)));
     for (int object : wasSplit ? changed : role.withoutObjects().objectsDifferingIn(role)) {
@@ -162,16 +151,13 @@ final class CatalogWriter {
       if (grant.equals(Grant.none(role.id(), object))) {
         transaction.delete(key);
       } else {
-        transaction.put(key, CatalogRows.format(grant, after));
+        transaction.put(key, CatalogRows.format(grant));
       }
     }
-    return true;
   }
 
   private void writeVersion(long version) {
-    if (incremental) {
-      CatalogStore.LOG.append(transaction, version, changedRows);
-    }
+    CatalogStore.LOG.append(transaction, version, changedRows);
     boolean inline =
         changedRows.size() <= INLINE_IDS_MAX && !Lists.any(changedRows, CatalogRows::isGrant);
     Set<Long> listed = inline ? changedRows : Set.of();

@@ -9,7 +9,6 @@ import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.context.AuditAndQuotaHook;
-import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
@@ -142,9 +141,7 @@ public record Job(
       // The job's SQL passed the version check when it was submitted.
       SessionServices services =
           new SessionlessServices(
-              new FixedIdentity(authenticated, AuditAndQuotaHook.NONE),
-              submitted,
-              ClusterVersionCheck.ALREADY_CHECKED);
+              new FixedIdentity(authenticated, AuditAndQuotaHook.NONE), submitted);
       return new SessionContext(
           PosixZone.ofId(zone),
           new StartTimes.Fixed(micros, micros),

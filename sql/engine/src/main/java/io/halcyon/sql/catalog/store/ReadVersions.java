@@ -2,7 +2,6 @@ package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
@@ -24,9 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// writers (docs/adr/0048). Every other change of a table also writes its *read version*, which
 /// such a transaction validates instead of the descriptor.
 ///
-/// Keys: `table 1 | index 22 | table (4)`, with a catalog version (8). They are written at every
-/// cluster version, because routers learn of a new one at different times; older releases never
-/// read them. They are relied on only from {@link FirstVersion#INCREMENTAL_CATALOG} on.
+/// Keys: `table 1 | index 22 | table (4)`, with a catalog version (8).
 ///
 /// A revocation writes such a key for each {@link Access} that it takes away, with that id.
 ///
@@ -36,16 +33,14 @@ public final class ReadVersions {
   private static final Duration RETENTION_AFTER_DROP = Duration.ofDays(2);
 
   private final Storage storage;
-  private final boolean reliable;
 
   public ReadVersions(Storage storage) {
     this.storage = storage;
-    this.reliable = storage.clusterVersion() >= FirstVersion.INCREMENTAL_CATALOG;
   }
 
   /// Returns the key that changes when the readers of a table must not commit.
   public byte[] keyToValidate(int table) {
-    return reliable ? key(table) : CatalogStore.objectKey(table);
+    return key(table);
   }
 
   /// Returns the key that changes when a role loses one of {@link ActingRoles#accessIds}.
@@ -57,8 +52,7 @@ public final class ReadVersions {
   /// on a read if the table has changed.
   public boolean isStillReadable(int table, CatalogSnapshot earlier, CatalogSnapshot later) {
     return earlier.sameTable(table, later)
-        || (reliable
-            && isReadCompatible(earlier.table(table), later.find(table))
+        || (isReadCompatible(earlier.table(table), later.find(table))
             && storage.readSnapshot(now -> read(now, table)) <= earlier.version());
   }
 

@@ -2,13 +2,11 @@ package io.halcyon.sql.catalog.store;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.halcyon.core.key.KeyOrder;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.RecordedReferences;
 
-/// Stores the {@link RecordedReferences} of objects, from {@link FirstVersion#RECORDED_REFERENCES}
-/// on. The key is the object's id and the value JSON.
+/// Stores the {@link RecordedReferences} of objects. The key is the object's id and the value JSON.
 ///
 /// They are apart from the descriptors, so that storing those of an existing table conflicts with
 /// none of its transactions. An object without a row is bound when its references are first needed.

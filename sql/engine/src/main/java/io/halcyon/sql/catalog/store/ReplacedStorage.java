@@ -1,15 +1,14 @@
 package io.halcyon.sql.catalog.store;
 
 import io.halcyon.sql.storage.StorageReads;
-import io.halcyon.sql.storage.StorageWrites;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Records why a commit has given tables new storage, which logical decoding cannot tell from the
-/// catalogs before and after it. Each such commit overwrites the record, so readers use its
-/// history. It is written only while the cluster has publications, and below cluster version 19.
+/// Reads why a commit below cluster version 19 gave tables new storage, which logical decoding
+/// cannot tell from the catalogs before and after it. Each such commit overwrote the record, so
+/// readers use its history. Later commits write change records instead.
 ///
 /// Key: `table 1 | index 34`. Value, for each table: `new storage id (4) | T or R (1)`. Stateless.
 public final class ReplacedStorage {
@@ -21,14 +20,6 @@ public final class ReplacedStorage {
   }
 
   private ReplacedStorage() {}
-
-  /// @param causes by new storage id
-  static void write(StorageWrites transaction, Map<Integer, Cause> causes) {
-    ByteBuffer value = ByteBuffer.allocate(causes.size() * (Integer.BYTES + 1));
-    causes.forEach((storage, cause) ->
-        value.putInt(storage).put((byte) (cause == Cause.TRUNCATE ? 'T' : 'R')));
-    transaction.put(key(), value.array());
-  }
 
   /// Returns the causes by new storage id. A bulk load has none, and neither has a rewrite whose
   /// transaction also wrote rows of the table.

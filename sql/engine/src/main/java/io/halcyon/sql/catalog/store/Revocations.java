@@ -165,22 +165,6 @@ final class Revocations {
     };
   }
 
-  /// Returns the ids of all objects that the roles may have used with a lost privilege. The tables
-  /// among them are what a transaction validates if it does not know its roles.
-  Set<Integer> objectsOfAnyRole() {
-    Set<Integer> reached = new HashSet<>();
-    for (int scope : forDml().stream().map(Access::object).distinct().toList()) {
-      switch (after.find(scope)) {
-        case TableDescriptor _ -> reached.add(scope);
-        case DatabaseDescriptor _ -> reached.addAll(ids(after.in(scope)));
-        case null, default -> {
-          return Set.copyOf(ids(after));
-        }
-      }
-    }
-    return reached;
-  }
-
   /// Returns the ids of the objects that any role may have used with a lost privilege of an owner:
   /// views, aggregates and the expressions of tables are checked against their owners.
   Set<Integer> objectsThroughOwners() {

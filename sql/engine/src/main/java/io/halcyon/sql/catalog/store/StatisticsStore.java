@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -98,7 +97,7 @@ public final class StatisticsStore {
         .get(table);
   }
 
-  /// Returns how many changes have been logged; 0 while the cluster version allows no log.
+  /// Returns how many changes have been logged.
   static long version(StorageReads transaction) {
     return version(transaction.peek(List.of(versionKey())).getFirst());
   }
@@ -136,20 +135,15 @@ public final class StatisticsStore {
   }
 
   /// Logs that a transaction is about to write or remove the statistics of some tables.
-  ///
-  /// @param level the cluster version
-  public static void logChange(LockingAccess transaction, int level, Collection<Long> tables) {
+  public static void logChange(LockingAccess transaction, Collection<Long> tables) {
     long last =
         version(
             transaction
                 .lock(List.of(versionKey()), LockStrength.UPDATE, LockWait.WAIT)
                 .values()
                 .getFirst());
-    // Another router may have learned of the cluster version before this one.
-    if (last > 0 || level >= FirstVersion.INCREMENTAL_CATALOG) {
-      LOG.append(transaction, last + 1, tables);
-      transaction.put(versionKey(), ByteBuffer.allocate(Long.BYTES).putLong(last + 1).array());
-    }
+    LOG.append(transaction, last + 1, tables);
+    transaction.put(versionKey(), ByteBuffer.allocate(Long.BYTES).putLong(last + 1).array());
   }
 
   private static Map<Long, Loaded> load(StorageReads transaction, byte[] prefix) {
@@ -245,10 +239,7 @@ public final class StatisticsStore {
       }
     }
     if (!stale.isEmpty()) {
-      logChange(
-          transaction,
-          FirstVersion.PLACEMENT,
-          stale.keySet().stream().map(Integer::longValue).toList());
+      logChange(transaction, stale.keySet().stream().map(Integer::longValue).toList());
       stale
           .values()
           .forEach(

@@ -7,7 +7,6 @@ import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.KeyType.Scalar;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.ColocationGroups;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -101,10 +100,7 @@ public final class StorageIdAllocator {
   /// Allocates an id for a sequence's position, in a separate transaction. The position is written
   /// outside the transaction that creates the sequence, and survives its rollback.
   public static int allocateForSequence(Storage storage, DatabaseDescriptor database) {
-    StorageLocation location =
-        storage.clusterVersion() < FirstVersion.COLOCATION
-            ? StorageLocation.SPREAD
-            : StorageLocation.colocatedWith(database);
+    StorageLocation location = StorageLocation.colocatedWith(database);
     return storage.transact(transaction -> allocate(transaction, location, 1));
   }
 

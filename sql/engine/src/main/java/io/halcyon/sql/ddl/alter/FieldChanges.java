@@ -25,7 +25,6 @@ import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ColumnRules;
 import io.halcyon.sql.ddl.edit.TableRewritePlan;
 import io.halcyon.sql.ddl.rename.DependentRewriter;
-import io.halcyon.sql.ddl.type.CompositeTypeDdlExecutor;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.Domain;
@@ -65,8 +64,7 @@ public record FieldChanges(CatalogEditor editor, CatalogSnapshot before) {
         users.put(table.id(), table);
       }
       // An expression may name a composite type that no column of its table has.
-      if (now instanceof CompositeDescriptor type
-          && new CompositeTypeDdlExecutor(editor).keepsNumbers(type)) {
+      if (now instanceof CompositeDescriptor type) {
         for (Descriptor other : new Dependents(editor.snapshot()).transitive(List.of(type))) {
           if (other instanceof TableDescriptor table) {
             users.put(table.id(), table);

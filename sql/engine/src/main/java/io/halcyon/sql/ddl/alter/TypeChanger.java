@@ -82,7 +82,7 @@ final class TypeChanger {
     this.column = found;
     this.set = set;
     this.type =
-        new StoredCollations(editor.view(), editor.storage())
+        new StoredCollations(editor.view())
             .stored(new TypeBinder(editor.view()).collated(typed.type(), set.collation()));
     this.modifier = typed.modifier();
   }
@@ -280,7 +280,7 @@ final class TypeChanger {
     // Keys that are not rewritten must keep their collation version.
     return stored.hasOutdatedKeys() && derived.collatesLike(stored)
         ? part
-        : new StoredCollations(editor.view(), editor.storage()).ofPart(part, derived, changed);
+        : new StoredCollations(editor.view()).ofPart(part, derived, changed);
   }
 
   private boolean isUnchanged(BoundExpression value) {

@@ -1,7 +1,6 @@
 package io.halcyon.sql.ddl.database;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.auth.privilege.SessionPrivileges;
@@ -46,13 +45,12 @@ public record DatabaseDdlExecutor(CatalogEditor editor) {
         Owners.requireMembership(editor.snapshot(), editor.session(), options.owner(create.at()));
     int id = editor.transaction().ids().take(2);
     SchemaDescriptor first = SchemaDescriptor.publicOf(id, id + 1);
-    DatabaseDescriptor database = options.applyTo(DatabaseDescriptor.of(id, create.name()), true);
-    if (editor.storage().clusterVersion() >= FirstVersion.COLOCATION) {
-      database =
-          database.inColocationGroup(
-              ColocationGroupChooser.chooseInTurn(
-                  editor.storage(), editor.transaction().storage(), edit().base().whole(), id));
-    }
+    DatabaseDescriptor database =
+        options
+            .applyTo(DatabaseDescriptor.of(id, create.name()), true)
+            .inColocationGroup(
+                ColocationGroupChooser.chooseInTurn(
+                    editor.storage(), editor.transaction().storage(), edit().base().whole(), id));
     edit().put(database);
     edit().put(first);
     edit().put(editor.snapshot().publicRole().with(first.id(), Set.of(Privilege.USAGE)));

@@ -2,7 +2,6 @@ package io.halcyon.sql.ddl.database;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -52,14 +51,10 @@ record DatabaseOptions(CatalogEditor editor, List<Option> options) {
         check(option);
       }
     }
-    return isNew && hasCollations()
+    return isNew
         ? changed.collated(
             CollationOptions.ofDatabase(Lists.filter(options, each -> !isDefault(each))))
         : changed;
-  }
-
-  private boolean hasCollations() {
-    return editor.storage().clusterVersion() >= FirstVersion.COLLATIONS;
   }
 
   private void check(Option option) {
@@ -85,13 +80,7 @@ record DatabaseOptions(CatalogEditor editor, List<Option> options) {
           "lc_ctype",
           "locale_provider",
           "icu_locale",
-          "collation_version" -> {
-        if (!hasCollations() && !value.matches("c|cutf8|posix|libc")) {
-          editor.notice(
-              "%s \"%s\" has no effect here: texts are ordered by code points, as with \"C\""
-                  .formatted(option.name().toUpperCase(Locale.ROOT), text(option)));
-        }
-      }
+          "collation_version" -> {}
       default -> throw unknown(option);
     }
   }

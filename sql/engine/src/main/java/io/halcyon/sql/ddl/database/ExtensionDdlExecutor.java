@@ -2,12 +2,10 @@ package io.halcyon.sql.ddl.database;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.ddl.drop.ExtensionUsers;
@@ -60,7 +58,6 @@ public record ExtensionDdlExecutor(CatalogEditor editor) {
     } else if (extension == Extension.INTARRAY
         && InstalledExtensions.recordedSchema(extension, editor.snapshot()) == null) {
       // Its operators apply only where it is recorded.
-      editor.session().services().clusterVersion().requireAtLeast(FirstVersion.LOGICAL_REPLICATION);
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to create extension \"intarray\"")
           .withHint("Name a schema in which you may create objects.");
@@ -83,9 +80,6 @@ public record ExtensionDdlExecutor(CatalogEditor editor) {
   private boolean mayRecord(Extension extension, SchemaDescriptor into) {
     return extension != Extension.PLPGSQL
         && !SchemaDescriptor.isTemporary(into)
-        && CatalogVersionGate.hasExtensions(editor.storage())
-        && (extension != Extension.PG_STAT_STATEMENTS
-            || editor.storage().clusterVersion() >= FirstVersion.STATEMENT_STATISTICS)
         && InstalledExtensions.recordedSchema(extension, editor.snapshot()) == null
         && PrivilegeChecker.of(editor.snapshot(), editor.session())
             .hasPrivilege(Privilege.CREATE, into.id());

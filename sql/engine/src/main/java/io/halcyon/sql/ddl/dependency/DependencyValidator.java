@@ -9,7 +9,6 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
@@ -204,9 +203,8 @@ public record DependencyValidator(CatalogEditor editor) {
   }
 
   private void requireFunctionsPinnable(TableDescriptor table, CatalogSnapshot catalog) {
-    if (layout(table, catalog).callsFunctions()) {
-      CatalogVersionGate.requireSealedCalls(editor.storage());
-    }
+    // Binding refuses what a table's expressions must not call.
+    var _ = layout(table, catalog);
     for (FunctionDescriptor function : new PinnedFunctions(catalog).of(table)) {
       // Other sessions cannot see a temporary table, and might replace the function.
       if (table.temporary()) {

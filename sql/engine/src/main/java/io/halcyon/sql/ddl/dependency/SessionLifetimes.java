@@ -1,20 +1,15 @@
 package io.halcyon.sql.ddl.dependency;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
-import io.halcyon.sql.bound.RowIdentifiers;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
-import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.reference.TextBinder;
 import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,17 +19,13 @@ import org.jspecify.annotations.Nullable;
 public final class SessionLifetimes {
   private SessionLifetimes() {}
 
-  /// @throws SqlError 0A000; 55000 if stored SQL reads `ctid`, which some router may not know
-  public static void validate(
-      List<DescriptorDiff> differences, CatalogSnapshot after, int clusterVersion) {
+  /// @throws SqlError 0A000
+  public static void validate(List<DescriptorDiff> differences, CatalogSnapshot after) {
     boolean hasFunctions = Lists.any(after.temporary(), FunctionDescriptor.class::isInstance);
     for (DescriptorDiff change : differences) {
       Descriptor object = change.newDescriptor();
       if (object == null || SchemaDescriptor.isTemporary(object)) {
         continue;
-      }
-      if (clusterVersion < FirstVersion.ROW_IDENTIFIERS && readsCtid(object, after)) {
-        throw CatalogVersionGate.versionTooLow();
       }
       if (storesTid(object) && !storesTid(change.oldDescriptor())) {
         throw SqlError.unsupported("type tid in \"%s\"".formatted(object.name()))
@@ -56,10 +47,5 @@ public final class SessionLifetimes {
     return (object instanceof TableDescriptor || object instanceof UserDefinedType)
         && Dependencies.types(object)
             .anyMatch(oid -> oid == Types.TID.oid() || oid == Types.TID.arrayOid());
-  }
-
-  private static boolean readsCtid(Descriptor object, CatalogSnapshot catalog) {
-    return Lists.any(
-        StoredTexts.of(object), text -> TextBinder.bind(text, catalog).has(RowIdentifiers::is));
   }
 }

@@ -69,10 +69,7 @@ public record TruncateExecutor(CatalogEditor editor) {
           .run(
               _ -> {},
               () ->
-                  editor
-                      .transaction()
-                      .edit()
-                      .truncate(table.stored(editor.newStorageId(table)).next()));
+                  editor.transaction().edit().put(table.stored(editor.newStorageId(table)).next()));
       editor.transaction().storages().drop(table);
     }
     return "TRUNCATE TABLE";

@@ -1,6 +1,5 @@
 package io.halcyon.sql.ddl.expression;
 
-import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.NameLookup;
 import io.halcyon.sql.context.ObjectAccess;
@@ -36,11 +35,6 @@ enum AnyRelationServices implements PartialServices, NameLookup {
   @Override
   public RoleSwitch roleSwitch() {
     return RoleSwitch.NONE;
-  }
-
-  @Override
-  public ClusterVersionCheck clusterVersion() {
-    return ClusterVersionCheck.ALREADY_CHECKED;
   }
 
   @Override

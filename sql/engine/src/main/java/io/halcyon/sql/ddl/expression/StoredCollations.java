@@ -2,13 +2,11 @@ package io.halcyon.sql.ddl.expression;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.CatalogView;
-import io.halcyon.sql.catalog.ClusterVersionSource;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -21,7 +19,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which collations columns, domains, views and indexes are stored with.
-public record StoredCollations(CatalogView view, ClusterVersionSource cluster) {
+public record StoredCollations(CatalogView view) {
 
   /// Returns the type of a column or domain, with any `COLLATE` clause among its constraints
   /// applied.
@@ -60,13 +58,10 @@ public record StoredCollations(CatalogView view, ClusterVersionSource cluster) {
     return collations;
   }
 
-  /// Returns a type with the current version of its collation. Older cluster versions do not record
-  /// `COLLATE "C"`, which changes nothing there.
+  /// Returns a type with the current version of its collation.
   public SqlType stored(SqlType type) {
     Collation collation = new Collations(view).orDefault(type).implicitlyCollated().collation();
-    if (collation == null
-        || collation.equals(Collation.DEFAULT)
-        || (!collation.linguistic() && cluster.clusterVersion() < FirstVersion.COLLATIONS)) {
+    if (collation == null || collation.equals(Collation.DEFAULT)) {
       return type.collated(null);
     }
     return type.collated(collation.refreshed());
@@ -80,9 +75,7 @@ public record StoredCollations(CatalogView view, ClusterVersionSource cluster) {
     }
     Collation collation = wanted.collation();
     boolean inherited =
-        part.column() == 0
-            ? !wanted.hasLinguisticOrder() && cluster.clusterVersion() < FirstVersion.COLLATIONS
-            : isInherited(wanted, table.columnById(part.column()).sqlType());
+        part.column() != 0 && isInherited(wanted, table.columnById(part.column()).sqlType());
     return part.collated(collation == null || inherited ? null : collation.refreshed());
   }
 

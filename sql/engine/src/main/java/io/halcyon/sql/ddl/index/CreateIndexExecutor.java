@@ -148,7 +148,7 @@ public final class CreateIndexExecutor {
       names.add(nameOf(element));
     }
     List<SqlType> types = Lists.map(parts, part -> part.typeIn(table));
-    boolean gist = !excludes && DeclaredClasses.isGist(create, types, editor.storage());
+    boolean gist = !excludes && DeclaredClasses.isGist(create, types);
     for (int i = 0; i < parts.size(); i++) {
       IndexDescriptor.Part part = parts.get(i);
       IndexElement element = create.elements().get(i);
@@ -229,7 +229,7 @@ public final class CreateIndexExecutor {
       }
       type = type.collated(Collation.C.withExplicit(true));
     }
-    return new StoredCollations(editor.view(), editor.storage()).ofPart(part, type, table);
+    return new StoredCollations(editor.view()).ofPart(part, type, table);
   }
 
   private IndexDescriptor.Part part(

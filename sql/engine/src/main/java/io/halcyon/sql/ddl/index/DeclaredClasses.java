@@ -1,10 +1,8 @@
 package io.halcyon.sql.ddl.index;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.TableStatement;
-import io.halcyon.sql.catalog.ClusterVersionSource;
 import io.halcyon.sql.catalog.DeclaredClass;
 import io.halcyon.sql.catalog.GistClass;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -27,11 +25,8 @@ final class DeclaredClasses {
   private DeclaredClasses() {}
 
   /// Returns whether an index is declared as GiST, and the catalog can keep it so.
-  static boolean isGist(
-      TableStatement.CreateIndex create, List<SqlType> types, ClusterVersionSource cluster) {
-    return "gist".equals(create.method())
-        && cluster.clusterVersion() >= FirstVersion.LOGICAL_REPLICATION
-        && classes(create, types).size() == types.size();
+  static boolean isGist(TableStatement.CreateIndex create, List<SqlType> types) {
+    return "gist".equals(create.method()) && classes(create, types).size() == types.size();
   }
 
   /// Returns whether an ordered index serves all parts of a GiST index.

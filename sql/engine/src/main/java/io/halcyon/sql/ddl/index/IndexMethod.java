@@ -48,7 +48,7 @@ enum IndexMethod {
         requested == AccessMethod.GIST
             ? Lists.map(create.elements(), each -> typeOf(each, create, editor))
             : List.of();
-    if (DeclaredClasses.isGist(create, types, editor.storage())) {
+    if (DeclaredClasses.isGist(create, types)) {
       IndexMethod stored = DeclaredClasses.areOrdered(create, types) ? BTREE : GIN;
       stored.accessMethod().requireSupportedFeatures(create);
       return stored;

@@ -1,7 +1,6 @@
 package io.halcyon.sql.ddl.publication;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Persistence;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
@@ -34,11 +33,6 @@ public record UnloggedTables(CatalogEditor editor) {
 
   private TableDescriptor marked(TableDescriptor table, boolean unlogged) {
     if (table.temporary() || table.materialized() != null) {
-      return table;
-    }
-    // Earlier releases accept the keyword, so it must not fail during an upgrade.
-    if (unlogged && editor.storage().clusterVersion() < FirstVersion.UNLOGGED_TABLES) {
-      editor.notice("UNLOGGED has no effect until the upgrade is finalized");
       return table;
     }
     return table.withReplication(table.replication().withUnlogged(unlogged));

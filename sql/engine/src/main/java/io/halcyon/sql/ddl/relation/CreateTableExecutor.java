@@ -307,8 +307,7 @@ public final class CreateTableExecutor {
         new ColumnDescriptor(
             id,
             column.name(),
-            new StoredCollations(editor.view(), editor.storage())
-                .declared(typed.type(), column.constraints()),
+            new StoredCollations(editor.view()).declared(typed.type(), column.constraints()),
             typed.modifier(),
             notNull,
             defaultText,

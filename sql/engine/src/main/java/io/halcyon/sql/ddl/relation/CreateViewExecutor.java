@@ -77,7 +77,7 @@ public record CreateViewExecutor(CatalogEditor editor) {
             checks ? create.checkOption() : null,
             replaced == null ? null : replaced.comment(),
             replaced == null ? List.of() : replaced.triggers(),
-            new StoredCollations(editor.view(), editor.storage()).ofView(names, columns));
+            new StoredCollations(editor.view()).ofView(names, columns));
     if (replaced != null) {
       new DependencyValidator(editor).requireReplaceable(replaced, names, columns, created.uses());
     }

@@ -10,7 +10,6 @@ import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
@@ -100,11 +99,9 @@ public final class Materializer {
     CatalogSnapshot before = transaction.snapshot();
     transaction.edit().put(table);
     DdlPrivilegeChecker.checkAndAssignOwners(session, create, before, transaction.edit());
-    CatalogVersionGate.require(editor.storage(), before, transaction.snapshot());
     SessionLifetimes.validate(
         DescriptorDiff.between(before, transaction.snapshot()),
-        ReferenceRecorder.complete(transaction.snapshot()),
-        editor.storage().clusterVersion());
+        ReferenceRecorder.complete(transaction.snapshot()));
     transaction.catalogChanged();
     Audit.changed(SecurityContext.of(session).describe(), tag, before, transaction.snapshot());
     if (!create.withData()) {
@@ -150,7 +147,7 @@ public final class Materializer {
           new ColumnDescriptor(
               stored.size() + 1,
               names.get(stored.size()),
-              new StoredCollations(editor.view(), editor.storage())
+              new StoredCollations(editor.view())
                   .derived(
                       column.type().equals(Types.UNKNOWN) ? Types.TEXT : column.type(),
                       names.get(stored.size())),

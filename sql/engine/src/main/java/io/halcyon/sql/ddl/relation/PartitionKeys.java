@@ -97,9 +97,7 @@ record PartitionKeys(CatalogEditor editor, TableDescriptor table) {
   /// The partition key keeps the collation version under which rows were routed, even when its
   /// columns are reindexed.
   private @Nullable Collation pinned(SqlType type) {
-    return new StoredCollations(editor.view(), editor.storage())
-        .derived(type, "partition key")
-        .collation();
+    return new StoredCollations(editor.view()).derived(type, "partition key").collation();
   }
 
   private static SqlError invalid(String message) {

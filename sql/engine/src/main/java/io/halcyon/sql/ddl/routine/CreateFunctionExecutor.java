@@ -4,7 +4,6 @@ import static io.halcyon.sql.ddl.routine.FunctionChecks.invalid;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.FunctionParameter;
 import io.halcyon.sql.ast.RoutineStatement;
@@ -14,7 +13,6 @@ import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.UserCalls;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionBodySummary;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -108,8 +106,7 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
         create.procedure(),
         attributes.definer,
         old != null && old.restricted(),
-        isBuiltIn(create.name().last())
-            && editor.storage().clusterVersion() >= FirstVersion.OVERLOADS,
+        isBuiltIn(create.name().last()),
         null,
         body.bound());
   }
@@ -181,7 +178,7 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
           new Parameter(
               Objects.requireNonNullElse(written.name(), ""),
               mode,
-              mode.gives() ? outputTypeOid(type) : type.declaredOid(),
+              type.declaredOid(),
               defaultOf(written, mode, type)));
     }
     if (!create.returnsTable().isEmpty() && Lists.any(all, each -> each.mode().gives())) {
@@ -192,8 +189,7 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
         .returnsTable()
         .forEach(column ->
             all.add(
-                new Parameter(
-                    column.name(), Mode.TABLE, outputTypeOid(type(column.type())), null)));
+                new Parameter(column.name(), Mode.TABLE, type(column.type()).declaredOid(), null)));
     if (all.size() > PARAMETERS_MAX) {
       throw new SqlError(
           SqlState.TOO_MANY_ARGUMENTS,
@@ -238,17 +234,6 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
     return type;
   }
 
-  /// Returns the OID of an output parameter's or result's type. Row types need a cluster version
-  /// that supports them there.
-  private int outputTypeOid(SqlType type) {
-    if (type.isRow()
-        || type.elementOid() == Types.RECORD.oid()
-        || RowTypes.relation(type.oid()) != 0) {
-      CatalogVersionGate.requireRowResults(editor.storage());
-    }
-    return type.declaredOid();
-  }
-
   private boolean isRelation(TypeName name) {
     List<String> parts = name.name().parts();
     SqlType type = editor.view().type(parts);
@@ -287,6 +272,6 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
     SqlType type = new TypeBinder(editor.view()).bind(returns).type();
     boolean special = (type.equals(Types.VOID) || type.equals(Types.TRIGGER)) && !returns.setOf();
     return new Result(
-        special || type.isComposite() ? type.declaredOid() : outputTypeOid(type(returns)), 0);
+        special || type.isComposite() ? type.declaredOid() : type(returns).declaredOid(), 0);
   }
 }

@@ -2,7 +2,6 @@ package io.halcyon.sql.ddl.routine;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoutineStatement;
@@ -61,9 +60,6 @@ record StandardBody(
         && (old.body().equals(written) || old.body().equals(unbound))
         && isPinned(old)) {
       return unbound(old.body(), "An index or a generated column stores its results.");
-    }
-    if (editor.storage().clusterVersion() < FirstVersion.RECORDED_REFERENCES) {
-      return unbound(unbound, "The upgrade of the cluster is not finalized.");
     }
     if (polymorphic) {
       return unbound(unbound, "It has polymorphic parameters.");

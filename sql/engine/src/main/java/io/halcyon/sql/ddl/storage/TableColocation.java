@@ -1,7 +1,6 @@
 package io.halcyon.sql.ddl.storage;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.catalog.Placement;
@@ -28,7 +27,7 @@ public record TableColocation(CatalogEditor editor) {
 
   /// Lets the statement's first allocation of object ids also take the storage id of a new table.
   public void expectNewTable() {
-    if (isSupported() && defaultMode() != Mode.SPREAD) {
+    if (defaultMode() != Mode.SPREAD) {
       editor.transaction().ids().expectColocated(ofDatabase());
     }
   }
@@ -52,7 +51,7 @@ public record TableColocation(CatalogEditor editor) {
       requireUnpinned(made, declared, group);
       placement = new Placement(declared, true);
       colocated = declared != Mode.SPREAD;
-    } else if (group != 0 || !isSupported()) {
+    } else if (group != 0) {
       placement = Placement.DEFAULT;
       colocated = false;
     } else if (parent != null && !distributed) {
@@ -144,10 +143,6 @@ public record TableColocation(CatalogEditor editor) {
   private Mode defaultMode() {
     String preset = editor.session().services().settings().find(Placement.SETTING);
     return preset == null ? Mode.AUTO : Mode.of(preset);
-  }
-
-  private boolean isSupported() {
-    return editor.storage().clusterVersion() >= FirstVersion.COLOCATION;
   }
 
   private StorageLocation ofDatabase() {

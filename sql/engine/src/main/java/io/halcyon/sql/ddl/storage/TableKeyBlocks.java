@@ -1,6 +1,5 @@
 package io.halcyon.sql.ddl.storage;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.catalog.KeyBlocks;
@@ -35,7 +34,7 @@ public record TableKeyBlocks(CatalogEditor editor) {
     if (declared != null) {
       return declaring(made, declared);
     }
-    if (made.temporary() || editor.storage().clusterVersion() < FirstVersion.COLOCATION) {
+    if (made.temporary()) {
       return made;
     }
     if (distributed) {

@@ -1,12 +1,10 @@
 package io.halcyon.sql.ddl.storage;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.auth.role.Owners;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.PlacementOptions;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -30,9 +28,6 @@ public record TablespaceDdlExecutor(CatalogEditor editor) {
               SqlState.INSUFFICIENT_PRIVILEGE,
               "permission denied to create tablespace \"%s\"".formatted(name))
           .withHint("Only superusers create tablespaces.");
-    }
-    if (editor.storage().clusterVersion() < FirstVersion.PLACEMENT) {
-      throw CatalogVersionGate.versionTooLow();
     }
     if (name.startsWith("pg_")) {
       throw new SqlError(

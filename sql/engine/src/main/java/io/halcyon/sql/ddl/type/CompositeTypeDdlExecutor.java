@@ -2,7 +2,6 @@ package io.halcyon.sql.ddl.type;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
@@ -10,12 +9,9 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.TypeBinder;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor.Attribute;
-import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.SchemaDescriptor;
-import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TypeUsers;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ColumnCountLimits;
@@ -52,7 +48,6 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
 
   /// Alters the attributes. The caller applies the change to the tables that store such values.
   public String alter(TableStatement.AlterTable alter, CompositeDescriptor type) {
-    requireChangeable(type);
     CompositeDescriptor changed = type;
     for (AlterAction action : alter.actions()) {
       List<Attribute> attributes = new ArrayList<>(changed.attributes());
@@ -86,7 +81,6 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
           SqlState.UNDEFINED_TABLE,
           "relation \"%s\" does not exist".formatted(TypeEditor.name(object).last()));
     }
-    requireChangeable(type);
     change(type, name, attribute -> attribute.named(newName));
     return "ALTER TYPE";
   }
@@ -108,34 +102,9 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
     List<Attribute> attributes = new ArrayList<>(type.attributes());
     List<Integer> dropped = new ArrayList<>(type.dropped());
     int place = place(attributes, name, type);
-    if (keepsNumbers(type)) {
-      dropped.add(type.numbers().get(place));
-    }
+    dropped.add(type.numbers().get(place));
     attributes.remove(place);
     return type.with(attributes, dropped);
-  }
-
-  /// Returns whether attributes keep their numbers when another is dropped. Earlier cluster
-  /// versions cannot record that, but store no composite values. A router may see such a column
-  /// before it learns of the new version.
-  public boolean keepsNumbers(CompositeDescriptor type) {
-    return editor.storage().clusterVersion() >= FirstVersion.CONTAINER_TYPES
-        || !type.dropped().isEmpty()
-        || !editor.snapshot().tablesUsing(type).isEmpty();
-  }
-
-  /// Stored expressions can be adapted only by the numbers of the attributes.
-  private void requireChangeable(CompositeDescriptor type) {
-    if (!keepsNumbers(type)
-        && Lists.any(
-            editor.snapshot().dependents(type.id()),
-            other ->
-                other instanceof TableDescriptor
-                    && Lists.any(
-                        editor.snapshot().references().of(other),
-                        each -> each.kind() == Reference.Kind.TYPE && each.id() == type.id()))) {
-      throw CatalogVersionGate.versionTooLow();
-    }
   }
 
   private static int place(List<Attribute> attributes, String name, CompositeDescriptor type) {
@@ -158,11 +127,9 @@ public record CompositeTypeDdlExecutor(CatalogEditor editor) {
     SqlType collated = types.collated(typed.type(), collation);
     Collation own = null;
     boolean reorders = !collated.collatesLike(types.collated(typed.type(), null));
-    // A dump needs the clause even if the order is the same here, but earlier formats lack it.
-    if (reorders
-        || (collation != null
-            && editor.storage().clusterVersion() >= FirstVersion.LOGICAL_REPLICATION)) {
-      own = new StoredCollations(editor.view(), editor.storage()).stored(collated).collation();
+    // A dump needs the clause even if the order is the same here.
+    if (reorders || collation != null) {
+      own = new StoredCollations(editor.view()).stored(collated).collation();
       if (own == null && reorders) {
         throw SqlError.unsupported("overriding a domain's collation with the default", type.at());
       }

@@ -1,7 +1,6 @@
 package io.halcyon.sql.ddl.type;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Expression;
@@ -13,7 +12,6 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.UserCalls;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -73,10 +71,6 @@ public final class DomainDdlExecutor {
           "\"%s\" is not a valid base type for a domain".formatted(baseType.type().name()));
     }
     ColumnRules.requireStorable(baseType.type(), name, create.type().at());
-    if (baseType.type().isContainer()
-        && editor.storage().clusterVersion() < FirstVersion.CONTAINER_TYPES) {
-      throw CatalogVersionGate.versionTooLow();
-    }
     if (baseType.type().domain() != null) {
       throw SqlError.unsupported("a domain over a domain", create.type().at());
     }
@@ -91,7 +85,7 @@ public final class DomainDdlExecutor {
             null,
             List.of(),
             null,
-            new StoredCollations(editor.view(), editor.storage())
+            new StoredCollations(editor.view())
                 .declared(baseType.type(), create.constraints())
                 .collation());
     Boolean nullable = null;

@@ -116,7 +116,7 @@ public record RangeDdlExecutor(CatalogEditor editor) {
           SqlState.WRONG_OBJECT_TYPE,
           "range collation specified but subtype does not support collation");
     }
-    return new StoredCollations(editor.view(), editor.storage())
+    return new StoredCollations(editor.view())
         .stored(binder.collated(type, collation == null ? null : collation.name()));
   }
 

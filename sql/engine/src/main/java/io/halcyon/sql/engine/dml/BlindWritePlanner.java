@@ -102,9 +102,7 @@ public final class BlindWritePlanner {
         dml instanceof BoundDml.Update update
             ? compile(update, layout, key, transaction, context)
             : new WritePlan.Patch(table, key, null, () -> null);
-    return patch != null && transaction.storage().supportsPatch(patch.patch())
-        ? patch
-        : WritePlan.READ_FIRST;
+    return patch != null ? patch : WritePlan.READ_FIRST;
   }
 
   /// Returns whether a statement is an `UPDATE` or `DELETE` whose target allows a patch. A shard

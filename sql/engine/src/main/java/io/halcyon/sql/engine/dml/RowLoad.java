@@ -280,7 +280,7 @@ public final class RowLoad implements AutoCloseable {
   private void write(Batch rows, IndexLoad to) {
     to.add(rows);
     if (purpose != Purpose.FILL_INDEX) {
-      transaction.tableModifier().recordRewrite(transaction.snapshot().table(table), rows.size());
+      transaction.tableModifier().recordBulkLoad(transaction.snapshot().table(table), rows.size());
     }
     if (to.isFull()) {
       writeRun(to);

@@ -279,7 +279,7 @@ public final class AnalyzeRunner {
     for (List<Long> tables :
         gone.keySet().stream().gather(Gatherers.windowFixed(REMOVED_TABLES_MAX)).toList()) {
       storage.update(transaction -> {
-        StatisticsStore.logChange(transaction, storage.clusterVersion(), tables);
+        StatisticsStore.logChange(transaction, tables);
         tables.forEach(table ->
             StatisticsStore.remove(transaction, table, Objects.requireNonNull(gone.get(table))));
       });
@@ -292,7 +292,7 @@ public final class AnalyzeRunner {
     Map<Integer, TableStatistics> found = samples.found;
     storage.update(transaction -> {
       List<Long> tables = found.keySet().stream().map(Integer::longValue).toList();
-      StatisticsStore.logChange(transaction, storage.clusterVersion(), tables);
+      StatisticsStore.logChange(transaction, tables);
       StatisticsStore.requireRecent(transaction, samples.sampledAt);
       // Moving a table to another tablespace needs the lock that was just acquired.
       CatalogSnapshot current = catalogs.current();

@@ -254,7 +254,7 @@ public final class SqlErasure {
       return;
     }
     storage.update(transaction -> {
-      StatisticsStore.logChange(transaction, storage.clusterVersion(), List.of((long) id));
+      StatisticsStore.logChange(transaction, List.of((long) id));
       if (table instanceof TableDescriptor existing) {
         StatisticsStore.removeOfDroppedColumns(transaction, existing);
       } else {

@@ -124,7 +124,7 @@ public final class JobAttempt implements AutoCloseable {
   /// @throws HalcyonException likewise, depending on its failure
   /// @throws JobLease.Lost if this process no longer owns the job
   void run() {
-    JobRun.Checkpoint from = storage.supportsLoadDeadlines() ? lease.run().checkpoint() : null;
+    JobRun.Checkpoint from = lease.run().checkpoint();
     if (from == null && !isMove()) {
       awaitEarlierJobs();
     }

@@ -338,7 +338,7 @@ final class OnlineBackfill implements AutoCloseable {
     transaction.catalogChanged();
     attachTo(transaction);
     if (finalPlan.rewrite() != null) {
-      transaction.tableModifier().recordRewrite(table, rows);
+      transaction.tableModifier().recordBulkLoad(table, rows);
     }
     transaction.catalog().advanceSnapshot();
   }

@@ -7,7 +7,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.StatisticsCache;
 import io.halcyon.sql.context.AdvisoryLocking;
 import io.halcyon.sql.context.ClusterActivity;
-import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.context.DisplayNames;
 import io.halcyon.sql.context.FunctionCalls;
 import io.halcyon.sql.context.NameLookup;
@@ -63,7 +62,6 @@ public final class DistributedSessionServices implements SessionServices {
   private final UserPrivileges privileges;
   private final ObjectAccess objectAccess;
   private final RoleSwitch roleSwitch;
-  private final ClusterVersionCheck clusterVersion;
   private final SessionSettings settings;
   private final SessionClock clock;
   private final TransactionAccess transaction;
@@ -107,11 +105,9 @@ public final class DistributedSessionServices implements SessionServices {
     this.privileges = new DistributedPrivileges(statement);
     this.objectAccess = new CatalogObjectAccess(statement::view);
     this.roleSwitch = new DistributedRoleSwitch(statement, this);
-    this.clusterVersion = new StorageVersionCheck(storage);
     this.settings = new DistributedSettings(statement, this);
     this.clock = new DistributedClock(statement, physicalClock, sequenceState, locks);
-    this.transaction =
-        new DistributedTransactionAccess(statement, clusterVersion, sequenceState, physicalClock);
+    this.transaction = new DistributedTransactionAccess(statement, sequenceState, physicalClock);
     this.sequences = new DistributedSequences(statement, sequenceState, sequenceStore);
     this.advisoryLocks = new DistributedAdvisoryLocking(statement, this, locks, physicalClock);
     this.nameLookup = new CatalogNameLookup(statement::view);
@@ -178,7 +174,7 @@ public final class DistributedSessionServices implements SessionServices {
   }
 
   SessionContext openSandbox(CatalogSnapshot catalog, TableDescriptor table) {
-    return sandboxes.open(catalog, table, clusterVersion, budgets);
+    return sandboxes.open(catalog, table, budgets);
   }
 
   public LockWaitTimeout timeout() {
@@ -237,11 +233,6 @@ public final class DistributedSessionServices implements SessionServices {
   @Override
   public RoleSwitch roleSwitch() {
     return roleSwitch;
-  }
-
-  @Override
-  public ClusterVersionCheck clusterVersion() {
-    return clusterVersion;
   }
 
   @Override

@@ -1,8 +1,6 @@
 package io.halcyon.sql.engine.services;
 
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.core.version.FirstVersion;
-import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.context.TransactionAccess;
 import io.halcyon.sql.context.TransactionId;
 import io.halcyon.sql.encoding.RowVersions;
@@ -17,10 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Answers for the transaction of the attached statement.
 record DistributedTransactionAccess(
-    AttachedStatement statement,
-    ClusterVersionCheck clusterVersion,
-    SessionSequences sequences,
-    PhysicalClock clock)
+    AttachedStatement statement, SessionSequences sequences, PhysicalClock clock)
     implements TransactionAccess {
   @Override
   public @Nullable Long id(boolean always) {
@@ -28,7 +23,6 @@ record DistributedTransactionAccess(
     if (!always && !id.isAssigned() && !hasWritten()) {
       return null;
     }
-    clusterVersion.requireAtLeast(FirstVersion.LOGICAL_REPLICATION);
     return sequences.transactionId(id, Calendar.ofUnixMillis(clock.wallMillis()));
   }
 
@@ -55,20 +49,17 @@ record DistributedTransactionAccess(
     if (xmax) {
       return RowVersions.xmax(stored);
     }
-    clusterVersion.requireAtLeast(FirstVersion.ROW_VERSIONS);
     return RowVersions.xmin(
         stored, Objects.requireNonNull(statement.transaction()).snapshot().table((int) table));
   }
 
   @Override
   public boolean isOwnRowVersion(long xmin) {
-    clusterVersion.requireAtLeast(FirstVersion.ROW_VERSIONS);
     return Objects.requireNonNull(statement.transaction()).rowVersion() == xmin;
   }
 
   @Override
   public long rowDigest(long table, Bytes stored) {
-    clusterVersion.requireAtLeast(FirstVersion.ROW_VERSIONS);
     return RowVersions.digest(
         stored, Objects.requireNonNull(statement.lastView()).snapshot().table((int) table));
   }

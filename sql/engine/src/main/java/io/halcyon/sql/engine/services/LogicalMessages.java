@@ -32,9 +32,7 @@ record LogicalMessages(EngineTransaction transaction, RecordedInputs inputs) {
     Storage storage = transaction.engineStorage();
     StorageTransaction own = storage.begin(TransactionMode.DEFAULT);
     try {
-      var recorder =
-          new ChangeRecorder(
-              own, new CatalogEdit(transaction.snapshot()), storage.clusterVersion());
+      var recorder = new ChangeRecorder(own, new CatalogEdit(transaction.snapshot()));
       recorder.onMessage(message);
       recorder.finish();
       return Lsn.after(own.commit(Long.MAX_VALUE));

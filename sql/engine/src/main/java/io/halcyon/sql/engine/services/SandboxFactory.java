@@ -2,7 +2,6 @@ package io.halcyon.sql.engine.services;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.memory.MemoryBudget;
 import java.util.function.Supplier;
@@ -12,8 +11,5 @@ import java.util.function.Supplier;
 public interface SandboxFactory {
   /// @param memory opens memory budgets, which also report cancellation
   SessionContext open(
-      CatalogSnapshot catalog,
-      TableDescriptor table,
-      ClusterVersionCheck clusterVersion,
-      Supplier<MemoryBudget> memory);
+      CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory);
 }

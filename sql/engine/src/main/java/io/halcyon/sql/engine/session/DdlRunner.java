@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine.session;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.Job;
@@ -17,7 +16,6 @@ import io.halcyon.sql.engine.subscription.SubscriptionSetup;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.WriteAccess;
 import io.halcyon.sql.table.backfill.BackfillPlan;
-import io.halcyon.sql.text.PosixZone;
 import java.util.function.BooleanSupplier;
 
 /// Runs a session's DDL statements. An autocommit statement that processes many rows leaves its
@@ -79,11 +77,7 @@ record DdlRunner(
       move.requireTransactional();
     }
     BackfillPlan backfill = changed.backfill();
-    // A router of an earlier release could not resume a job in such a zone.
-    boolean resumable =
-        !PosixZone.is(context.zone())
-            || transaction.engineStorage().clusterVersion() >= FirstVersion.POSIX_ZONES;
-    if (autocommit && resumable && backfill != null && runner.isOnline(backfill)) {
+    if (autocommit && backfill != null && runner.isOnline(backfill)) {
       // The job has transactions of its own.
       current.discard();
       jobs.run(statement, backfill, Job.Submitter.of(context, database), cancelled);

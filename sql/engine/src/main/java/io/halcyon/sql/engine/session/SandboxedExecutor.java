@@ -12,7 +12,6 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RowTypes;
-import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionServices;
@@ -51,12 +50,9 @@ final class SandboxedExecutor implements StatementExecutor {
   private final SessionServices services;
   private final Supplier<MemoryBudget> memory;
 
-  SandboxedExecutor(
-      CatalogSnapshot catalog, ClusterVersionCheck clusterVersion, Supplier<MemoryBudget> memory) {
+  SandboxedExecutor(CatalogSnapshot catalog, Supplier<MemoryBudget> memory) {
     this.catalog = catalog;
-    this.services =
-        new SessionlessServices(
-            FixedIdentity.UNAUTHENTICATED, SessionSettings.NONE, clusterVersion);
+    this.services = new SessionlessServices(FixedIdentity.UNAUTHENTICATED, SessionSettings.NONE);
     this.memory = memory;
   }
 

@@ -7,7 +7,6 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.AuditAndQuotaHook;
-import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.context.FixedIdentity;
 import io.halcyon.sql.context.FunctionCalls;
 import io.halcyon.sql.context.ObjectAccess;
@@ -42,24 +41,16 @@ public final class SandboxedFunctionCalls implements PartialServices, FunctionCa
   private final Map<Integer, RoutineSession> sessions = new HashMap<>();
 
   private SandboxedFunctionCalls(
-      CatalogSnapshot catalog,
-      TableDescriptor table,
-      ClusterVersionCheck clusterVersion,
-      Supplier<MemoryBudget> memory) {
+      CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory) {
     this.catalog = catalog;
     this.table = table;
-    this.engine = new SandboxedExecutor(catalog, clusterVersion, memory);
+    this.engine = new SandboxedExecutor(catalog, memory);
   }
 
-  /// @param clusterVersion checks the bodies of the functions, which are bound only when they run
   /// @param memory opens memory budgets, which also report cancellation
   public static SessionContext of(
-      CatalogSnapshot catalog,
-      TableDescriptor table,
-      ClusterVersionCheck clusterVersion,
-      Supplier<MemoryBudget> memory) {
-    return SessionContext.FOR_TEXTS.with(
-        new SandboxedFunctionCalls(catalog, table, clusterVersion, memory));
+      CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory) {
+    return SessionContext.FOR_TEXTS.with(new SandboxedFunctionCalls(catalog, table, memory));
   }
 
   @Override
@@ -83,11 +74,6 @@ public final class SandboxedFunctionCalls implements PartialServices, FunctionCa
   }
 
   @Override
-  public ClusterVersionCheck clusterVersion() {
-    return engine.lastStatementServices().clusterVersion();
-  }
-
-  @Override
   public FunctionCalls functions() {
     return this;
   }
@@ -99,7 +85,7 @@ public final class SandboxedFunctionCalls implements PartialServices, FunctionCa
 
   @Override
   public SessionContext sandboxFor(TableDescriptor same) {
-    return of(catalog, same, clusterVersion(), engine::memory);
+    return of(catalog, same, engine::memory);
   }
 
   @Override

@@ -5,7 +5,6 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.DisplayNames;
 import io.halcyon.sql.context.FixedIdentity;
@@ -57,11 +56,6 @@ record SandboxedServices(CatalogSnapshot catalog, SessionContext context)
   @Override
   public RoleSwitch roleSwitch() {
     return RoleSwitch.NONE;
-  }
-
-  @Override
-  public ClusterVersionCheck clusterVersion() {
-    return context.services().clusterVersion();
   }
 
   @Override

@@ -28,10 +28,9 @@ record CatalogCommit(
     storage.endSnapshot();
     DdlLocks locks = transaction.ddlLocks();
     var _ = locks.serializer().lock(catalog.edit().footprint(), transaction.timeout());
-    int level = resources.cluster().clusterVersion();
-    locks.lockToCommit(catalog.edit().affected(level));
+    locks.lockToCommit(catalog.edit().affected());
     lockLatestVersion(Duration.ofNanos(resources.clock().monotonicNanos() - begunNanos));
-    write(level);
+    write();
     long createdMillis = resources.clock().millis();
     long at = exclusiveLocks.barrier().commit(storage, notAfter);
     TableCounts.indexesCreated(
@@ -51,7 +50,7 @@ record CatalogCommit(
     }
   }
 
-  private void write(int level) {
+  private void write() {
     StorageTransaction storage = transaction.storage();
     TransactionCatalog catalog = transaction.catalog();
     TableModifier modifier = transaction.tableModifier();
@@ -61,10 +60,7 @@ record CatalogCommit(
     if (CatalogStore.version(storage) != catalog.committed().version()) {
       throw SchemaConflicts.changedMeanwhile();
     }
-    catalog.edit().write(storage, level, table -> exclusiveLocks.holds(List.of(table)));
+    catalog.edit().write(storage, table -> exclusiveLocks.holds(List.of(table)));
     modifier.changes().finish();
-    if (!modifier.changes().isEnabled()) {
-      catalog.edit().writeReplacedStorage(storage, modifier.modifiedRows()::hasWrites);
-    }
   }
 }

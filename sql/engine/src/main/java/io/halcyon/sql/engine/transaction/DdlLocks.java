@@ -3,7 +3,6 @@ package io.halcyon.sql.engine.transaction;
 import static io.halcyon.sql.engine.transaction.SchemaBoundTransaction.isShared;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.AffectedTables;
@@ -60,7 +59,7 @@ public final class DdlLocks {
       LockWaitTimeout timeout,
       Runnable beforeAttempt) {
     List<Integer> shared = sharedWithAncestors(ids);
-    List<Integer> wanted = onlyWriters ? writerLocks(shared) : shared;
+    List<Integer> wanted = onlyWriters ? MetadataLocks.writerLocks(shared) : shared;
     if (!wanted.isEmpty() && !locks.holds(wanted)) {
       // The shared locks stay until other DDL is excluded, which would invalidate their tables'
       // use.
@@ -101,7 +100,7 @@ public final class DdlLocks {
   /// @param expected the expected duration of the transaction; the locks are released soon after it
   boolean tryLockForRetry(List<Integer> tables, Duration expected) {
     acquire(
-        writerLocks(sharedWithAncestors(tables)),
+        MetadataLocks.writerLocks(sharedWithAncestors(tables)),
         new WaitPolicy(true, WaitLimit.ONE_SECOND, () -> {}, () -> {}, () -> {}),
         transaction.timeout());
     if (locks.barrier().hasGivenUp()) {
@@ -116,7 +115,7 @@ public final class DdlLocks {
   void lockToCommit(AffectedTables affected) {
     List<Integer> wanted = new ArrayList<>(affected.forReaders());
     wanted.addAll(
-        writerLocks(
+        MetadataLocks.writerLocks(
             Lists.filter(affected.tables(), table -> !affected.forReaders().contains(table))));
     wanted.addAll(affected.accessIds());
     storage.releaseSharedLocks(wanted);
@@ -143,13 +142,6 @@ public final class DdlLocks {
         .map(TableDescriptor::id)
         .distinct()
         .toList();
-  }
-
-  /// Routers of older releases do not take the writers' lock.
-  private List<Integer> writerLocks(List<Integer> tables) {
-    return transaction.engineStorage().clusterVersion() >= FirstVersion.INCREMENTAL_CATALOG
-        ? MetadataLocks.writerLocks(tables)
-        : tables;
   }
 
   /// DDL that backs off releases its other locks, because a table's user may be waiting for them.

@@ -2,7 +2,6 @@ package io.halcyon.sql.engine.transaction;
 
 import static io.halcyon.sql.engine.transaction.SchemaBoundTransaction.isShared;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -517,15 +516,14 @@ public final class EngineTransaction implements DdlTransaction {
               options,
               new DeferredConstraints(() -> resources.memory().statement(() -> false)),
               this::rowVersion,
-              new ChangeRecorder(storage, edit(), resources.cluster().clusterVersion()));
+              new ChangeRecorder(storage, edit()));
     }
     return tableModifier;
   }
 
   /// Returns the version that the transaction writes into rows.
   public int rowVersion() {
-    if (rowVersion == RowVersions.NONE
-        && resources.cluster().clusterVersion() >= FirstVersion.ROW_VERSIONS) {
+    if (rowVersion == RowVersions.NONE) {
       rowVersion = RowVersions.next();
     }
     return rowVersion;

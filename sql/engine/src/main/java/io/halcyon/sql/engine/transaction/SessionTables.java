@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine.transaction;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -77,11 +76,6 @@ public final class SessionTables implements DdlTransaction.Storages {
   @Override
   public boolean writesNothing() {
     return transaction.mode().readOnly() || transaction.statementStack().isImplicitQuery();
-  }
-
-  @Override
-  public boolean supportsShardJoins() {
-    return transaction.engineStorage().clusterVersion() >= FirstVersion.SHARD_JOINS;
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.halcyon.sql.pgcatalog.deparse;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
-import io.halcyon.sql.context.ClusterVersionCheck;
 import io.halcyon.sql.context.DisplayNames;
 import io.halcyon.sql.context.ObjectAccess;
 import io.halcyon.sql.context.PartialServices;
@@ -53,11 +52,6 @@ public final class CatalogNames implements PartialServices, ReadOnlySettings {
   @Override
   public RoleSwitch roleSwitch() {
     return RoleSwitch.NONE;
-  }
-
-  @Override
-  public ClusterVersionCheck clusterVersion() {
-    return reader.clusterVersion();
   }
 
   @Override

@@ -63,7 +63,7 @@ record ForeignKeyValidator(
             options,
             new DeferredConstraints(() -> MemoryBudget.alone(0)),
             () -> RowVersions.NONE,
-            new ChangeRecorder(snapshot.storage(), new CatalogEdit(catalog), 0));
+            new ChangeRecorder(snapshot.storage(), new CatalogEdit(catalog)));
     checks.beginStatement(context);
     checks.scheduleForeignKeyCheck(child, key, rows);
     checks.endStatement();

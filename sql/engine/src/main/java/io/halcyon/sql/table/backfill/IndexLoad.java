@@ -241,10 +241,5 @@ public final class IndexLoad implements AutoCloseable {
     public List<byte @Nullable []> peek(List<byte[]> keys) {
       return storage.readSnapshot(transaction -> transaction.peek(keys));
     }
-
-    @Override
-    public boolean allowsOutOfLineValues() {
-      return storage.supportsOutOfLineValues();
-    }
   }
 }

@@ -10,12 +10,9 @@ import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.write.Prefetches;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// the constraint is deferred. `RESTRICT` and the actions run after the statement's own writes and
 /// before the checks.
 ///
-/// A check locks its parent `FOR KEY SHARE`. At a cluster version without that lock mode, an
-/// explicit transaction only reads an existing parent, and locks it at commit. If it took a shared
-/// lock during the statement, two transactions that each insert a child and then update the parent
-/// would deadlock. Owned by the session's thread.
+/// A check locks its parent `FOR KEY SHARE`. Owned by the session's thread.
 public final class ForeignKeys {
 
   private final TableModifier tableModifier;
@@ -39,8 +33,6 @@ public final class ForeignKeys {
   private final ForeignKeyErrors errors;
   private PendingChecks statementChecks;
   private final PendingChecks transactionChecks;
-  // The pairs of constraint id and parent key that were read but are not locked yet.
-  private final Set<List<Object>> notYetLocked = new HashSet<>();
   // Whether the current statement validates existing rows against a new constraint.
   private boolean validating;
 
@@ -202,37 +194,8 @@ public final class ForeignKeys {
 
   /// Runs the checks of the statement that has ended.
   void endStatement() {
-    statementChecks.drain(due ->
-        runChecks(tableModifier.locksParentsAtCommit() ? deferExistingParents(due) : due, false));
+    statementChecks.drain(due -> runChecks(due, false));
     validating = false;
-  }
-
-  /// Defers to the commit the checks whose parents currently exist, and returns the other checks.
-  private List<Check> deferExistingParents(List<Check> checks) {
-    List<Check> others = new ArrayList<>();
-    List<Check> lookedUp = new ArrayList<>();
-    List<byte[]> keys = new ArrayList<>();
-    for (Check check : checks) {
-      boolean atShards =
-          !check.parentSide()
-              && current(check) != null
-              && !parents.storageOf(check.key().table()).isLocal();
-      byte[] key = atShards ? parents.parentKey(check) : null;
-      (key == null ? others : lookedUp).add(check);
-      if (key != null) {
-        keys.add(key);
-      }
-    }
-    List<byte @Nullable []> found =
-        keys.isEmpty() ? List.of() : tableModifier.transaction().peek(keys);
-    for (int i = 0; i < lookedUp.size(); i++) {
-      if (found.get(i) == null) {
-        others.add(lookedUp.get(i));
-      } else if (notYetLocked.add(List.of(lookedUp.get(i).key().id(), new Bytes(keys.get(i))))) {
-        transactionChecks.add(lookedUp.get(i));
-      }
-    }
-    return others;
   }
 
   /// Runs the deferred checks that `SET CONSTRAINTS` has made immediate. They run again at commit,

@@ -10,7 +10,6 @@ import java.util.TreeMap;
 /// Owned by the session's thread.
 public final class ModifiedRows {
   private final Map<Integer, Long> all = new TreeMap<>();
-  private final Map<Integer, Long> rewritten = new HashMap<>();
   private final Set<Integer> fullyModified = new HashSet<>();
 
   ModifiedRows() {}
@@ -21,11 +20,6 @@ public final class ModifiedRows {
 
   void add(int table, long rows) {
     all.merge(table, rows, Long::sum);
-  }
-
-  /// Declares that some of the added rows are those of a rewrite.
-  void markRewritten(int table, long rows) {
-    rewritten.merge(table, rows, Long::sum);
   }
 
   /// Makes {@link #counts} report a table as completely modified.
@@ -40,10 +34,5 @@ public final class ModifiedRows {
     Map<Integer, Long> counts = new HashMap<>(all);
     fullyModified.forEach(table -> counts.put(table, (long) Integer.MAX_VALUE));
     return counts;
-  }
-
-  /// Returns whether rows of a table may have been written, other than by a rewrite.
-  public boolean hasWrites(int table) {
-    return all.getOrDefault(table, 0L) > rewritten.getOrDefault(table, 0L);
   }
 }

@@ -1,8 +1,6 @@
 package io.halcyon.sql.table.dml;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.bound.LockStrength;
-import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.encoding.EntryLayout;
@@ -109,9 +107,8 @@ final class ParentLookup {
           locked.size() + distinct.stream().filter(key -> !locked.contains(key)).count();
       // A removed parent key needs no lock, because it is among the transaction's own writes.
       boolean reads =
-          checks.getFirst().parentSide()
-              || (serializable && (bulk || lockedThen > LOCKED_MAX || !transaction.hasLockModes()));
-      if (!reads && transaction.hasLockModes()) {
+          checks.getFirst().parentSide() || (serializable && (bulk || lockedThen > LOCKED_MAX));
+      if (!reads) {
         ParentLocks parents = new ParentLocks(tableModifier, index.getFirst(), index.getLast());
         if (lockedThen > LOCKED_MAX_NON_SERIALIZABLE) {
           present.putAll(parents.validate(wanted));
@@ -122,10 +119,7 @@ final class ParentLookup {
         return;
       }
       TableStorage stored = storageOf(index.getFirst());
-      List<byte @Nullable []> values =
-          reads
-              ? stored.get(wanted)
-              : stored.lock(wanted, LockStrength.SHARE, LockWait.WAIT).values();
+      List<byte @Nullable []> values = stored.get(wanted);
       EntryLayout layout =
           tableModifier.layout(index.getFirst()).indexNumbered(index.getLast()).entries();
       for (int i = 0; i < wanted.size(); i++) {

@@ -66,7 +66,6 @@ public final class TableModifier {
   private final Map<Integer, TableWriter> writers = new HashMap<>();
   private final ModifiedRows modified = new ModifiedRows();
   private DmlStatementState currentStatement = new DmlStatementState();
-  private final boolean multiStatement;
   private boolean subscribed;
   private boolean committing;
   private long rowsWritten;
@@ -88,7 +87,6 @@ public final class TableModifier {
     this.storage = storage;
     this.transaction = storage.storage();
     this.isolation = options.mode().isolation();
-    this.multiStatement = options.isExplicit();
     this.prefetches = new Prefetches(transaction, tables.locks(), isolation);
     this.writes = new StatementWriteBuffer(storage, tables, prefetches, rowVersion);
     this.exclusions = new ExclusionConstraints(this, writes);
@@ -146,13 +144,6 @@ public final class TableModifier {
   /// Fails if `keys` exceeds the number of keys that a transaction may write.
   public void requireWritable(long keys) {
     transaction.requireWritable(keys);
-  }
-
-  /// Returns whether parent rows are locked only at commit, because the cluster version lacks `KEY
-  /// SHARE`. This never applies under snapshot isolation, where a late lock would conflict with any
-  /// change to the parent.
-  boolean locksParentsAtCommit() {
-    return multiStatement && isolation != Isolation.SNAPSHOT && !transaction.hasLockModes();
   }
 
   /// Returns whether constraint checks leave their searches unvalidated, and repeat them just
@@ -345,12 +336,6 @@ public final class TableModifier {
   /// Records that rows were bulk-loaded into a table, outside the transaction.
   public void recordBulkLoad(TableDescriptor table, long rows) {
     catalog.get().partitions().withAncestors(table).forEach(each -> modified.add(each.id(), rows));
-  }
-
-  /// As {@link #recordBulkLoad}, for the rows of a rewrite.
-  public void recordRewrite(TableDescriptor table, long rows) {
-    recordBulkLoad(table, rows);
-    modified.markRewritten(table.id(), rows);
   }
 
   /// Checks bulk-loaded rows against the table's foreign keys.

@@ -79,7 +79,7 @@ public final class MovedRows {
 
   /// Records primary key changes. Rows whose key is unchanged are skipped.
   public void record(TableDescriptor table, List<byte[]> from, List<byte[]> to) {
-    if (table.temporary() || !transaction.hasLockModes()) {
+    if (table.temporary()) {
       return;
     }
     id = id == 0 ? Randomness.identity() : id;

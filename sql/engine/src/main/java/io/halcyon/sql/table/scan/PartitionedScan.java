@@ -172,8 +172,7 @@ final class PartitionedScan {
         Lists.any(access.columns(), at -> mapping.ordinal(at) != at) ? null : pushdown.groups(),
         topN == null || Lists.any(access.columns(), at -> !mapping.has(at))
             ? null
-            : topN.with(mapping::toPartition),
-        pushdown.samples());
+            : topN.with(mapping::toPartition));
   }
 
   /// Adds the parent's hidden columns to a partition's rows.

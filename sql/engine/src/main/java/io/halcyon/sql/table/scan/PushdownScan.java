@@ -122,9 +122,8 @@ final class PushdownScan implements BatchSource {
           withConfigurations(SubqueryResultInliner.inline(folded, context), context);
       // Shards evaluate nothing that can fail ahead of a guard that only the router can check.
       if (pushesPredicates
-          && (pushdown.samples()
-              || (ExpressionCodec.writes(inlined, columns)
-                  && (residual.isEmpty() || !Fallibility.dependsOnRow(folded))))) {
+          && ExpressionCodec.writes(inlined, columns)
+          && (residual.isEmpty() || !Fallibility.dependsOnRow(folded))) {
         pushed.add(inlined);
         originals.add(folded);
         continue;

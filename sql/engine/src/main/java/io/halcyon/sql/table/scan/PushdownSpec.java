@@ -8,13 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param groups receives partial aggregates; rows that shards have aggregated are not returned
 /// @param topN the top-N that selects the needed rows
-/// @param samples whether the predicates draw a random sample, so that shards evaluate them
-///   although they are volatile
-public record PushdownSpec(@Nullable GroupStates groups, @Nullable TopN topN, boolean samples) {
-  public static final PushdownSpec NONE = new PushdownSpec(null, null);
-  static final PushdownSpec SAMPLE = new PushdownSpec(null, null, true);
 
-  PushdownSpec(@Nullable GroupStates groups, @Nullable TopN topN) {
-    this(groups, topN, false);
-  }
+public record PushdownSpec(@Nullable GroupStates groups, @Nullable TopN topN) {
+  public static final PushdownSpec NONE = new PushdownSpec(null, null);
 }

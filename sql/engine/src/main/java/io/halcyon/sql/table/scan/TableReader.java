@@ -103,11 +103,6 @@ public final class TableReader implements Tables {
   }
 
   @Override
-  public boolean joinsAtShards() {
-    return transaction.supportsShardJoins();
-  }
-
-  @Override
   public @Nullable BatchSource openJoined(JoinAccess access, EvaluationContext context) {
     // Each table of a search decides for itself which snapshot it is read in.
     return SkipLockedSearch.coversAll(context)
@@ -161,13 +156,6 @@ public final class TableReader implements Tables {
       EvaluationContext context) {
     BatchSource rows = open(access, path, context);
     return rows instanceof RowSource paged ? paged.onlyWhile(shouldContinue) : rows;
-  }
-
-  /// Reads a sample that the shards draw.
-  ///
-  /// @param access its only predicate is `random() < fraction`
-  public BatchSource openSampled(TableAccess access, AccessPath path, EvaluationContext context) {
-    return open(access, path, PushdownSpec.SAMPLE, context);
   }
 
   /// Passes all rows of a table to a consumer.

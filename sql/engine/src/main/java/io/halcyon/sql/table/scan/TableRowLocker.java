@@ -97,7 +97,7 @@ public final class TableRowLocker implements RowLocker {
   @Override
   public Locked lock(Batch rows) {
     boolean all = !lock.namedOnly() || policy.locksMoreRows(locked);
-    if (!all && !(seesRowsOnce && policy.locksChangedRows() && transaction.hasLockModes())) {
+    if (!all && !(seesRowsOnce && policy.locksChangedRows())) {
       return new Locked(rows, IntStream.range(0, rows.size()).toArray(), new BitSet());
     }
     locked += rows.size();
@@ -166,7 +166,7 @@ public final class TableRowLocker implements RowLocker {
     if (!changed.isEmpty() && lock.strength() == LockStrength.KEY_SHARE) {
       compareKeys(keys, changed, current);
     }
-    if (!changed.isEmpty() && readCommitted && transaction.hasLockModes()) {
+    if (!changed.isEmpty() && readCommitted) {
       List<@Nullable Move> moves =
           MovedRows.sinceSnapshot(transaction, layout.table(), Lists.map(changed, keys::get));
       for (int i = 0; i < changed.size(); i++) {

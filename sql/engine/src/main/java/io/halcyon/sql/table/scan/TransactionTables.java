@@ -29,11 +29,6 @@ public interface TransactionTables {
     return false;
   }
 
-  /// Returns whether all nodes support fragments with joins.
-  default boolean supportsShardJoins() {
-    return false;
-  }
-
   /// Returns what begins the separate snapshot of a {@link
   /// io.halcyon.sql.execute.SkipLockedSearch}; null unless a new snapshot shows the table as this
   /// transaction would see it now.

@@ -101,9 +101,4 @@ final class BulkLoadWrites implements EntryWrites {
   public List<byte @Nullable []> peek(List<byte[]> keys) {
     return storage.readSnapshot(transaction -> transaction.peek(keys));
   }
-
-  @Override
-  public boolean allowsOutOfLineValues() {
-    return storage.supportsOutOfLineValues();
-  }
 }

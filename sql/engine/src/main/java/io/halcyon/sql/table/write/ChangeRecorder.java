@@ -3,10 +3,8 @@ package io.halcyon.sql.table.write;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
@@ -55,7 +53,6 @@ public final class ChangeRecorder {
 
   private final StorageTransaction transaction;
   private final CatalogEdit edit;
-  private final boolean enabled;
   private final Savepoints<Described> savepoints = new Savepoints<>();
 
   /// The tables that were changed while they were not published.
@@ -77,30 +74,22 @@ public final class ChangeRecorder {
   /// Whether the buffer has one change of one row, which keeps its key.
   private boolean evident;
 
-  /// @param level the cluster version
-  public ChangeRecorder(StorageTransaction transaction, CatalogEdit edit, int level) {
+  public ChangeRecorder(StorageTransaction transaction, CatalogEdit edit) {
     this.transaction = transaction;
     this.edit = edit;
-    this.enabled = level >= FirstVersion.CHANGE_RECORDS;
     this.described = new Described(edit.base(), IdSet.EMPTY);
-  }
-
-  /// Returns whether the cluster version had change records when the transaction began to write.
-  public boolean isEnabled() {
-    return enabled;
   }
 
   /// Returns whether the changes of a table, or of one of its partitions, are recorded.
   public boolean records(TableDescriptor table) {
-    return enabled
-        && edit.snapshot().publications().includes(table)
+    return edit.snapshot().publications().includes(table)
         && !publishedMeanwhile.contains(table.id());
   }
 
   /// Like {@link #records}, for a table that has been changed.
   private boolean recordsChangeOf(TableDescriptor table) {
     boolean recorded = records(table);
-    if (!recorded && enabled && !table.temporary()) {
+    if (!recorded && !table.temporary()) {
       unpublished.add(table.id());
     }
     return recorded;
@@ -191,12 +180,7 @@ public final class ChangeRecorder {
 
   /// Records a message. It conflicts with nothing, so nothing else would order it after the commits
   /// that its session has seen.
-  ///
-  /// @throws io.halcyon.sql.error.SqlError 55000 if the cluster version has no change records
   public void onMessage(ChangeRecords.Message message) {
-    if (!enabled) {
-      throw CatalogVersionGate.versionTooLow();
-    }
     transaction.commitAfterPresent();
     add(message, 0, CATALOG_SHARD);
   }
@@ -314,7 +298,7 @@ public final class ChangeRecorder {
       throw SchemaConflicts.changedMeanwhile();
     }
     flush();
-    if (enabled && (records > 0 || !edit.snapshot().publications().all().isEmpty())) {
+    if (records > 0 || !edit.snapshot().publications().all().isEmpty()) {
       ByteSink out = new ByteSink();
       ChangeRecords.writeIds(unpublished, out);
       put(

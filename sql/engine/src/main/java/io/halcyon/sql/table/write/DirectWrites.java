@@ -26,9 +26,4 @@ public record DirectWrites(ReadsAndWrites transaction) implements EntryWrites {
   public List<byte @Nullable []> peek(List<byte[]> keys) {
     return transaction.peek(keys);
   }
-
-  @Override
-  public boolean allowsOutOfLineValues() {
-    return transaction.supportsOutOfLineValues();
-  }
 }

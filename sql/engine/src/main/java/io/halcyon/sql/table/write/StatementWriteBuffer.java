@@ -330,11 +330,6 @@ public final class StatementWriteBuffer {
     }
 
     @Override
-    public boolean allowsOutOfLineValues() {
-      return transaction.supportsOutOfLineValues();
-    }
-
-    @Override
     public int rowVersion() {
       return rowVersion.getAsInt();
     }

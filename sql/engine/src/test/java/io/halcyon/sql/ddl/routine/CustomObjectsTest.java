@@ -345,20 +345,4 @@ class CustomObjectsTest {
     sql.run("analyze verbose t");
     assertThat(String.join(" ", sql.notices)).contains("analyzing \"public.t\"", "2 estimated");
   }
-
-  @Test
-  void customObjectsNeedClusterVersion17() {
-    sql.storage.level = 16;
-    sql.run("create table t (id int)");
-    for (String each :
-        List.of(
-            "create operator === (function = int4eq, leftarg = int, rightarg = int)",
-            "create cast (varchar as uuid) with inout",
-            "create text search configuration c (copy = simple)",
-            "create table u (tx xid8)",
-            "select txid_current()",
-            "select * from t tablesample system (1)")) {
-      assertThat(sql.sqlState(each)).as(each).isEqualTo("55000");
-    }
-  }
 }

@@ -2,7 +2,7 @@ package io.halcyon.sql.ddl.routine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.SessionRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,21 +111,17 @@ class StandardBodyTest {
   @Test
   void anUnchangedBodyOfAnEarlierVersionCanBeReplacedWhileAnIndexUsesIt() {
     String create = "create or replace function f(n int) returns int immutable return n + 1";
-    sql.storage.level = FirstVersion.RECORDED_REFERENCES - 1;
-    sql.run(create + "; create table t (n int); create index on t (f(n))");
-    sql.storage.level = FirstVersion.RECORDED_REFERENCES;
+    sql.run("create function f(n int) returns int immutable language sql as 'SELECT n + 1'");
+    sql.run("create table t (n int); create index on t (f(n))");
 
     assertThat(sql.sqlState(create)).isNull();
   }
 
   @Test
-  void aBodyIsBoundOnceTheUpgradeIsFinalizedAndItIsReplaced() {
+  void aBodyOfAnEarlierVersionIsBoundOnceItIsReplaced() {
     String create = "create or replace function f() returns int return (select n from t)";
-    sql.storage.level = FirstVersion.RECORDED_REFERENCES - 1;
     sql.run("create table t as select 1 as n; " + create);
-    assertThat(sql.notices).singleElement().asString().contains("will be bound at each call");
-
-    sql.storage.level = FirstVersion.RECORDED_REFERENCES;
+    EarlierForms.withoutFields(sql.storage, "f", "bound");
     assertThat(sql.run("select f(), prosqlbody is null from pg_proc where proname = 'f'"))
         .containsExactly("1,t");
 

@@ -107,26 +107,6 @@ class RowVersionsTest {
         .containsExactly("3001");
   }
 
-  @Test
-  void noVersionIsStoredBeforeTheUpgradeIsFinalized() {
-    one.run("drop table t");
-    storage.level = 13;
-    createTable();
-    String upsert =
-        "insert into t values (1) on conflict (id) do update set n = 1 returning xmax = 0";
-    assertThat(one.run(upsert)).containsExactly("t");
-    assertThat(one.run(upsert)).containsExactly("f");
-    one.run("update t set n = 2 where id = 1");
-    assertThat(one.ask("select xmin from t").lines().getFirst()).startsWith("! 55000");
-
-    storage.level = 14;
-    String old = one.run("select xmin from t").getFirst();
-    assertThat(Long.parseLong(old))
-        .isEqualTo(Long.parseLong(one.run("select 't'::regclass::oid").getFirst()));
-    assertThat(save(old)).hasSize(1);
-    assertThat(save(old)).isEmpty();
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,11 +93,8 @@ class KeyBlocksTest {
 
   @Test
   void tablesOfAnEarlierVersionKeepTheirTokensUntilTheyAskForBlocks() {
-    sql.storage.level = FirstVersion.COLOCATION - 1;
-    sql.run("create table t (id int primary key)");
-    assertThat(sql.sqlState("alter table t set (key_blocks = on)")).isEqualTo("55000");
-    assertThat(sql.sqlState("create table u (id int) with (key_blocks = on)")).isEqualTo("55000");
-    sql.storage.level = Integer.MAX_VALUE;
+    sql.run("create table t (id int primary key) with (placement = spread)");
+    EarlierForms.withoutFields(sql.storage, "t", "keyBlocks", "placement");
 
     sql.run(
         "alter table t alter id type bigint; truncate t; alter table t set (placement = spread)");

@@ -115,15 +115,6 @@ class LocalIndexTest {
     fails("alter index i set (local = true)", "0A000", "not supported");
   }
 
-  @Test
-  void aLocalIndexWaitsForItsClusterVersion() {
-    sql.storage.level = 12;
-    sql.run("create table t (id int primary key, s int)");
-
-    fails("create index on t (s) with (local)", "55000", "newer cluster version");
-    sql.run("create index on t (s)");
-  }
-
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

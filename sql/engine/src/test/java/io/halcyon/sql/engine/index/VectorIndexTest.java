@@ -237,19 +237,6 @@ class VectorIndexTest {
     assertThat(sql.storage.evaluatedPages).isNotEmpty().allMatch(bytes -> bytes < 2 * 512);
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "create table t (v vector(3))",
-        "create domain d as vector[]",
-        "create view w as select '[1]'::vector"
-      })
-  void storingVectorsNeedsTheClusterVersion(String statement) {
-    SessionRunner old = new SessionRunner();
-    old.storage.level = 13;
-    assertThat(old.ask(statement).error()).extracting("sqlState").isEqualTo("55000");
-  }
-
   @Test
   void aUsersTypeOrFunctionOfTheSameNameKeepsItsMeaning() {
     SessionRunner own = new SessionRunner();

@@ -60,20 +60,6 @@ class LongListsTest {
         .containsExactly("2000");
   }
 
-  @Test
-  void onlyChainsThatEarlierReleasesCannotReadNeedTheNewClusterVersion() {
-    session.run("drop table t");
-    session.storage.level = 10;
-    create();
-    session.run(list("create view fits as select 0", "union all select %d", 190));
-    session.run(list("alter table t alter id set default 0", "+ %d", 390));
-
-    assertThat(session.sqlState(list("create view v as select 0", "union all select %d", 210)))
-        .isEqualTo("55000");
-    assertThat(session.sqlState(list("alter table t alter id set default 0", "+ %d", 410)))
-        .isEqualTo("55000");
-  }
-
   @ParameterizedTest
   @CsvSource(
       delimiter = ';',

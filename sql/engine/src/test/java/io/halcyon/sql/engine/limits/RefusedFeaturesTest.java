@@ -7,7 +7,6 @@ import io.halcyon.sql.engine.SessionRunner;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// What is out of scope, or needs a newer cluster version, is refused by name.
 class RefusedFeaturesTest {
@@ -17,13 +16,6 @@ class RefusedFeaturesTest {
   @BeforeEach
   void createTable() {
     sql.run("create table t (id int, body text, words tsvector); create role r");
-  }
-
-  /// A table of a later version would show that the cluster has reached it.
-  private void beginAtVersion(int version) {
-    sql.run("drop table t; drop role r");
-    storage.level = version;
-    createTable();
   }
 
   @ParameterizedTest
@@ -64,36 +56,5 @@ class RefusedFeaturesTest {
     assertThat(sql.ask(statement).lines().getFirst())
         .startsWith("! 0A000")
         .containsIgnoringCase(name);
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "grant select (id) on t to r",
-        "grant select on t to r with grant option",
-        "alter default privileges revoke all on functions from public",
-        "alter default privileges grant all on tables to r with grant option",
-        "create aggregate a(int) (sfunc = int4pl, stype = int)",
-        "create trigger w before insert on t for each row execute function tsvector_update_trigger(words, 'pg_catalog.simple', body)"
-      })
-  void needsClusterVersion14(String statement) {
-    beginAtVersion(13);
-    assertThat(sql.ask(statement).lines().getFirst()).startsWith("! 55000");
-    storage.level = 14;
-    assertThat(sql.ask(statement).error()).isNull();
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "create view v as select ctid::text as place from t",
-        "create materialized view v as select ctid::text as place from t",
-        "create trigger w before update on t for each row execute function suppress_redundant_updates_trigger()"
-      })
-  void needsClusterVersion18(String statement) {
-    beginAtVersion(17);
-    assertThat(sql.ask(statement).lines().getFirst()).startsWith("! 55000");
-    storage.level = 18;
-    assertThat(sql.ask(statement).error()).isNull();
   }
 }

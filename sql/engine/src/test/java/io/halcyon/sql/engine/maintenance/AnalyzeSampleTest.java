@@ -37,7 +37,6 @@ class AnalyzeSampleTest {
   @BeforeEach
   void reset() {
     SQL.storage.sampledShards = 1;
-    SQL.storage.level = Integer.MAX_VALUE;
   }
 
   private static double rows(String query) {
@@ -104,16 +103,5 @@ class AnalyzeSampleTest {
                     + " where tablename = 'events' and attname = 'id'")
             .getFirst();
     assertThat(Integer.parseInt(median)).isCloseTo(195_000, withinPercentage(3));
-  }
-
-  @Test
-  void anOlderClusterCountsAllRows() {
-    SQL.storage.level = 15;
-    InMemoryStorage.Counts counts = SQL.storage.count();
-
-    SQL.run("analyze small");
-
-    assertThat(counts.rowsEvaluated).isGreaterThan(250_000);
-    assertThat(rows("select * from small")).isEqualTo(130_000);
   }
 }

@@ -3,7 +3,6 @@ package io.halcyon.sql.engine.privilege;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Membership;
@@ -252,40 +251,5 @@ class DelegatedPrivilegesTest {
     fails(ann, "create table u as table moods", "42501");
     fails(ann, "create temp table u (m mood[])", "42501");
     fails(ann, "create materialized view u as table moods", "42501");
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "grant pg_monitor to ann",
-        "grant team to pg_monitor",
-        "grant team to ann with admin option",
-        "grant select on t to pg_monitor",
-        "alter table t owner to pg_monitor",
-        "create policy p on t to pg_monitor using (true)",
-        "grant usage on type mood to ann",
-        "revoke usage on type t from public",
-        "alter default privileges grant usage on types to ann",
-        "grant execute on function md5(text) to ann"
-      })
-  void whatEarlierRoutersWouldIgnoreWaitsForTheClusterVersion(String sql) {
-    admin.run("drop table t");
-    admin.storage.level = FirstVersion.PREDEFINED_ROLES - 1;
-    admin.run("create table t (n int)");
-    fails(admin, sql, "55000");
-
-    admin.storage.level = FirstVersion.PREDEFINED_ROLES;
-    admin.run(sql);
-  }
-
-  @Test
-  void plainMembershipsAndGrantsNeedNoNewClusterVersion() {
-    admin.storage.level = FirstVersion.PREDEFINED_ROLES - 1;
-    admin.run("grant team to bob");
-    admin.run("grant all on t to team");
-    admin.run("alter table t owner to ann");
-    admin.run("alter type mood owner to ann");
-
-    assertThat(admin.run("select has_table_privilege('bob', 't', 'select')")).containsExactly("t");
   }
 }

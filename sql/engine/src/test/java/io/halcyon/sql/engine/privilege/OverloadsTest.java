@@ -2,8 +2,8 @@ package io.halcyon.sql.engine.privilege;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.answer.Answer;
+import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,13 +88,10 @@ class OverloadsTest {
 
   @Test
   void oneFromBeforeTheUpgradeLeavesIndexesAsTheyAre() {
-    owner.storage.level = FirstVersion.OVERLOADS - 1;
     owner.run(
-        """
-        create function lower(varchar) returns text immutable language sql as $$ select 'own' $$;
-        create index on note (folded(author))
-        """);
-    owner.storage.level = FirstVersion.OVERLOADS;
+        "create function lower(varchar) returns text immutable language sql as $$ select 'own' $$");
+    EarlierForms.withoutFields(owner.storage, "lower", "overloads");
+    owner.run("create index on note (folded(author))");
 
     assertThat(
             owner.run(

@@ -13,7 +13,6 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.type.Types;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -181,23 +180,5 @@ class OptimizerTest {
     assertThat(plans.apply(5)).isSameAs(few);
     assertThat(few.rows()).isLessThan(10);
     assertThat(plans.apply(7_000).rows()).isGreaterThan(6_000);
-  }
-
-  @Test
-  void shardsSampleALargeTableFromClusterVersion13() {
-    EngineRunner sql = new EngineRunner();
-    sql.run("create table large as select i % 4 v from generate_series(1, 75000) i");
-    List<Integer> bytes = new ArrayList<>();
-    for (int level : new int[] {12, 13}) {
-      sql.storage.level = level;
-      sql.storage.evaluatedPages.clear();
-      sql.run("analyze large");
-      bytes.add(sql.storage.evaluatedPages.stream().mapToInt(Integer::intValue).sum());
-      assertThat(
-              sql.run(
-                  "select reltuples, n_distinct from pg_class, pg_stats where relname = 'large' and tablename = relname"))
-          .containsExactly("75000,4");
-    }
-    assertThat(bytes.getLast()).isLessThan(bytes.getFirst() * 2 / 3);
   }
 }

@@ -33,7 +33,6 @@ class OwnWritesPushdownTest {
 
   @AfterEach
   void rollBack() {
-    SQL.storage.level = Integer.MAX_VALUE;
     SQL.run("rollback");
   }
 
@@ -42,16 +41,6 @@ class OwnWritesPushdownTest {
     SQL.storage.rowsRead.set(0);
     assertThat(SQL.run(query)).containsExactly(expected);
     return SQL.storage.rowsRead.get();
-  }
-
-  @Test
-  void anOlderClusterIsSentNoKeys() {
-    SQL.run("begin; delete from t where id % 3 = 0");
-    assertThat(read(TOTALS, "6000,6000")).isZero();
-
-    SQL.storage.level = 15;
-
-    assertThat(read(TOTALS, "6000,6000")).isEqualTo(6_000);
   }
 
   @Test

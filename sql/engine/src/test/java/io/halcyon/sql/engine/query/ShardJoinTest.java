@@ -2,7 +2,6 @@ package io.halcyon.sql.engine.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -42,7 +41,6 @@ class ShardJoinTest {
 
   @AfterEach
   void reset() {
-    SQL.storage.level = Integer.MAX_VALUE;
     SQL.run("rollback");
   }
 
@@ -81,12 +79,6 @@ class ShardJoinTest {
         .doesNotContain("Colocated");
   }
 
-  @Test
-  void anOlderClusterJoinsAtTheRouter() {
-    SQL.storage.level = FirstVersion.SHARD_JOINS - 1;
-    assertThat(checked(TOTALS)).contains("Hash Join").doesNotContain("Shard Fragment");
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"orders", "lines"})
   void ownWritesAreJoined(String table) {
@@ -94,9 +86,6 @@ class ShardJoinTest {
     SQL.run("begin; delete from " + table + " where id = 4000");
     assertThat(checked(TOTALS)).contains("Colocated").doesNotContain("at Router");
     assertThat(SQL.run(TOTALS)).anyMatch(row -> !before.contains(row));
-
-    SQL.storage.level = 15;
-    assertThat(checked(TOTALS)).contains("Given Up For: Join at Router");
   }
 
   @Test

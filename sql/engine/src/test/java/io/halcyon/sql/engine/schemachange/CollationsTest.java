@@ -3,7 +3,6 @@ package io.halcyon.sql.engine.schemachange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.InMemoryStorage;
@@ -199,29 +198,6 @@ class CollationsTest {
       upgraded.run("insert into %s values ('b')".formatted(table));
       assertThat(upgraded.run(sorted)).containsExactly("ä", "b", "z");
     }
-  }
-
-  @Test
-  void anOlderClusterVersionStoresNothingNew() {
-    sql.storage.level = FirstVersion.COLLATIONS - 1;
-    sql.run(
-        "create table t (w text collate \"C\"); create index on t (lower(w) collate \"C\"); create view v as select w collate \"C\" from t");
-    sql.run("create database d locale 'en_US.UTF-8'");
-    for (String statement :
-        List.of(
-            CASELESS,
-            "create table u (w text collate \"en_US\")",
-            "create index on t (w collate \"en_US\")",
-            "create view u as select 1 from t order by w collate \"en_US\"",
-            "create extension unaccent",
-            "create table u (h hstore)",
-            "create index on t (soundex(w))",
-            "create view u as select w::hstore -> 'a' from t")) {
-      fails(sql, statement, "55000");
-    }
-    assertThat(sql.notices.toString()).contains("has no effect");
-    assertThat(sql.storage.committed().values())
-        .noneMatch(value -> new String(value, StandardCharsets.ISO_8859_1).contains("collation"));
   }
 
   @Test

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.ColocationGroups;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.store.CatalogIndex;
+import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.ArrayList;
@@ -293,18 +293,14 @@ class ColocationTest {
 
   @Test
   void tablesFromBeforeTheUpgradeStayAsTheyAre() {
-    sql.storage.level = FirstVersion.COLOCATION - 1;
-    run("set default_table_placement = colocated; create table t (k serial) partition by list (k)");
-    run(
-        "create table t1 partition of t for values in (1); insert into t default values; create database old");
-    assertThat(sql.sqlState("alter table t1 set (placement = colocated)")).isEqualTo("55000");
-    assertThat(sql.sqlState("create table u () with (placement = auto)")).isEqualTo("55000");
-    // An earlier router would refuse the database's sessions.
-    assertThat(sql.sqlState("alter database old set default_table_placement = spread"))
-        .isEqualTo("55000");
+    run("set default_table_placement = spread; create table t (k int) partition by list (k)");
+    run("create table t1 partition of t for values in (1); create database old");
+    EarlierForms.withoutFields(sql.storage, "t", "placement", "keyBlocks");
+    EarlierForms.withoutFields(sql.storage, "t1", "placement", "keyBlocks");
+    EarlierForms.withoutFields(sql.storage, "old", "chosenGroup");
 
-    sql.storage.level = FirstVersion.COLOCATION;
-    run("truncate t; create table t2 partition of t default; insert into t default values");
+    run("set default_table_placement = colocated");
+    run("truncate t; create table t2 partition of t default; insert into t values (1), (2)");
 
     assertThat(tokens()).doesNotContain(TOKEN);
     assertThat(

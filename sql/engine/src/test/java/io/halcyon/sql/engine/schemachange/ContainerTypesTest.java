@@ -11,33 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Composite columns and user-defined ranges, where the recorded sessions cannot compare them with
 /// PostgreSQL.
 class ContainerTypesTest {
   private final InMemoryStorage storage = new InMemoryStorage();
   private final SessionRunner sql = new SessionRunner(storage);
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "create table u (p pair)",
-        "create table u (p t[])",
-        "create table u as select t from t",
-        "create domain d as pair",
-        "create type wrapped as (row_of t)",
-        "create index on t ((row(a, a)::pair))",
-        "create type span as range (subtype = uuid)"
-      })
-  void needsClusterVersion17(String statement) {
-    storage.level = 16;
-    sql.run("create type pair as (a int, b int); create table t (a int)");
-    assertThat(sql.sqlState(statement)).isEqualTo("55000");
-    storage.level = 17;
-    assertThat(sql.ask(statement).error()).isNull();
-  }
 
   @Test
   void droppingAnAttributeIsRefusedIfItMakesKeysEqual() {

@@ -2,7 +2,6 @@ package io.halcyon.sql.engine.schemachange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
@@ -63,22 +62,8 @@ class DdlConflictsTest {
           drop table child                           | b child
           alter type mood add value 'tired'          | a
           alter domain age add check (value >= 0)    | b
-          revoke select on b from alice              | b
-          revoke select on v from alice              | a
-          revoke select on called from alice         | a b child
-          revoke select on tableless from alice      | a b child
-          revoke usage on sequence q from alice      | a b child
-          alter sequence q owner to alice            |
-          alter function f owner to alice            |
-          alter view called owner to alice           | a
-          alter function definer owner to alice      | a b child
-          alter sequence own owner to team           |
-          alter sequence own owner to admin          | a b child
-          alter sequence inherited owner to admin    | a b child
           """)
-  void exactlyTheConcernedTablesBecomeOthersBesideAnOldRouter(
-      String change, @Nullable String tables) {
-    sql.storage.level = FirstVersion.ROLE_VALIDATION - 1;
+  void exactlyTheConcernedTablesBecomeOthers(String change, @Nullable String tables) {
     CatalogSnapshot before = sql.engine.catalog();
     sql.run(change);
     CatalogSnapshot after = sql.engine.catalog();

@@ -118,14 +118,26 @@ final class FullScans {
   static List<Integer> concerned(CatalogSnapshot before, CatalogSnapshot after) {
     return all(before, TableDescriptor.class)
         .filter(table ->
-            !table.equals(after.find(table.id()))
-                || !keysTo(table, before).equals(keysTo(table, after))
-                || all(before, UserDefinedType.class)
-                    .anyMatch(type -> isMadeOf(table, type) && !type.equals(after.find(type.id())))
+            isRedefined(table, before, after)
                 || all(before, RoleDescriptor.class)
                     .anyMatch(role -> mayLoseAccess(role, table, after)))
         .map(Descriptor::id)
         .toList();
+  }
+
+  static List<Integer> redefined(CatalogSnapshot before, CatalogSnapshot after) {
+    return all(before, TableDescriptor.class)
+        .filter(table -> isRedefined(table, before, after))
+        .map(Descriptor::id)
+        .toList();
+  }
+
+  private static boolean isRedefined(
+      TableDescriptor table, CatalogSnapshot before, CatalogSnapshot after) {
+    return !table.equals(after.find(table.id()))
+        || !keysTo(table, before).equals(keysTo(table, after))
+        || all(before, UserDefinedType.class)
+            .anyMatch(type -> isMadeOf(table, type) && !type.equals(after.find(type.id())));
   }
 
   private static boolean mayLoseAccess(

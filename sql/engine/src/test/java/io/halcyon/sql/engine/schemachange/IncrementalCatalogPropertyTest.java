@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
@@ -23,6 +22,7 @@ import io.halcyon.sql.catalog.store.ChangeLog;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.DdlExecutor;
+import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
@@ -33,7 +33,6 @@ import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -169,11 +168,9 @@ class IncrementalCatalogPropertyTest {
     overlapChanges(
         () -> RandomDdl.next(random),
         (base, change) ->
-            assertThat(
-                    List.copyOf(
-                        AffectedTables.between(base, change, FirstVersion.ROLE_VALIDATION - 1)
-                            .tables()))
-                .isEqualTo(FullScans.concerned(base, change)));
+            assertThat(AffectedTables.between(base, change).tables())
+                .containsAll(FullScans.redefined(base, change))
+                .isSubsetOf(FullScans.concerned(base, change)));
   }
 
   @SeededTest(runs = 2, regressions = 5462611082047578805L)
@@ -209,9 +206,7 @@ class IncrementalCatalogPropertyTest {
   /// A transaction that may no longer do what it did on a table must notice, on any router.
   private void requireLossesNoticed(CatalogSnapshot before, CatalogSnapshot after) {
     Predicate<Descriptor> kept = view -> view.equals(after.find(view.id()));
-    AffectedTables byRole = AffectedTables.between(before, after, FirstVersion.ROLE_VALIDATION);
-    AffectedTables byTable =
-        AffectedTables.between(before, after, FirstVersion.ROLE_VALIDATION - 1);
+    AffectedTables byRole = AffectedTables.between(before, after);
     for (RoleDescriptor role : Lists.filter(before.roles(), each -> !each.isBuiltIn())) {
       ActingRoles acting = new ActingRoles();
       acting.add(
@@ -221,7 +216,6 @@ class IncrementalCatalogPropertyTest {
       for (TableDescriptor table : FullScans.all(before, TableDescriptor.class).toList()) {
         if (!FullScans.uses(role, table, after, kept)
             .containsAll(FullScans.uses(role, table, before, kept))) {
-          assertThat(byTable.forReaders()).as("%s", role).contains(table.id());
           List<Integer> validated =
               acting.accessIds(List.of(table.id()), DatabaseDescriptor.FIRST_ID);
           assertThat(
@@ -298,34 +292,29 @@ class IncrementalCatalogPropertyTest {
             .anyMatch(each -> overloads.contains(each.id()));
   }
 
-  /// The cluster version is finalized on the way, and routers learn of that at different times.
+  /// The roles begin with inline grants.
   @SeededTest(runs = 4)
   void refreshingFromAnyVersionGivesWhatAFullLoadGives(RandomGenerator random) {
-    storage.level = FirstVersion.INCREMENTAL_CATALOG - 1;
     RandomDdl.SETUP.forEach(admin::run);
-    EngineRunner inline = new EngineRunner();
-    inline.storage.level = storage.level;
-    RandomDdl.SETUP.forEach(inline::run);
+    EarlierForms.inlineGrants(storage);
+    EngineRunner split = new EngineRunner();
+    RandomDdl.SETUP.forEach(split::run);
     List<StorageTransaction> snapshots = new ArrayList<>();
     CatalogSnapshot known = admin.engine.catalog();
     for (int i = 0; i < 200; i++) {
-      storage.level = FirstVersion.INCREMENTAL_CATALOG - (i < random.nextInt(20, 100) ? 1 : 0);
       String sql = RandomDdl.next(random);
       String user = random.nextBoolean() ? "r0" : "halcyon";
       assertThat(succeeds(() -> admin.as(user).run(sql)))
           .as(sql)
-          .isEqualTo(succeeds(() -> inline.as(user).run(sql)));
+          .isEqualTo(succeeds(() -> split.as(user).run(sql)));
       snapshots.add(storage.begin(TransactionMode.READ_ONLY_SNAPSHOT));
       StorageTransaction any = snapshots.get(random.nextInt(i / 2, i + 1));
 
       known = CatalogStore.load(storage, any, known);
 
       assertThat(known.all()).as(sql).isEqualTo(CatalogStore.load(any).all());
-      assertThat(admin.engine.catalog().all()).as(sql).isEqualTo(inline.engine.catalog().all());
+      assertThat(admin.engine.catalog().all()).as(sql).isEqualTo(split.engine.catalog().all());
     }
-    assertThat(inline.storage.mayHave(CatalogIndex.CATALOG_LOG.key().toBytes())).isFalse();
-    assertThat(inline.storage.committed().values())
-        .noneMatch(row -> new String(row, StandardCharsets.US_ASCII).startsWith("needs_level_12"));
   }
 
   @Test

@@ -54,14 +54,6 @@ class PartitionedTablesTest {
   }
 
   @Test
-  void partitioningNeedsItsClusterVersion() {
-    SessionRunner old = new SessionRunner();
-    old.storage.level = 13;
-    assertThat(old.ask("create table t (id int) partition by list (id)").lines().toString())
-        .contains("55000");
-  }
-
-  @Test
   void partitionsInheritAVectorIndex() {
     sql.run(
         "create table v (id int primary key, e vector(2)) partition by range (id); create index near on v using hnsw (e vector_l2_ops); create table v1 partition of v for values from (0) to (10); create table v2 (e vector(2), id int primary key); alter table v attach partition v2 default; insert into v select i, array[i, 0]::vector from generate_series(1, 20) i");

@@ -3,7 +3,6 @@ package io.halcyon.sql.engine.schemachange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -18,7 +17,6 @@ import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.restore.RestoreScope;
 import io.halcyon.sql.restore.TableRestore;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -114,22 +112,6 @@ class PublicationsTest {
 
     assertThat(sql.ask("execute emptied").lines().getFirst()).contains("55000");
     sql.run("create temp table own (a int); delete from own");
-  }
-
-  @Test
-  void anEarlierClusterVersionRefusesThem() {
-    sql.storage.level = FirstVersion.LOGICAL_REPLICATION - 1;
-    sql.run("create table t (a int); alter table t replica identity default");
-
-    for (String statement :
-        List.of(
-            "create publication p",
-            "alter table t replica identity full",
-            "create role r replication")) {
-      assertThat(sql.ask(statement).lines().getFirst()).contains("55000");
-    }
-    assertThat(sql.storage.committed().values())
-        .noneMatch(value -> new String(value, StandardCharsets.ISO_8859_1).contains("memberships"));
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.halcyon.sql.engine.schemachange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.text.BinaryFormats;
@@ -138,24 +137,5 @@ class ScalarTypesTest {
         .containsExactly("t");
     assertThat(sql.run("select xml_is_well_formed(repeat('<a>&lt;</a>', 120000))"))
         .containsExactly("t");
-  }
-
-  @Test
-  void anEarlierClusterVersionStoresNoneOfThem() {
-    sql.storage.level = FirstVersion.LOGICAL_REPLICATION - 1;
-    sql.run("create table t (b bit(2), point float8 check (point > 0), money text default 'xml(')");
-
-    for (String statement :
-        List.of(
-            "create index on t (b)",
-            "alter table t add m money",
-            "create table u (p point[])",
-            "create domain d as macaddr",
-            "create type c as (x xml)",
-            "create view v as select xmlparse(content money) is document from t",
-            "alter table t add check (point(point, 0) <-> '(0,0)' < 1)",
-            "alter table t add check (xml_is_well_formed_content(money))")) {
-      assertThat(error(statement)).as(statement).contains("55000");
-    }
   }
 }

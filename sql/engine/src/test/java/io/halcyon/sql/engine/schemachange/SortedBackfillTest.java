@@ -206,7 +206,6 @@ class SortedBackfillTest {
 
   /// Fails the load of a key, and lets the job's lease expire afterwards.
   private void interruptAt(int count) {
-    storage.resumesJobs = true;
     KeyRange runs = KeyRange.of(JobStore.runsPrefix());
     // Each checkpoint gets a timestamp of its own.
     storage.committing = key -> storage.passTime(runs.contains(key) ? 1 : 0);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.catalog.PlacementOptions;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.store.CheckpointKeys;
@@ -290,15 +289,6 @@ class TablespacesTest {
     assertThatThrownBy(() -> run(statements))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo(state));
     assertThat(cluster.rules()).isEqualTo(before);
-  }
-
-  @Test
-  void anOlderClusterVersionHasNoTablespaces() {
-    SessionRunner old = new SessionRunner();
-    old.storage.level = FirstVersion.PLACEMENT - 1;
-    assertThatThrownBy(() -> old.run("create tablespace x location ''"))
-        .hasMessageContaining("newer cluster version");
-    assertThat(old.storage.placement().rules()).isEmpty();
   }
 
   @Test

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 import io.halcyon.sql.engine.EngineConfig;
 import io.halcyon.sql.engine.InMemoryStorage;
@@ -88,14 +87,6 @@ class CumulativeStatisticsTest {
         .containsExactly("2", "2");
     assertThat(sql.run("select extversion from pg_extension where extname = 'pg_stat_statements'"))
         .containsExactly("1.10");
-  }
-
-  @Test
-  void theExtensionIsNotStoredBeforeTheUpgradeIsFinalized() {
-    storage.level = FirstVersion.STATEMENT_STATISTICS - 1;
-    sql.run("create extension pg_stat_statements");
-
-    assertThat(sql.run("select extname from pg_extension")).containsExactly("plpgsql");
   }
 
   @Test

@@ -168,26 +168,6 @@ class SandboxedFunctionCallsTest {
     assertThat(session.sqlState("create index on t ((id + any_one()))")).isEqualTo("0A000");
   }
 
-  /// An older router could not compute the stored value.
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "create index on t (newer(id))",
-        "alter table t add check (newer(id) <> '')",
-        "create table u (a int check (newer(a) <> '')); insert into u values (1)"
-      })
-  void aBodyNeedsTheClusterVersionOfWhatItUses(String statement) {
-    session.storage.level = 16;
-    session.run(
-        "create function newer(i int) returns text immutable language plpgsql as $$ begin return sort(array[i])::text; end $$");
-
-    assertThat(session.sqlState("select newer(1)")).isEqualTo("55000");
-    assertThat(session.sqlState(statement)).isEqualTo("55000");
-
-    session.storage.level = 17;
-    assertThat(session.sqlState(statement)).isNull();
-  }
-
   @Test
   void infiniteRecursionIsRefused() {
     session.run(

@@ -325,11 +325,4 @@ class CachedTablesTest {
     sql.run("alter table t set (cached = off)");
     assertThat(sql.run(options)).isEmpty();
   }
-
-  @Test
-  void theParameterNeedsClusterVersionTwenty() {
-    storage.level = 19;
-
-    fails("55000", "create table t (id int) with (cached)");
-  }
 }

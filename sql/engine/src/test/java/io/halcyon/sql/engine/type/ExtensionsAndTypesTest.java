@@ -6,7 +6,6 @@ import io.halcyon.sql.engine.SessionRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// What of extensions and nested types has no counterpart in PostgreSQL to be recorded from.
 class ExtensionsAndTypesTest {
@@ -40,16 +39,6 @@ class ExtensionsAndTypesTest {
   }
 
   @Test
-  void beforeLevel11AnExtensionIsNotNoted() {
-    sql.storage.level = 10;
-
-    sql.run("create extension pgcrypto");
-
-    assertThat(sql.notices).containsExactly("NOTICE: extension \"pgcrypto\" is built in, skipping");
-    assertThat(sql.run(EXTENSIONS)).isEmpty();
-  }
-
-  @Test
   void anExtensionIsNotedOnlyWhereItsUserMayCreate() {
     sql.run(
         "create role guest; create schema open; grant create on schema open to guest; set role guest");
@@ -57,26 +46,6 @@ class ExtensionsAndTypesTest {
     sql.run("create extension citext schema public; create extension pgcrypto schema open");
 
     assertThat(sql.run(EXTENSIONS)).containsExactly("pgcrypto,open");
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "create table u (p positive[])",
-        "create view v as select '{1}'::positive[] p",
-        "create type boxed as (p positive)",
-        "create type boxed as (p pair)",
-        "create function f(p positive[]) returns int return 1",
-        "create function f() returns setof record language sql as 'select 1, 2'",
-        "create function f(out p pair, out n int) language sql as 'select null::pair, 2'"
-      })
-  void nestedTypesNeedLevel11(String statement) {
-    sql.run("create domain positive as int check (value > 0); create type pair as (a int, b int)");
-    sql.storage.level = 10;
-    assertThat(sql.ask(statement).lines().getFirst()).startsWith("! 55000");
-
-    sql.storage.level = 11;
-    assertThat(sql.ask(statement).error()).isNull();
   }
 
   @Test

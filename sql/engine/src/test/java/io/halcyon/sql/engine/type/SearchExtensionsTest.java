@@ -129,20 +129,4 @@ class SearchExtensionsTest {
 
     assertThat(sql.run("table v")).containsExactly("t");
   }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "create extension ltree",
-        "create table u (c cube)",
-        "create table u (e earth[])",
-        "create view v as select sort('{1}'::int[])"
-      })
-  void needsLevel17(String statement) {
-    sql.storage.level = 16;
-    assertThat(sql.ask(statement).lines().getFirst()).startsWith("! 55000");
-
-    sql.storage.level = 17;
-    assertThat(sql.ask(statement).error()).isNull();
-  }
 }

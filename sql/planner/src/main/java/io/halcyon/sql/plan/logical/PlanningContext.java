@@ -131,10 +131,6 @@ public final class PlanningContext {
     return readsFreely;
   }
 
-  public boolean joinsAtShards() {
-    return observe(now -> now.tables().joinsAtShards());
-  }
-
   public long memoryBytes() {
     return memoryBytes;
   }

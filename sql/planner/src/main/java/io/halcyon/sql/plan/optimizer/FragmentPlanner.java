@@ -104,7 +104,7 @@ final class FragmentPlanner {
   /// A fallback reads broadcast inputs a second time, so the query must have no side effects.
   private boolean isAllowed() {
     if (allowed == null) {
-      allowed = DeterminismAnalyzer.isDeterministic(query) && context.joinsAtShards();
+      allowed = DeterminismAnalyzer.isDeterministic(query);
     }
     return allowed;
   }
