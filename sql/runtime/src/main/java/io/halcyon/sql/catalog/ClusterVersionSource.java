@@ -2,9 +2,9 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.version.Finalization;
-/// Reports the cluster version, which all processes of the cluster support.
 import io.halcyon.sql.error.SqlError;
 
+/// Reports the cluster version, which all processes of the cluster support.
 public interface ClusterVersionSource {
   /// Returns the current cluster version (docs/adr/0028).
   int clusterVersion();
