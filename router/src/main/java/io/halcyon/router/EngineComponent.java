@@ -55,6 +55,7 @@ record EngineComponent(
             clock,
             new ClusterNotifications(cluster.watches(), () -> NotificationStore.now(storage)));
     engine.connectSubscriptionsWith(PostgresSource::new);
+    engine.followMigration(() -> context.view().current().state().getMigratedFrom());
     cluster.operators().reportTableMoves(new TableMoves(engine::moves));
     dispatch.transactions().enableLargeTransactions(new LargeTransactions(engine.memory().space()));
     Access access = new Access(engine::catalog, clock, context.tls() == null, config.auditAccess());

@@ -20,10 +20,25 @@ final class IndexFindings {
 
   static List<Finding> of(SqlCheck.Queries queries, Audience audience) {
     List<Map<String, String>> rows = queries.run(QUERY);
-    List<Map<String, String>> advised = Lists.filter(rows, row -> row.containsKey("statement"));
+    List<Map<String, String>> invalid =
+        Lists.filter(rows, row -> "invalid".equals(row.get("kind")));
+    List<Map<String, String>> advised =
+        Lists.filter(
+            rows, row -> row.containsKey("statement") && !"invalid".equals(row.get("kind")));
     List<Map<String, String>> open = Lists.filter(rows, row -> !row.containsKey("statement"));
     List<Finding> findings = new ArrayList<>();
     int shown = audience == Audience.PUBLIC ? 0 : SHOWN_MAX;
+    invalid.stream().limit(shown).map(IndexFindings::invalid).forEach(findings::add);
+    if (invalid.size() > shown) {
+      findings.add(
+          new Finding(
+              Finding.Severity.WARNING,
+              "indexes",
+              (invalid.size() - shown)
+                  + (shown == 0 ? "" : " more")
+                  + " are invalid until they are rebuilt",
+              "list them with SELECT * FROM halcyon_index_advice"));
+    }
     advised.stream().limit(shown).map(IndexFindings::finding).forEach(findings::add);
     if (advised.size() > shown) {
       findings.add(
@@ -43,8 +58,22 @@ final class IndexFindings {
     return findings;
   }
 
+  private static Finding invalid(Map<String, String> row) {
+    return new Finding(
+        Finding.Severity.WARNING,
+        where(row),
+        "invalid index, which an earlier release has computed: " + row.get("reason"),
+        ("a job rebuilds it; if SHOW JOBS shows that it has failed, correct the duplicates and run %s; "
+                + "if its expression fails on a row, drop the index, correct the row and create it again")
+            .formatted(row.get("statement")));
+  }
+
+  private static String where(Map<String, String> row) {
+    return row.get("object") + " in database " + row.get("database");
+  }
+
   private static Finding finding(Map<String, String> row) {
-    String where = row.get("object") + " in database " + row.get("database");
+    String where = where(row);
     String reason = row.get("reason");
     String statement = row.get("statement");
     return "unused".equals(row.get("kind"))

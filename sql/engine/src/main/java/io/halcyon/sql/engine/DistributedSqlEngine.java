@@ -19,6 +19,7 @@ import io.halcyon.sql.engine.maintenance.BackgroundMaintenance;
 import io.halcyon.sql.engine.maintenance.SqlErasure;
 import io.halcyon.sql.engine.maintenance.VectorRetraining;
 import io.halcyon.sql.engine.schemachange.Backfills;
+import io.halcyon.sql.engine.schemachange.IndexRebuilds;
 import io.halcyon.sql.engine.schemachange.JobAttempt;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.engine.schemachange.JobLease;
@@ -71,6 +72,8 @@ public final class DistributedSqlEngine implements SqlEngine {
   private final BackgroundMaintenance maintenance;
   private final LocalStatistics counters;
   private final Jobs jobs;
+  private final IndexRebuilds rebuilds;
+  private final MigratedIndexes migrated;
   private final Spreader spreader;
   private final NotificationFeed notifications;
   private final ProcessMemory memory;
@@ -82,6 +85,7 @@ public final class DistributedSqlEngine implements SqlEngine {
   private final Sources sources = new Sources();
   private final ModificationCounts modifications = new ModificationCounts();
   private volatile IntSupplier routers = () -> 1;
+  private volatile IntSupplier migratedFrom = () -> 0;
 
   /// Creates an engine whose sessions can notify, but not listen.
   public DistributedSqlEngine(Storage storage, EngineConfig config, PhysicalClock clock) {
@@ -144,6 +148,19 @@ public final class DistributedSqlEngine implements SqlEngine {
             });
     this.backfills = new Backfills(storage, catalogs, statistics, clock, memory);
     this.jobControl = new JobControl(storage);
+    this.rebuilds = new IndexRebuilds(storage, catalogs, clock);
+    this.migrated =
+        new MigratedIndexes(
+            storage,
+            catalogs,
+            change -> {
+              var _ =
+                  changeCatalog(transaction -> {
+                    change.accept(transaction);
+                    return true;
+                  });
+            },
+            rebuilds);
     this.jobs =
         new Jobs(
             storage,
@@ -153,7 +170,10 @@ public final class DistributedSqlEngine implements SqlEngine {
             this::runSubscription,
             config.jobLease(),
             clock,
-            () -> maintenance().removeUnusedIfIdle());
+            () -> {
+              maintenance().removeUnusedIfIdle();
+              rebuildIndexes();
+            });
     this.spreader =
         new Spreader(storage, catalogs, modifications, counters, jobs, config.spread(), clock);
     this.analyzer =
@@ -180,6 +200,20 @@ public final class DistributedSqlEngine implements SqlEngine {
   /// Tells the engine how many routers share the writes, including this one.
   public void countRoutersWith(IntSupplier count) {
     routers = count;
+  }
+
+  /// Tells the engine the cluster version from which its data was migrated; 0 if it was not. The
+  /// value must be current whenever the storage serves.
+  public void followMigration(IntSupplier fromVersion) {
+    migratedFrom = fromVersion;
+  }
+
+  /// Starts the next jobs that rebuild invalid indexes, without waiting for them. Blocks.
+  void rebuildIndexes() {
+    migrated.invalidate(migratedFrom.getAsInt());
+    if (rebuilds.submit()) {
+      jobs.adoptOrphansSoon();
+    }
   }
 
   private JobAttempt newJobAttempt(JobLease lease, Runnable checkCancelled) {
@@ -242,7 +276,10 @@ public final class DistributedSqlEngine implements SqlEngine {
   @Override
   public SessionStartup admit(String database, String user, boolean authenticated) {
     try {
-      return SessionStartup.of(catalog(), database, user, authenticated);
+      // Only a read that has succeeded shows that the router knows of a migration.
+      CatalogSnapshot catalog = catalog();
+      migrated.invalidate(migratedFrom.getAsInt());
+      return SessionStartup.of(catalog, database, user, authenticated);
     } catch (HalcyonException e) {
       throw new SqlError(
               SqlState.CANNOT_CONNECT_NOW, "the catalog cannot be read: " + e.failure().message())
@@ -256,6 +293,7 @@ public final class DistributedSqlEngine implements SqlEngine {
   }
 
   private DistributedEngineSession openSession(int database) {
+    migrated.invalidate(migratedFrom.getAsInt());
     return new DistributedEngineSession(
         database,
         storage,
@@ -300,6 +338,7 @@ public final class DistributedSqlEngine implements SqlEngine {
       try {
         R result = change.apply(transaction);
         barrier.commit(transaction, Long.MAX_VALUE);
+        rebuilds.expect();
         return result;
       } finally {
         transaction.rollback();

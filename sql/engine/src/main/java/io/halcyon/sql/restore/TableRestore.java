@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.InvalidIndexes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.StoredTexts;
@@ -50,7 +51,7 @@ public final class TableRestore {
   }
 
   public TableRestore(SavedCatalog saved, RestoreScope scope) {
-    this.saved = saved;
+    this.saved = saved.withInvalidIndexes();
     this.scope = scope;
   }
 
@@ -59,10 +60,20 @@ public final class TableRestore {
     CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
     SelectedObjects selected = selectObjects(target);
     List<Descriptor> objects = selected.objects();
-    if (scope.tables().isEmpty()) {
-      return ReplicationNotes.ofDatabases(objects);
+    List<String> notes = new ArrayList<>();
+    if (Lists.any(
+        objects,
+        each ->
+            each instanceof TableDescriptor table
+                && !InvalidIndexes.rebuildable(table, saved.snapshot().whole()).isEmpty())) {
+      notes.add(
+          "indexes with an expression or a predicate are rebuilt in the background, and halcyon doctor lists them until then");
     }
-    List<String> notes = new ArrayList<>(ForeignKeyNotes.of(saved.snapshot(), objects));
+    if (scope.tables().isEmpty()) {
+      notes.addAll(ReplicationNotes.ofDatabases(objects));
+      return notes;
+    }
+    notes.addAll(ForeignKeyNotes.of(saved.snapshot(), objects));
     notes.addAll(new RestoredOwners(saved.snapshot(), target, objects).notes());
     notes.addAll(
         ReplicationNotes.ofTables(saved.snapshot(), target, objects, selected.existingIds()));

@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.catalog.store.CatalogStore;
@@ -52,6 +53,19 @@ public final class EarlierForms {
         storage.store(CatalogStore.objectKey(role.id()), DescriptorCodec.format(role));
       }
     }
+  }
+
+  /// Replaces a text in the tables' definitions but not in their rows and index entries, as if an
+  /// earlier release had evaluated them differently. Engines that have read the catalog do not
+  /// notice.
+  public static void computedWith(InMemoryStorage storage, String then, String now) {
+    for (Descriptor object : storage.readSnapshot(CatalogStore::load).whole().all()) {
+      if (object instanceof TableDescriptor) {
+        String json = DescriptorCodec.JSON.valueToTree(object).toString();
+        storage.store(CatalogStore.objectKey(object.id()), json.replace(then, now).getBytes(UTF_8));
+      }
+    }
+    withoutReferences(storage);
   }
 
   /// Removes the stored references. Engines that have read the catalog do not notice.

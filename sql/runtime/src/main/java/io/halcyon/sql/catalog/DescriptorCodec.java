@@ -60,6 +60,13 @@ public final class DescriptorCodec {
     }
   }
 
+  /// Returns whether a table was last stored by an earlier release, none of which gave it this
+  /// mark.
+  public static boolean isOfEarlierRelease(byte[] table) {
+    return !new String(table, 0, Math.min(table.length, 32), StandardCharsets.US_ASCII)
+        .startsWith(WRITTEN_MARK);
+  }
+
   /// Reads an object that {@link #format} wrote.
   ///
   /// @throws SqlError XX001 if it is corrupt, 55000 if a later release wrote it

@@ -55,6 +55,8 @@ public enum CatalogIndex {
   PENDING_MOVES(40),
   /// See {@link ReferenceRows}.
   REFERENCES(41),
+  /// See `sql.engine.MigratedIndexes`.
+  MIGRATION(42),
   /// See {@link ReadVersions}.
   READ_VERSIONS(22);
 

@@ -4,14 +4,19 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DescriptorCodec;
+import io.halcyon.sql.catalog.InvalidIndexes;
 import io.halcyon.sql.catalog.PlacementOptions;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.storage.LockingAccess;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /// The catalog in a backup: its objects and its next object id. The other rows of the catalog's
 /// table belong to the source cluster and are ignored. Immutable.
@@ -25,8 +30,12 @@ public final class SavedCatalog {
   private final CatalogSnapshot snapshot;
   private final int nextId;
 
+  /// The ids of the objects that an earlier release stored.
+  private final Set<Integer> earlier;
+
   /// @param stored as decoded, so their user-defined types may be unresolved
-  private SavedCatalog(List<Descriptor> stored, int nextId) {
+  private SavedCatalog(List<Descriptor> stored, int nextId, Set<Integer> earlier) {
+    this.earlier = earlier;
     this.snapshot = new CatalogSnapshot(0, stored);
     this.objects = Lists.map(stored, each -> Objects.requireNonNull(snapshot.find(each.id())));
     this.nextId = nextId;
@@ -45,16 +54,20 @@ public final class SavedCatalog {
   public static SavedCatalog read(List<Row> rows) {
     CatalogRows objects = new CatalogRows(null);
     int nextId = CatalogSnapshot.FIRST_USER_ID;
+    Set<Integer> earlier = new HashSet<>();
     for (Row row : rows) {
       byte[] key = row.key();
       int index = (key[TABLE.length] & 0xFF) << 8 | (key[TABLE.length + 1] & 0xFF);
       if (index == CatalogIndex.OBJECTS.number()) {
         objects.add(row.value());
+        if (DescriptorCodec.isOfEarlierRelease(row.value())) {
+          objectOf(row.value()).ifPresent(object -> earlier.add(object.id()));
+        }
       } else if (index == CatalogIndex.NEXT_ID.number()) {
         nextId = ByteBuffer.wrap(row.value()).getInt();
       }
     }
-    return new SavedCatalog(objects.objects(), nextId);
+    return new SavedCatalog(objects.objects(), nextId, earlier);
   }
 
   /// Decodes one row of the catalog's objects, without resolving its types; empty for a grant row.
@@ -73,7 +86,33 @@ public final class SavedCatalog {
                 each instanceof TablespaceDescriptor tablespace
                     ? tablespace.with(PlacementOptions.NONE)
                     : each),
-        nextId);
+        nextId,
+        earlier);
+  }
+
+  /// Returns a copy in which the indexes that an earlier release has computed are invalid. The
+  /// tables of a partition tree count as one, because a valid partitioned index is read in all
+  /// partitions.
+  public SavedCatalog withInvalidIndexes() {
+    Set<Integer> roots = new HashSet<>();
+    for (Descriptor object : objects) {
+      if (object instanceof TableDescriptor table && earlier.contains(table.id())) {
+        roots.add(rootOf(table));
+      }
+    }
+    return new SavedCatalog(
+        Lists.map(
+            objects,
+            each ->
+                each instanceof TableDescriptor table && roots.contains(rootOf(table))
+                    ? InvalidIndexes.invalidated(table)
+                    : each),
+        nextId,
+        earlier);
+  }
+
+  private int rootOf(TableDescriptor table) {
+    return snapshot.whole().partitions().withAncestors(table).getLast().id();
   }
 
   public CatalogSnapshot snapshot() {

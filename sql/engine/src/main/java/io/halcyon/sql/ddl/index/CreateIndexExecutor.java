@@ -13,6 +13,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.InvalidIndexes;
 import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.VectorIndexOptions;
@@ -21,7 +22,6 @@ import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.edit.DdlReadSet;
 import io.halcyon.sql.ddl.edit.DefaultObjectNames;
 import io.halcyon.sql.ddl.edit.ObjectLookup;
-import io.halcyon.sql.ddl.edit.TableRewritePlan;
 import io.halcyon.sql.ddl.expression.ImmutableExpressions;
 import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.ddl.expression.StoredSql;
@@ -85,7 +85,7 @@ public final class CreateIndexExecutor {
   }
 
   /// Executes `REINDEX`. Rows are stored in the primary index, so the whole table is rewritten.
-  /// Only a vector index can be rebuilt separately.
+  /// Only a vector index and an invalid one are rebuilt separately.
   public String rebuild(MaintenanceStatement.Reindex reindex) {
     if (!reindex.kind().matches("INDEX|TABLE") || !reindex.options().isEmpty()) {
       throw SqlError.unsupported("REINDEX with options, or of more than a table,", reindex.at());
@@ -104,23 +104,46 @@ public final class CreateIndexExecutor {
                   reindex.name().last(),
                   reindex.kind().equals("INDEX") ? "an index" : "a table or materialized view"));
     }
-    editor
-        .snapshot()
-        .partitions()
-        .descendants(table)
-        .forEach(each -> editor.rewritePlanFor(each).markForRewrite());
-    TableRewritePlan plan = editor.rewritePlanFor(table);
-    table.indexes().stream()
-        .filter(index -> index.vector() != null && index.name().equals(reindex.name().last()))
-        .findAny()
-        .ifPresentOrElse(index -> renumber(table, index), plan::markForRewrite);
+    IndexDescriptor named =
+        reindex.kind().equals("INDEX") ? table.index(reindex.name().last()) : null;
+    if (named != null
+        && table.partitioned()
+        && InvalidIndexes.rebuildable(table, editor.snapshot()).contains(named)) {
+      editor.put(table.changingIndex(named.number(), CreateIndexExecutor::valid));
+      return "REINDEX";
+    }
+    List<TableDescriptor> partitions = editor.snapshot().partitions().descendants(table);
+    partitions.reversed().forEach(this::rewrite);
+    if (named != null && (named.vector() != null || (!named.isPublic() && !table.partitioned()))) {
+      renumber(table, named);
+    } else {
+      rewrite(table);
+    }
     return "REINDEX";
   }
 
+  /// The indexes of a partitioned table become valid only if its partitions come first.
+  private void rewrite(TableDescriptor table) {
+    editor.rewritePlanFor(table).markForRewrite();
+    for (IndexDescriptor index : InvalidIndexes.rebuildable(table, editor.snapshot())) {
+      editor.put(
+          editor
+              .snapshot()
+              .table(table.id())
+              .changingIndex(index.number(), CreateIndexExecutor::valid));
+    }
+  }
+
+  private static IndexDescriptor valid(IndexDescriptor index) {
+    return index.inState(IndexDescriptor.State.PUBLIC);
+  }
+
   private void renumber(TableDescriptor table, IndexDescriptor index) {
+    var _ = editor.rewritePlanFor(table);
     List<IndexDescriptor> indexes = new ArrayList<>(table.indexes());
     indexes.remove(index);
-    indexes.add(index.renumbered(table.nextIndex()));
+    IndexDescriptor next = index.renumbered(table.nextIndex());
+    indexes.add(table.partitioned() ? next : valid(next));
     editor.put(table.withIndexes(indexes, table.nextIndex() + 1));
     editor.transaction().storages().drop(table, index);
   }

@@ -6,7 +6,7 @@ import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bind.ColumnNames;
 import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.catalog.PartitionTrees;
+import io.halcyon.sql.catalog.InvalidIndexes;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.drop.DropExecutor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
@@ -188,13 +188,7 @@ public record PartitionIndexes(CatalogEditor editor) {
   /// Marks a partitioned index as valid once all partitions have theirs. The table descriptor is
   /// always written, so that two concurrent attachments cannot miss each other.
   private void validate(TableDescriptor table, IndexDescriptor index) {
-    PartitionTrees trees = editor.snapshot().partitions();
-    boolean complete =
-        trees.children(table).stream()
-            .allMatch(child -> {
-              IndexDescriptor own = trees.indexIn(child, table, index);
-              return own != null && own.isPublic();
-            });
+    boolean complete = InvalidIndexes.arePartitionsValid(table, index, editor.snapshot());
     editor.put(
         complete
             ? table.changingIndex(

@@ -11,8 +11,12 @@ import java.util.List;
 /// fetches only the changes. Thread-safe.
 public final class CatalogCache {
   private final Storage storage;
+  private volatile long firstAfterMigration;
   private volatile LayoutCache newest =
-      new LayoutCache(new CatalogSnapshot(0, List.of()), SessionContext.FOR_TEXTS);
+      new LayoutCache(
+          new CatalogSnapshot(0, List.of()),
+          SessionContext.FOR_TEXTS,
+          () -> this.firstAfterMigration);
 
   public CatalogCache(Storage storage) {
     this.storage = storage;
@@ -23,6 +27,13 @@ public final class CatalogCache {
   /// @throws io.halcyon.core.failure.HalcyonException if it cannot be read
   public CatalogSnapshot current() {
     return storage.readSnapshot(this::snapshot);
+  }
+
+  /// Keeps reads of the past from using the indexes that a migration has invalidated.
+  ///
+  /// @param version the first catalog version in which they are invalid
+  public void onMigrated(long version) {
+    firstAfterMigration = version;
   }
 
   /// Returns the newest catalog that this process has read, without blocking.

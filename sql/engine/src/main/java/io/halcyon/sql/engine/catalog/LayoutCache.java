@@ -5,6 +5,7 @@ import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.IdMap;
+import io.halcyon.sql.catalog.InvalidIndexes;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.table.TableLayout;
@@ -13,25 +14,40 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 /// Caches the table layouts of one catalog version, and builds them on first use. Thread-safe.
 public final class LayoutCache {
   private final CatalogView view;
   private final SessionContext session;
+  private final LongSupplier firstAfterMigration;
   private final IdMap<TableLayout> inherited;
   private final AtomicReference<IdMap<TableLayout>> layouts;
   private final Map<Integer, LayoutCache> byDatabase = new ConcurrentHashMap<>();
 
   /// @param session supplies the settings for parsing the SQL texts in the catalog
   public LayoutCache(CatalogSnapshot snapshot, SessionContext session) {
-    this(snapshot, session, new AtomicReference<>(IdMap.empty()), IdMap.empty());
+    this(snapshot, session, () -> 0);
+  }
+
+  /// @param firstAfterMigration supplies the catalog version below which an earlier release has
+  ///   computed the index entries
+  LayoutCache(CatalogSnapshot snapshot, SessionContext session, LongSupplier firstAfterMigration) {
+    this(
+        snapshot,
+        session,
+        firstAfterMigration,
+        new AtomicReference<>(IdMap.empty()),
+        IdMap.empty());
   }
 
   private LayoutCache(
       CatalogSnapshot snapshot,
       SessionContext session,
+      LongSupplier firstAfterMigration,
       AtomicReference<IdMap<TableLayout>> layouts,
       IdMap<TableLayout> inherited) {
+    this.firstAfterMigration = firstAfterMigration;
     this.inherited = inherited;
     this.layouts = layouts;
     this.view = new CatalogView(snapshot, List.of("public"), Map.of());
@@ -47,13 +63,15 @@ public final class LayoutCache {
         kept = kept.with(id, null);
       }
     }
-    return new LayoutCache(changed, session, new AtomicReference<>(kept), IdMap.empty());
+    return new LayoutCache(
+        changed, session, firstAfterMigration, new AtomicReference<>(kept), IdMap.empty());
   }
 
   /// Like {@link #updatedTo}, for an uncommitted version. Tables are compared only when they are
   /// used, so that each statement of a migration does not pay for all earlier ones.
   public LayoutCache editedAs(CatalogSnapshot changed) {
-    return new LayoutCache(changed, session, new AtomicReference<>(IdMap.empty()), cached());
+    return new LayoutCache(
+        changed, session, firstAfterMigration, new AtomicReference<>(IdMap.empty()), cached());
   }
 
   private IdMap<TableLayout> cached() {
@@ -69,7 +87,10 @@ public final class LayoutCache {
     return known != null
         ? known
         : byDatabase.computeIfAbsent(
-            database, id -> new LayoutCache(snapshot().in(id), session, layouts, inherited));
+            database,
+            id ->
+                new LayoutCache(
+                    snapshot().in(id), session, firstAfterMigration, layouts, inherited));
   }
 
   public CatalogSnapshot snapshot() {
@@ -83,6 +104,9 @@ public final class LayoutCache {
       return known;
     }
     TableDescriptor current = snapshot().table(table);
+    if (snapshot().version() < firstAfterMigration.getAsLong()) {
+      current = InvalidIndexes.invalidated(current);
+    }
     TableLayout old = inherited.find(table);
     TableLayout made = old != null && old.table().equals(current) ? old : build(current);
     return layouts

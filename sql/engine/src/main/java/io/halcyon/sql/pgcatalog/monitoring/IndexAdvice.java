@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.InvalidIndexes;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.lexer.QuotedName;
@@ -26,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 
-/// Produces `halcyon_index_advice`: unused and missing indexes, by the rules in
+/// Produces `halcyon_index_advice`: invalid, unused and missing indexes, by the rules in
 /// docs/operate/troubleshooting.md. A superuser sees all databases; other users see their own
 /// tables in the current one. Partitions are evaluated together with their parent. An instance
 /// serves one database in one scan.
@@ -59,6 +60,7 @@ record IndexAdvice(CatalogSnapshot catalog, StatisticsReport report, SystemRows 
     for (DatabaseDescriptor database : catalog.databases()) {
       if (only == 0 || only == database.id()) {
         IndexAdvice advice = new IndexAdvice(catalog.whole().in(database.id()), report, rows);
+        advice.addInvalid(visible);
         advice.addUnused(visible);
         advice.addMissing(objects, visible);
       }
@@ -67,6 +69,25 @@ record IndexAdvice(CatalogSnapshot catalog, StatisticsReport report, SystemRows 
 
   private Counters counters(int object) {
     return report.of(catalog.database().id(), object);
+  }
+
+  private void addInvalid(IntPredicate visible) {
+    for (Descriptor descriptor : catalog.all()) {
+      if (descriptor instanceof TableDescriptor table && visible.test(table.id())) {
+        for (IndexDescriptor index : InvalidIndexes.rebuildable(table, catalog)) {
+          var _ =
+              next(table)
+                  .set("kind", "invalid")
+                  .set("indexrelname", index.name())
+                  .set(
+                      "reason",
+                      index.unique() || index.excludes()
+                          ? "queries do not use it, and it may admit conflicting rows"
+                          : "queries do not use it")
+                  .set("statement", "REINDEX INDEX " + qualified(table, index.name()));
+        }
+      }
+    }
   }
 
   private void addUnused(IntPredicate visible) {
@@ -189,11 +210,14 @@ record IndexAdvice(CatalogSnapshot catalog, StatisticsReport report, SystemRows 
   }
 
   private SystemRows next(TableDescriptor table, long sinceMillis) {
+    return next(table).set("since", StatisticsReports.time(sinceMillis));
+  }
+
+  private SystemRows next(TableDescriptor table) {
     return rows.next()
         .set("datname", catalog.database().name())
         .set("schemaname", catalog.schemaName(table.schema()))
-        .set("relname", table.name())
-        .set("since", StatisticsReports.time(sinceMillis));
+        .set("relname", table.name());
   }
 
   private String qualified(TableDescriptor table, String name) {
