@@ -209,7 +209,7 @@ public final class DistributedSqlEngine implements SqlEngine {
   }
 
   /// Starts the next jobs that rebuild invalid indexes, without waiting for them. Blocks.
-  void rebuildIndexes() {
+  private void rebuildIndexes() {
     migrated.invalidate(migratedFrom.getAsInt());
     if (rebuilds.submit()) {
       jobs.adoptOrphansSoon();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 
 /// What a shard needs to decode and compare the values of a user-defined type: `kind | OID | array
-/// OID | …`, without names and domains. Shards read it from cluster version 17 on. Stateless.
+/// OID | …`, without names and domains. Stateless.
 final class TypeDefinitionCodec {
   /// Above the nesting that a column's type may have.
   private static final int DEPTH_MAX = 100;

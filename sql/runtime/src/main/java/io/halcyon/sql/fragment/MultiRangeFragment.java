@@ -8,8 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /// A fragment with the subranges of a request's range that it reads, so that one request serves
-/// many ranges. It needs cluster version 14. A shard that is resolving intent batches reads the
-/// gaps between the ranges too.
+/// many ranges. A shard that is resolving intent batches reads the gaps between the ranges too.
 ///
 /// Layout: `127 | count | start and end of each range, each length-prefixed | fragment`.
 ///

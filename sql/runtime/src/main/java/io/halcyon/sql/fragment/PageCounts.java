@@ -6,7 +6,7 @@ import java.util.List;
 ///
 /// @param read rows read from the fragment's own table or index
 /// @param matched rows that satisfied its predicates
-/// @param colocated rows read for each colocated join; empty from a node of an earlier release
+/// @param colocated rows read for each colocated join
 public record PageCounts(long read, long matched, List<Long> colocated) {
   public PageCounts {
     colocated = List.copyOf(colocated);

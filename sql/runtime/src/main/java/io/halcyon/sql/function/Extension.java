@@ -125,12 +125,12 @@ public enum Extension {
     return function.id() >= 15_100 && function.id() < 15_270 && of(function) == PGCRYPTO;
   }
 
-  /// Returns whether a function requires cluster version 17.
+  /// Returns whether a function came with cluster version 17, so that a user's may predate it.
   public static boolean needsVersion17(Function function) {
     return function.id() >= 15_270 && function.id() < 15_500;
   }
 
-  /// Returns whether a type requires cluster version 17.
+  /// Returns whether a type came with cluster version 17, so that a user's may predate it.
   public static boolean needsVersion17(int type) {
     return type >= Types.LTREE.oid() && type <= Types.EARTH.declaredOid();
   }

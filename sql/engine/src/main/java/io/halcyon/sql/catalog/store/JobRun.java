@@ -31,8 +31,7 @@ public record JobRun(
   /// @param rows the number of rows before `next`
   /// @param rowsExpected the table's row count according to its statistics; 0 if there are none
   /// @param rowsOfRun how many rows from `next` on the current run has read. If it is positive,
-  ///   only entries of those rows at `rowsAt` were written after `draftsAt`. Routers of release
-  ///   0.2.0 ignore it, and undo those writes
+  ///   only entries of those rows at `rowsAt` were written after `draftsAt`
   public record Checkpoint(
       String work,
       List<Integer> drafts,
