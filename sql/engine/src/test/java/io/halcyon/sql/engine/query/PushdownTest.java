@@ -83,6 +83,13 @@ class PushdownTest {
         "select id from readings where kind in ('k1', null, 'k2') is null",
         "select id from readings where id % 1000 = 999 and id > 2000 limit 1",
         "select count(*) from readings where false",
+        "select id from readings where hashtext(kind) % 2 = 0 and hashtextextended(kind, id) > 0",
+        "select id from readings where upper(kind) > 'k2' collate \"en_US\"",
+        "select min(kind collate \"en_US\") from readings group by upper(kind) collate \"en_US\"",
+        "select id from readings where point(id, ratio) <-> '(9,3)' < 5 or amount::money > '99'",
+        "select id from readings where hstore(kind, 'v') ? 'k1' and soundex(kind) = 'K000'",
+        "select id from readings where array[id, 1]::vector <-> '[5,1]' < 3",
+        "select id from readings where xml_is_well_formed_content('<' || kind || '/>')",
         "select max(later), count(*) from readings where kind = 'k1'",
         "select a.kind, count(*) from readings a join readings b on a.id = b.id + 1 group by a.kind",
       })
