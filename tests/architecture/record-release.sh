@@ -16,11 +16,11 @@ pack() { "$bin/jar" --create --no-manifest --date=2000-01-01T00:00:00Z --file "$
 "$bin/java" -cp "$lib/*" "$root/proto/src/test/java/io/halcyon/proto/Declarations.java" \
   "$tree/proto/target/classes" "$root/proto/src/test/resources/released/$version.txt"
 
-# The public packages and what their signatures expose, before relocation, for ReleasedApiTest.
-for module in clients/{java,testkit,testcontainers} lib/{core,rpc} node router; do
+# The classes that the user manual shows, and what their calls take and return, before relocation, for ReleasedApiTest.
+for module in clients/{java,testkit,testcontainers} lib/{core,rpc}; do
   cp -R "$tree/$module/target/classes/io" .
 done
-classes=$(find io -name '*.class' | sort | grep -E '^io/halcyon/((client|testkit|testcontainers|core/failure)/[^/]+|(core/hlc/HlcTimestamp|core/id/RequestId|rpc/(Endpoints|GrpcSecurity)|rpc/tls/(Tls|PemFiles|Login)|node/NodeConfig|router/RouterConfig)[$.].*)$' | grep -vE '[$][0-9]|package-info')
+classes=$(find io -name '*.class' | sort | grep -E '^io/halcyon/((client|testkit|testcontainers|core/failure)/[^/]+|(core/hlc/HlcTimestamp|core/id/RequestId|rpc/(Endpoints|GrpcSecurity)|rpc/tls/(Tls|PemFiles|Login))[$.].*)$' | grep -vE '[$][0-9]|package-info|/(ClusterPorts|ClusterSpec|ClusterTls|HalcyonExtension|LinkDelay|LinkGate|InvariantViolation|SqlState)[$.]')
 # shellcheck disable=SC2086 # one class a word
 pack "$root/tests/architecture/src/test/resources/released-api/$version.jar" $classes
 

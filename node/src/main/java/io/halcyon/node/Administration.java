@@ -5,7 +5,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.placement.Placement;
 import io.halcyon.node.rebalance.RingPlans;
@@ -80,9 +79,7 @@ final class Administration implements AdminService.Host {
     node.id()
         .ifPresent(id -> response.addCapacities(node.capacity().toBuilder().setNode(id.value())));
     identityResolver.clockStatus().ifPresent(response::addClocks);
-    if (ClusterVersions.of(state) >= FirstVersion.SPLITS) {
-      node.current().ifPresent(active -> addSharding(active, response));
-    }
+    node.current().ifPresent(active -> addSharding(active, response));
     return response.build();
   }
 

@@ -40,17 +40,13 @@ final class Leadership {
   /// Balancing leaves a newly elected leader alone for this long.
   private static final long SETTLED_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /// Below cluster version 12 a transfer loses locks, so balancing waits this long for a moment
-  /// without any.
-  private static final long LOCK_WAIT_NANOS_MAX = Duration.ofSeconds(30).toNanos();
-
   /// Includes the time to save the locks; Raft's own transfer times out sooner.
   private static final long HANDOVER_SECONDS = 20;
 
   /// A follower that lags by more entries than this would take too long to take over.
   private static final long LAG_ENTRIES_MAX = 1_000;
 
-  /// The time since which a condition has held for a shard that this node leads, within one term.
+  /// The time since which this node has led a shard, within one term.
   private record TermSince(long term, long sinceNanos) {}
 
   private final ActiveNode node;
@@ -59,7 +55,6 @@ final class Leadership {
   private final DiskStallDetector stallDetector = new DiskStallDetector();
   private final Map<ShardId, Long> lastTransfer = new ConcurrentHashMap<>();
   private final Map<ShardId, TermSince> leads = new ConcurrentHashMap<>();
-  private final Map<ShardId, TermSince> deferrals = new ConcurrentHashMap<>();
 
   Leadership(ActiveNode node, NodeResources resources) {
     this.node = node;
@@ -143,7 +138,6 @@ final class Leadership {
               .filter(target -> !target.equals(node.identity().node()))
               .filter(target -> isReachable(target) && isCaughtUp(replica, target))
               .filter(target -> !steps.isBehind(replica.shard(), target))
-              .filter(_ -> must || !waitsForLocks(replica))
               .ifPresent(target -> transfer(replica, target));
         }
       }
@@ -161,10 +155,6 @@ final class Leadership {
             .isPresent();
   }
 
-  private boolean waitsForLocks(Replica replica) {
-    return replica.wouldLoseLocks() && nanosSinceFirst(deferrals, replica) < LOCK_WAIT_NANOS_MAX;
-  }
-
   /// Returns whether balancing may move the leader: the shard is new or has been led here for a
   /// while, and no token move needs its leader.
   private boolean mayMoveForBalance(Replica replica) {
@@ -179,15 +169,15 @@ final class Leadership {
       return false;
     }
     // A new shard moves to its preferred leader before it has clients.
-    return replica.leaderTerm() == 1 || nanosSinceFirst(leads, replica) >= SETTLED_NANOS;
+    return replica.leaderTerm() == 1 || nanosLed(replica) >= SETTLED_NANOS;
   }
 
   /// Returns the time since the first call for a shard in its current term.
-  private long nanosSinceFirst(Map<ShardId, TermSince> firsts, Replica replica) {
+  private long nanosLed(Replica replica) {
     long now = resources.clock().physical().monotonicNanos();
     long term = replica.leaderTerm();
     TermSince lead =
-        firsts.merge(
+        leads.merge(
             replica.shard(),
             new TermSince(term, now),
             (before, fresh) -> before.term() == term ? before : fresh);

@@ -67,7 +67,8 @@ public record NodeConfig(
           StorageConfig.DEFAULT,
           ScrubConfig.DEFAULT,
           PlacementConfig.DEFAULT,
-          ShardingConfig.DEFAULT);
+          ShardingConfig.DEFAULT,
+          "");
 
   public NodeConfig {
     labels = Map.copyOf(labels);
@@ -78,88 +79,6 @@ public record NodeConfig(
       throw new IllegalArgumentException(
           "node.advertise-ip must be the IP address of node.advertise-host: " + advertiseIp);
     }
-  }
-
-  /// Creates settings without tracing.
-  public NodeConfig(
-      Path data,
-      String rpcListen,
-      String peerListen,
-      String httpListen,
-      String advertiseHost,
-      String advertiseIp,
-      TlsConfig tls,
-      Map<String, String> labels,
-      ClockConfig clock,
-      MembershipConfig membership,
-      LivenessConfig liveness,
-      ReplicaConfig replica,
-      RaftConfig raft,
-      PeerTransportConfig peer,
-      StorageConfig storage,
-      ScrubConfig scrub,
-      PlacementConfig placement,
-      ShardingConfig sharding) {
-    this(
-        data,
-        rpcListen,
-        peerListen,
-        httpListen,
-        advertiseHost,
-        advertiseIp,
-        tls,
-        labels,
-        clock,
-        membership,
-        liveness,
-        replica,
-        raft,
-        peer,
-        storage,
-        scrub,
-        placement,
-        sharding,
-        "");
-  }
-
-  /// Creates settings with the defaults of `sharding`.
-  public NodeConfig(
-      Path data,
-      String rpcListen,
-      String peerListen,
-      String httpListen,
-      String advertiseHost,
-      String advertiseIp,
-      TlsConfig tls,
-      Map<String, String> labels,
-      ClockConfig clock,
-      MembershipConfig membership,
-      LivenessConfig liveness,
-      ReplicaConfig replica,
-      RaftConfig raft,
-      PeerTransportConfig peer,
-      StorageConfig storage,
-      ScrubConfig scrub,
-      PlacementConfig placement) {
-    this(
-        data,
-        rpcListen,
-        peerListen,
-        httpListen,
-        advertiseHost,
-        advertiseIp,
-        tls,
-        labels,
-        clock,
-        membership,
-        liveness,
-        replica,
-        raft,
-        peer,
-        storage,
-        scrub,
-        placement,
-        ShardingConfig.DEFAULT);
   }
 
   /// Returns a copy with other settings of automatic splits and merges.

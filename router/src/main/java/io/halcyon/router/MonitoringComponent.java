@@ -14,7 +14,6 @@ import io.halcyon.router.txn.Transactions;
 import io.halcyon.router.txn.admin.TransactionAdmin;
 import io.halcyon.rpc.monitor.MetricSampler;
 import io.halcyon.rpc.monitor.ProcessResources;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.engine.DistributedSqlEngine;
 
 /// What a router knows about its own sessions, transactions, statements and resources, and the
@@ -97,7 +96,7 @@ record MonitoringComponent(
             engine.counters(),
             peers,
             context.identity().id(),
-            () -> ClusterVersions.of(context.view().current().state()));
+            () -> context.view().current().version() > 0);
     statistics.start();
     engine.countRoutersWith(statistics::routerCount);
     context.onClose(statistics::close);

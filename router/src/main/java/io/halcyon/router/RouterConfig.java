@@ -88,7 +88,11 @@ public record RouterConfig(
           SqlConfig.DEFAULT,
           PostgresConfig.DEFAULT,
           ConsoleConfig.DEFAULT,
-          false);
+          false,
+          CONNECTION_AGE_DEFAULT,
+          Map.of(),
+          "",
+          TRACE_SAMPLE_RATIO_DEFAULT);
 
   private static final int CONNECTIONS_MAX = 64;
 
@@ -122,78 +126,6 @@ public record RouterConfig(
       throw new IllegalArgumentException(
           "router.connection-age-max must be 0 or at least 1s: " + connectionAgeMax);
     }
-  }
-
-  /// Creates settings without labels and tracing.
-  public RouterConfig(
-      ListenConfig listen,
-      TlsConfig tls,
-      List<String> contacts,
-      int connectionsPerNode,
-      Duration closeGrace,
-      RetryConfig retry,
-      AdmissionConfig admission,
-      KvConfig kv,
-      TransactionsConfig transactions,
-      WatchConfig watch,
-      SqlConfig sql,
-      PostgresConfig postgres,
-      ConsoleConfig console,
-      boolean auditAccess,
-      Duration connectionAgeMax) {
-    this(
-        listen,
-        tls,
-        contacts,
-        connectionsPerNode,
-        closeGrace,
-        retry,
-        admission,
-        kv,
-        transactions,
-        watch,
-        sql,
-        postgres,
-        console,
-        auditAccess,
-        connectionAgeMax,
-        Map.of(),
-        "",
-        TRACE_SAMPLE_RATIO_DEFAULT);
-  }
-
-  /// Creates settings with the default maximum connection age.
-  public RouterConfig(
-      ListenConfig listen,
-      TlsConfig tls,
-      List<String> contacts,
-      int connectionsPerNode,
-      Duration closeGrace,
-      RetryConfig retry,
-      AdmissionConfig admission,
-      KvConfig kv,
-      TransactionsConfig transactions,
-      WatchConfig watch,
-      SqlConfig sql,
-      PostgresConfig postgres,
-      ConsoleConfig console,
-      boolean auditAccess) {
-    this(
-        listen,
-        tls,
-        contacts,
-        connectionsPerNode,
-        closeGrace,
-        retry,
-        admission,
-        kv,
-        transactions,
-        watch,
-        sql,
-        postgres,
-        console,
-        auditAccess,
-        CONNECTION_AGE_DEFAULT);
   }
 
   /// Returns a copy with the given maximum connection age.

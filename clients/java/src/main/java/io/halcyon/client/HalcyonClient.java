@@ -353,8 +353,7 @@ public final class HalcyonClient implements AutoCloseable {
   ///
   /// @param name identifies the protection within the caller's role; a later call with the same
   ///   name moves it
-  /// @throws HalcyonException with `OutOfRange` if the history is no longer available, or with
-  ///   `Unsupported` below cluster version 15
+  /// @throws HalcyonException with `OutOfRange` if the history is no longer available
   public void protectFeed(String name, String position) {
     if (position.isEmpty()) {
       throw new IllegalArgumentException("the position to protect is empty");

@@ -1,5 +1,7 @@
 package io.halcyon.client;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.SqlParameterRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,9 +41,8 @@ final class SqlBatch {
   long[] run(Function<List<SqlParameterRow>, SqlResult> request) {
     long[] counts = new long[rows.size()];
     int done = 0;
-    int rowsMax = REQUEST_ROWS_MAX;
     while (done < counts.length) {
-      int end = endOfRequest(done, rowsMax);
+      int end = endOfRequest(done);
       try (SqlResult result = request.apply(rows.subList(done, end))) {
         do {
           counts[done] = result.rowCount();
@@ -52,16 +53,16 @@ final class SqlBatch {
         throw e.inBatch(Math.min(done, end - 1));
       }
       if (done < end) {
-        rowsMax = 1; // a router before 0.3.0 runs only the first execution of a request
+        throw new HalcyonException(new Failure.Internal("the router omitted results of a batch"));
       }
     }
     return counts;
   }
 
-  private int endOfRequest(int start, int rowsMax) {
+  private int endOfRequest(int start) {
     int end = start + 1;
     long bytes = rows.get(start).getSerializedSize();
-    while (end < rows.size() && end - start < rowsMax) {
+    while (end < rows.size() && end - start < REQUEST_ROWS_MAX) {
       bytes += rows.get(end).getSerializedSize();
       if (bytes > REQUEST_BYTES) {
         break;

@@ -92,8 +92,6 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Rolls back an open transaction, and starts a reset unless the router has confirmed one.
-  /// Routers before 0.3.0 neither confirm resets nor report whether a request changed the session's
-  /// state.
   void beginReset() {
     notices = ignored -> {};
     deadline = deadline.forCleanup();

@@ -17,7 +17,7 @@ final class FakeSql extends SqlGrpc.SqlImplBase {
   /// The texts, and the kinds of other requests.
   final List<String> received = new CopyOnWriteArrayList<>();
 
-  /// False for a router before 0.3.0.
+  /// Whether the router confirms a reset that comes with a request.
   volatile boolean resets = true;
 
   volatile String failing = "";

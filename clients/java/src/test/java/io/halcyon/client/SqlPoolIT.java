@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.failure.Failure;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -46,15 +45,6 @@ class SqlPoolIT {
     sql.query("SELECT f()");
     sql.query("SELECT 1");
     assertThat(router.received).startsWith("OPEN", "SELECT f()", "DISCARD ALL", "OPEN", "SELECT 1");
-  }
-
-  @Test
-  void aRouterWithoutBatchesGetsEachExecutionInOneTransaction() {
-    assertThat(
-            connected.client().sql().batch("INSERT", List.of(List.of(1), List.of(2), List.of(3))))
-        .hasSize(3);
-    assertThat(router.received)
-        .containsExactly("OPEN", "BEGIN", "INSERT", "INSERT", "INSERT", "COMMIT");
   }
 
   /// Returns SQL with a short timeout, whose session is already open.

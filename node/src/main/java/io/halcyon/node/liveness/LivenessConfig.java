@@ -20,7 +20,8 @@ import java.util.List;
 public record LivenessConfig(
     Duration lease, Duration renewEvery, Duration slowAfter, Duration timestampLease) {
   public static final LivenessConfig DEFAULT =
-      new LivenessConfig(Duration.ofMillis(1500), Duration.ofMillis(500), Duration.ofMillis(2500));
+      new LivenessConfig(
+          Duration.ofMillis(1500), Duration.ofMillis(500), Duration.ofMillis(2500), Duration.ZERO);
 
   public LivenessConfig {
     if (renewEvery.toMillis() < 10 || renewEvery.multipliedBy(2).compareTo(lease) > 0) {
@@ -38,10 +39,6 @@ public record LivenessConfig(
           "node.liveness.timestamp-lease must be 0, or from 50ms to node.liveness.lease: "
               + timestampLease);
     }
-  }
-
-  public LivenessConfig(Duration lease, Duration renewEvery, Duration slowAfter) {
-    this(lease, renewEvery, slowAfter, Duration.ZERO);
   }
 
   public Duration effectiveTimestampLease() {

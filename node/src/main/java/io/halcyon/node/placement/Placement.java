@@ -1,13 +1,11 @@
 package io.halcyon.node.placement;
 
 import io.halcyon.core.config.ClusterSettings;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.rpc.state.Placements;
 import io.halcyon.rpc.state.ShardCapacity;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -165,9 +163,6 @@ public final class Placement {
   /// Returns the removals of surplus replicas. Replicas that are down go first, so a removal never
   /// costs a shard its quorum.
   private Stream<Move> surplus() {
-    if (ClusterVersions.of(state) < FirstVersion.PLACEMENT) {
-      return Stream.empty();
-    }
     return layout.changeable().stream()
         .filter(shard -> shard.getReplicasCount() > replicasWanted(shard))
         .map(shard -> new Move(shard, 0, leastUseful(shard)));
@@ -219,7 +214,7 @@ public final class Placement {
 
   private int replicasWanted(ShardRecord shard) {
     int replication = replication(state, shard.getReplicasCount());
-    if (Layout.hasData(shard) || ClusterVersions.of(state) < FirstVersion.PLACEMENT) {
+    if (Layout.hasData(shard)) {
       return replication;
     }
     List<Long> members = layout.members(shard.getGroup());

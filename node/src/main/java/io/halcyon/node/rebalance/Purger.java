@@ -2,17 +2,12 @@ package io.halcyon.node.rebalance;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.core.ring.TokenSet;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.placement.SplitPlacement;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.host.ReplicaSet;
 import io.halcyon.node.replica.ownership.Purge;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.raftstorage.engine.move.RecordPage;
-import io.halcyon.rpc.version.ClusterVersions;
-import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -30,13 +25,11 @@ public final class Purger {
 
   private final ReplicaSet replicas;
   private final ClusterView view;
-  private final PhysicalClock clock;
   private final PurgeBudget budget;
 
   public Purger(ReplicaSet replicas, ClusterView view, PhysicalClock clock) {
     this.replicas = replicas;
     this.view = view;
-    this.clock = clock;
     this.budget = new PurgeBudget(clock::monotonicNanos, LockSupport::parkNanos);
   }
 
@@ -46,39 +39,22 @@ public final class Purger {
         .anyMatch(replica -> replica.tokenOwnership().purge().isUnfinished());
   }
 
-  /// Starts the purge of the shards that this node leads, by discarding their tokens. Below cluster
-  /// version 16 it deletes the records through the log.
+  /// Starts the purge of the shards that this node leads, by discarding their tokens.
   public void lead() {
     for (Replica replica : replicas.all()) {
       // Read in this order: a split entry sets the tokens before the epoch.
       long epoch = replica.ownedEpoch();
-      TokenSet tokens = replica.tokenOwnership().purge().tokens();
-      if (!tokens.isEmpty()) {
-        var _ = attempt(replica, () -> lead(replica, tokens, epoch));
+      if (!replica.tokenOwnership().purge().tokens().isEmpty()) {
+        var _ = attempt(replica, () -> lead(replica, epoch));
       }
     }
   }
 
-  private boolean lead(Replica leader, TokenSet tokens, long epoch) {
-    Purge purge = leader.tokenOwnership().purge();
-    for (byte[] cursor = {}; cursor != null; ) {
-      if (!mayDelete(leader, epoch)) {
-        return false;
-      }
-      if (ClusterVersions.of(view.current()) >= FirstVersion.DISCARDED_TOKENS) {
-        RecordWrites.await(leader.shard(), purge.discard(epoch));
-        return true;
-      }
-      long begun = clock.monotonicNanos();
-      RecordPage page = leader.store().splits().planPurge(tokens, cursor, PAGE_BYTES);
-      if (page.count() > 0) {
-        RecordWrites.await(leader.shard(), purge.remove(tokens, page.effects()));
-      }
-      cursor = page.next();
-      // Leaves at least half of the time to clients.
-      RecordCopy.pause(Duration.ofNanos(clock.monotonicNanos() - begun));
+  private boolean lead(Replica leader, long epoch) {
+    if (!mayDelete(leader, epoch)) {
+      return false;
     }
-    RecordWrites.await(leader.shard(), purge.finish(tokens, epoch));
+    RecordWrites.await(leader.shard(), leader.tokenOwnership().purge().discard(epoch));
     return true;
   }
 

@@ -4,7 +4,6 @@ import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.ring.PlacementGroups;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.placement.Layout;
 import io.halcyon.node.placement.Placement;
 import io.halcyon.proto.v1.ChangePlacementRequest;
@@ -13,7 +12,6 @@ import io.halcyon.proto.v1.PlacementRule;
 import io.halcyon.proto.v1.PlacementRule.Phase;
 import io.halcyon.rpc.state.Placements;
 import io.halcyon.rpc.state.ShardCapacity;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -30,12 +28,6 @@ public final class RuleRecords {
   ///   `Unavailable` if a rule must wait for a ring change, or for nodes that are down or drained
   public static ClusterState changed(
       ClusterState state, ChangePlacementRequest request, long nowMillis) {
-    if (ClusterVersions.of(state) < FirstVersion.PLACEMENT) {
-      throw invalid(
-          "changing placement or replication needs cluster version "
-              + FirstVersion.PLACEMENT
-              + "; finalize the upgrade first");
-    }
     return switch (request.getChangeCase()) {
       case DEFINE -> defined(state, request.getDefine());
       case DROP_GROUP -> dropped(state, Placements.rule(state, request.getDropGroup()), nowMillis);

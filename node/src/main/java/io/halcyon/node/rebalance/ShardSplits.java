@@ -3,7 +3,6 @@ package io.halcyon.node.rebalance;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ReplicaRecord;
@@ -11,7 +10,6 @@ import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.ShardSplit;
 import io.halcyon.rpc.state.ShardCapacity;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,13 +24,6 @@ public final class ShardSplits {
 
   /// Returns why a shard cannot split now; empty if it can.
   public static Optional<RingChangeRejection> rejection(ClusterState state, ShardId parent) {
-    if (ClusterVersions.of(state) < FirstVersion.SPLITS) {
-      return Optional.of(
-          RingChangeRejection.invalid(
-              "splitting needs cluster version "
-                  + FirstVersion.SPLITS
-                  + "; finalize the upgrade first"));
-    }
     if (parent.equals(ShardId.SYSTEM)) {
       return Optional.of(
           RingChangeRejection.invalid("it is the system shard, which owns no tokens"));

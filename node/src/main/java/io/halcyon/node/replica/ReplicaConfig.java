@@ -40,7 +40,9 @@ public record ReplicaConfig(
           32_768,
           64 << 20,
           Duration.ofMinutes(10),
-          Duration.ofMinutes(10));
+          Duration.ofMinutes(10),
+          PROTECTION_MAX,
+          0);
 
   public ReplicaConfig {
     positive("entries-in-flight-max", entriesInFlightMax);
@@ -67,52 +69,6 @@ public record ReplicaConfig(
       throw new IllegalArgumentException(
           "node.replica.slot-bytes-max must not be negative: " + slotBytesMax);
     }
-  }
-
-  /// Creates settings with the defaults of `protectionMax` and `slotBytesMax`.
-  public ReplicaConfig(
-      int entriesInFlightMax,
-      Duration gatheringMax,
-      int entryOpsMax,
-      int entryBytesMax,
-      int queuedOpsMax,
-      int queuedBytesMax,
-      Duration retryWindow,
-      Duration gcWindow) {
-    this(
-        entriesInFlightMax,
-        gatheringMax,
-        entryOpsMax,
-        entryBytesMax,
-        queuedOpsMax,
-        queuedBytesMax,
-        retryWindow,
-        gcWindow,
-        PROTECTION_MAX);
-  }
-
-  /// Creates settings with the default of `slotBytesMax`.
-  public ReplicaConfig(
-      int entriesInFlightMax,
-      Duration gatheringMax,
-      int entryOpsMax,
-      int entryBytesMax,
-      int queuedOpsMax,
-      int queuedBytesMax,
-      Duration retryWindow,
-      Duration gcWindow,
-      Duration protectionMax) {
-    this(
-        entriesInFlightMax,
-        gatheringMax,
-        entryOpsMax,
-        entryBytesMax,
-        queuedOpsMax,
-        queuedBytesMax,
-        retryWindow,
-        gcWindow,
-        protectionMax,
-        0);
   }
 
   private static void positive(String name, int value) {

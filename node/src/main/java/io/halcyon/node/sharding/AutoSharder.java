@@ -4,14 +4,12 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.placement.Disks;
 import io.halcyon.node.rebalance.TokenMover;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardingDecision;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -118,7 +116,7 @@ public final class AutoSharder {
     long epoch = settledEpoch(state);
     state = changed(state, before -> ShardingRecords.withLimits(before, reports));
     ShardingPolicy.Plan plan = new ShardingPolicy.Plan(null, List.of());
-    if (epoch != SPLITTING && ClusterVersions.of(state) >= FirstVersion.SPLITS) {
+    if (epoch != SPLITTING) {
       state = changed(state, before -> ShardingRecords.maintained(before, disks));
       if (settledEpoch(state) == epoch) {
         plan = policy.step(state, ClusterUsage.of(state, reports), now);

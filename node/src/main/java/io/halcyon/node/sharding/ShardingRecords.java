@@ -3,7 +3,6 @@ package io.halcyon.node.sharding;
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.placement.Disks;
 import io.halcyon.node.placement.SplitPlacement;
 import io.halcyon.node.rebalance.RingPlans;
@@ -16,7 +15,6 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingState;
 import io.halcyon.rpc.state.Placements;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Map;
 import java.util.Optional;
 
@@ -32,16 +30,10 @@ public final class ShardingRecords {
   private ShardingRecords() {}
 
   /// Returns the state in which the current shard count is an operator's choice, below which merges
-  /// do not go. The node count keeps a system leader of release 0.2.0 from raising it.
+  /// do not go.
   public static ClusterState chosen(ClusterState state) {
-    if (ClusterVersions.of(state) < FirstVersion.SPLITS) {
-      return state;
-    }
     return state.toBuilder()
-        .setSharding(
-            state.getSharding().toBuilder()
-                .setShardsMin(plannedShards(state))
-                .setChosenForNodes(Placements.members(state).size()))
+        .setSharding(state.getSharding().toBuilder().setShardsMin(plannedShards(state)))
         .build();
   }
 
@@ -123,11 +115,10 @@ public final class ShardingRecords {
     return recorded(after, recorded.build());
   }
 
-  /// Returns the state in which a move of tokens has begun. From cluster version 20 it has the
-  /// reason.
+  /// Returns the state in which a move of tokens has begun, with the reason.
   static ClusterState begun(ClusterState state, BalancePlan.Move move, long nowMillis) {
     ClusterState after = new RingPlans(THROTTLED, nowMillis).towards(state, move.goal());
-    return ClusterVersions.of(state) >= FirstVersion.COLOCATION && state.hasSharding()
+    return state.hasSharding()
         ? recorded(after, move.decision().toBuilder().setMillis(nowMillis).build())
         : after;
   }

@@ -1,7 +1,6 @@
 package io.halcyon.node.sharding;
 
 import io.halcyon.core.ring.PlacementGroups;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.MachineLoad;
 import io.halcyon.proto.v1.NodeRecord;
@@ -10,7 +9,6 @@ import io.halcyon.proto.v1.ShardingDecision;
 import io.halcyon.proto.v1.ShardingDecision.Cause;
 import io.halcyon.rpc.state.ColocationUsage;
 import io.halcyon.rpc.state.Placements;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -228,9 +226,6 @@ final class ShardingRules {
     int minimum = state.getSharding().getShardsMin();
     if (!isPinned() && ShardingRecords.plannedShards(state) <= minimum) {
       merge.setHeldBack("an operator chose " + minimum + " shards");
-    } else if (ClusterVersions.of(state) < FirstVersion.INTENT_BATCHES
-        && members.size() > target.record().getReplicasCount()) {
-      merge.setHeldBack("release 0.2.0 would split it again; finalize the upgrade");
     }
     return merge.setShard(source.id()).setOtherShard(target.id()).build();
   }

@@ -9,7 +9,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.node.rebalance.RingPlans;
 import io.halcyon.node.rebalance.RuleRecords;
 import io.halcyon.node.testing.TestPlacement;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class PlacementRulesPropertyTest {
   private ClusterState state =
       ClusterState.newBuilder()
-          .setLevel(FirstVersion.PLACEMENT)
+          .setLevel(Finalization.AFTER)
           .putSettings(ClusterSettings.REPLICATION, "3")
           .build();
 
@@ -241,16 +241,6 @@ class PlacementRulesPropertyTest {
 
   private Failure refusal(Map<String, String> labels, String zone) {
     return catchThrowableOfType(HalcyonException.class, () -> define("a", labels, zone)).failure();
-  }
-
-  @Test
-  void nothingChangesBeforeTheUpgradeIsFinalized() {
-    start();
-    edit(after -> after.setLevel(FirstVersion.PLACEMENT - 1));
-
-    assertThatThrownBy(() -> replicate(5)).hasMessageContaining("finalize the upgrade");
-    assertThatThrownBy(() -> define("a", Map.of(), ""))
-        .hasMessageContaining("finalize the upgrade");
   }
 
   @Test

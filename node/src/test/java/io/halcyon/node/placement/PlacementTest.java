@@ -74,7 +74,7 @@ class PlacementTest {
   @Test
   void leadershipPassesAlongAChainToANodeThatSharesNoShardWithTheBusiest() {
     nodes(5);
-    shard(1, 2, 5);
+    shard(1, 2, 5, 3, 4);
     shard(1, 2, 3);
     shard(1, 2, 4);
     shard(2, 3, 5);
@@ -273,15 +273,18 @@ class PlacementTest {
       assertThat(++steps).isLessThan(200);
     }
 
+    int nodes = state.getNodesCount() - 1;
+    int systemReplicas = nodes >= 5 ? 5 : 3;
     Map<Long, Integer> load = new TreeMap<>();
     for (ShardRecord shard : now.getShardsList()) {
-      assertThat(new HashSet<>(Layout.replicas(shard))).hasSize(3);
+      assertThat(new HashSet<>(Layout.replicas(shard)))
+          .hasSize(shard.getId() == 0 ? systemReplicas : 3);
       Layout.replicas(shard).forEach(host -> load.merge(host, 1, Integer::sum));
     }
     assertThat(load).doesNotContainKey(1L);
-    int nodes = state.getNodesCount() - 1;
     int most = load.values().stream().mapToInt(count -> count).max().orElse(0);
-    assertThat(most).isLessThanOrEqualTo((3 * shards + nodes - 1) / nodes + 1);
+    assertThat(most)
+        .isLessThanOrEqualTo(Math.ceilDiv(3 * (shards - 1) + systemReplicas, nodes) + 1);
   }
 
   private static ClusterState carriedOut(ClusterState state) {

@@ -7,7 +7,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.FakeClock;
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.cluster.Peers;
 import io.halcyon.node.repair.ReplicaSteps;
@@ -61,7 +61,7 @@ class PlacerTest {
     ClusterState.Builder state =
         ClusterState.newBuilder()
             .setVersion(1)
-            .setLevel(FirstVersion.PLACEMENT)
+            .setLevel(Finalization.AFTER)
             .putSettings(ClusterSettings.REPLICATION, "1");
     var shard = state.addShardsBuilder().setId(1);
     shard.getMoveBuilder().setFrom(3);

@@ -10,7 +10,6 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.testing.FakeClock;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.replica.host.ReplicaSet;
@@ -59,7 +58,7 @@ class PurgerTest {
   @BeforeEach
   void split(@TempDir Path directory) throws IOException {
     shard = TestShard.led(directory, 3);
-    setVersion(FirstVersion.DISCARDED_TOKENS);
+    view.offer(ClusterState.newBuilder().setVersion(1).setRing(HALVED).build());
     for (int key = 0; key < KEYS; key++) {
       assertThat(shard.write(1, put("k" + key, "old")).succeeded()).isTrue();
     }
@@ -108,26 +107,13 @@ class PurgerTest {
   }
 
   @Test
-  void belowVersion16TheLeaderDeletesThroughTheLog() {
-    setVersion(FirstVersion.DISCARDED_TOKENS - 1);
-
-    run(purger(1)::lead);
-
-    for (int node : NODES) {
-      assertThat(purge(node).discarded().isEmpty()).isTrue();
-      assertThat(records(node, GIVEN)).isZero();
-      assertThat(purge(node).isUnfinished()).isTrue();
-      finish(node);
-    }
-  }
-
-  @Test
   void aPurgeThatBeganInTheLogIsFinishedInTheFiles() {
     ShardStore store = shard.node(1).store();
     int before = records(1, GIVEN);
     for (byte[] cursor = {}; records(1, GIVEN) == before; ) {
       RecordPage page = store.splits().planPurge(GIVEN, cursor, 2_000);
-      run(() -> assertThat(purge(1).remove(GIVEN, page.effects()).join()).isTrue());
+      run(() ->
+          assertThat(shard.replica(1).internalWrites().purge(page.effects()).join()).isTrue());
       cursor = Objects.requireNonNull(page.next());
     }
     assertThat(records(1, GIVEN)).isPositive();
@@ -179,16 +165,6 @@ class PurgerTest {
     finish(1);
 
     assertThat(shard.call(obstacle)).isEmpty();
-  }
-
-  private void setVersion(int version) {
-    shard.cluster(state -> state.setLevel(version));
-    view.offer(
-        ClusterState.newBuilder()
-            .setVersion(view.current().getVersion() + 1)
-            .setLevel(version)
-            .setRing(HALVED)
-            .build());
   }
 
   private Purger purger(int node) {

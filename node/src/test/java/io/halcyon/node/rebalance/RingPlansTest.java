@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
@@ -150,7 +149,7 @@ class RingPlansTest {
   @Test
   void aShardIsAddedByASplitOnlyIfThatIsPreferredAndCanBeginNow() {
     var bySplit = ADD.toBuilder().setAddShard(AddShard.newBuilder().setPreferSplit(true)).build();
-    ClusterState able = state().toBuilder().setLevel(FirstVersion.SPLITS).build();
+    ClusterState able = state();
     RingPlans plans = new RingPlans(bySplit, 1_000);
     assertThat(plans.apply(able).getSplit().getParent()).isOne();
     assertThat(plans.response().getShard()).isEqualTo(3);
@@ -165,7 +164,6 @@ class RingPlansTest {
     assertThat(
             List.of(
                 planned(able, ADD),
-                planned(state(), bySplit),
                 planned(moving.build(), bySplit),
                 planned(RingPlans.rebalance(able, pause), bySplit)))
         .allMatch(state -> state.hasRingChange() && !state.hasSplit());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.testing.TestPlacement;
 import io.halcyon.node.testing.TestShard;
@@ -25,7 +25,7 @@ class ShardSplitsTest {
   private static ClusterState.Builder cluster() {
     ClusterState.Builder state =
         ClusterState.newBuilder()
-            .setLevel(FirstVersion.SPLITS)
+            .setLevel(Finalization.AFTER)
             .setRing(TestShard.ring(PARENT, new ShardId(2)));
     state.addNodesBuilder().setId(1).setLiveness(NodeRecord.Liveness.ACTIVE);
     for (int shard = 0; shard <= 2; shard++) {
@@ -76,7 +76,6 @@ class ShardSplitsTest {
 
   @Test
   void aRefusalNamesItsCause() {
-    assertRefused(cluster().setLevel(FirstVersion.SPLITS - 1), 1, "cluster version 13");
     assertRefused(cluster(), 0, "system shard");
     assertRefused(cluster(), 7, "not on the ring");
     assertRefused(cluster().setTokenMove(TokenMove.getDefaultInstance()), 1, "already moving");

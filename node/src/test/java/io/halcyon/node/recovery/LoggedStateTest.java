@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.node.system.StateRecords;
 import io.halcyon.node.testing.TestStates;
 import io.halcyon.proto.v1.ClusterState;
@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 class LoggedStateTest {
   @SeededTest(runs = 10)
   void theNewestHeadFindsItsSnapshotInAnyOrder(RandomGenerator random) {
-    ClusterState first = TestStates.withShards(3, FirstVersion.SPLITS);
+    ClusterState first = TestStates.withShards(3, Finalization.AFTER);
     var records = new StateRecords(first, first);
     ClusterState neverCommitted = TestStates.grown(first, 10_000);
     ClusterState second = TestStates.grown(first, 1);

@@ -5,11 +5,11 @@ import static io.halcyon.node.sharding.ModelCluster.GIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.config.ClusterSettings;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.placement.Disks;
 import io.halcyon.node.placement.SplitPlacement;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord.Liveness;
 import io.halcyon.proto.v1.RemoveShard;
 import io.halcyon.proto.v1.ReplicaMove;
@@ -220,12 +220,8 @@ class AutoSharderTest {
   }
 
   @Test
-  void shardsThatAnEarlierReleaseSplitForNodesMergeOnceTheUpgradeIsFinalized() {
+  void shardsMergeAlthoughThereAreMoreNodesThanReplicas() {
     three.addNodes(1);
-    three.edit(state -> state.setLevel(FirstVersion.PLACEMENT));
-    settlesAt(three, 3, "release 0.2.0 would split it again; finalize the upgrade");
-
-    three.edit(state -> state.setLevel(FirstVersion.INTENT_BATCHES));
     three.bytes = GIB;
     settlesAt(three, 3);
     three.bytes = GIB / 8;
@@ -233,14 +229,12 @@ class AutoSharderTest {
   }
 
   @Test
-  void anUpgradedClusterDoesNothingBeforeFinalizationAndThenKeepsItsCount() {
-    three.edit(state -> state.clearSharding().setLevel(FirstVersion.SPLITS - 1));
+  void aClusterFromBeforeAutomaticShardingKeepsItsCount() {
     three.command(ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance()));
-    three.bytes = 20 * GIB;
-    settlesAt(three, 4);
-    assertThat(three.state.hasSharding()).isFalse();
+    settlesAt(three, 4, "an operator chose 4 shards");
+    three.edit(ClusterState.Builder::clearSharding);
 
-    three.edit(state -> state.setLevel(FirstVersion.SPLITS));
+    three.bytes = 20 * GIB;
     settlesAt(three, 8);
     three.bytes = 0;
     settlesAt(three, 4, "an operator chose 4 shards");

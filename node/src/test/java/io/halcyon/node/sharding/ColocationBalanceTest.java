@@ -8,7 +8,6 @@ import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.sharding.ModelCluster.Group;
 import io.halcyon.proto.v1.ReplicaStatus;
@@ -200,20 +199,6 @@ class ColocationBalanceTest {
     cluster.settle();
 
     assertThat(groupCounts(cluster)).containsExactly(6, 0, 0);
-  }
-
-  @Test
-  void belowClusterVersion20AMoveIsNotRecorded() {
-    ModelCluster cluster = cluster(3);
-    cluster.edit(state -> state.setLevel(FirstVersion.COLOCATION - 1));
-    cluster.rate = 9_000;
-    cluster.keyRate = 4_000;
-    Ring before = RingCodec.parse(cluster.state.getRing());
-
-    cluster.settle();
-
-    assertThat(RingCodec.parse(cluster.state.getRing())).isNotEqualTo(before);
-    assertThat(cluster.state.getSharding().getDecisionsList()).isEmpty();
   }
 
   /// From one shard, the databases are busy enough to need nine. With more shards than nodes, some

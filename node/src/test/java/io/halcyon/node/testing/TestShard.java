@@ -10,7 +10,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.testing.FakeClock;
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.cluster.RingCodec;
@@ -60,8 +60,7 @@ public final class TestShard implements AutoCloseable {
   final ReplicaConfig config;
   final StorageEnvironment environment = StorageEnvironment.open(STORAGE);
   final InMemoryShard log;
-  volatile ClusterState cluster =
-      ClusterState.newBuilder().setLevel(FirstVersion.FAULT_ISOLATION).build();
+  volatile ClusterState cluster = ClusterState.newBuilder().setLevel(Finalization.AFTER).build();
   final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final List<TestNode> nodes = new ArrayList<>();
   private final Queue<Runnable> heldReads = new ConcurrentLinkedQueue<>();
@@ -94,7 +93,9 @@ public final class TestShard implements AutoCloseable {
         usual.queuedOpsMax(),
         usual.queuedBytesMax(),
         usual.retryWindow(),
-        usual.gcWindow());
+        usual.gcWindow(),
+        ReplicaConfig.DEFAULT.protectionMax(),
+        0);
   }
 
   /// Returns a shard that `n1` leads and that owns every key.

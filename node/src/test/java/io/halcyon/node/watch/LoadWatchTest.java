@@ -4,19 +4,15 @@ import static io.halcyon.node.testing.Requests.ingest;
 import static io.halcyon.node.testing.Requests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.TestShard;
 import java.io.IOException;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 class LoadWatchTest extends WatchFixture {
-  @ParameterizedTest
-  @ValueSource(ints = {FirstVersion.SPLITS - 1, FirstVersion.SPLITS})
-  void loadedKeysAreToldOnceAndInOrder(int level) throws IOException {
+  @Test
+  void loadedKeysAreToldOnceAndInOrder() throws IOException {
     try (TestShard shard = start(3)) {
-      shard.cluster(state -> state.setLevel(level));
       shard.elapse(1_500); // until the physical clock has passed the term's low-water mark
       Received received = watch(shard, 0);
       tick(shard);

@@ -16,7 +16,7 @@ public interface PeerListener extends ConnectionWatcher {
   boolean onClock(Incarnation from, long hlc);
 
   /// Returns the report to attach to a frame's clock reading, or null. Called after the clock was
-  /// read. Peers below cluster version 12 cannot read a report.
+  /// read.
   default @Nullable PeerMessage clockReport() {
     return null;
   }

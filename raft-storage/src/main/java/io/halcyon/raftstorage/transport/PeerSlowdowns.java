@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// too, because only that peer waits longer for them.
 ///
 /// A slow node announces its {@link PhysicalClock#slowdown} in one byte. A node that announces
-/// nothing counts as healthy, and so does one of an older release. Thread-safe.
+/// nothing counts as healthy. Thread-safe.
 final class PeerSlowdowns implements PeerService {
   /// The service number; distinct from those of Raft's messages.
   static final int SERVICE = 203;

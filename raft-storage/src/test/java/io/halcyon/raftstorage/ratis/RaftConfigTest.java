@@ -29,7 +29,9 @@ class RaftConfigTest {
                 d.cacheBytes(),
                 d.flushEntries(),
                 d.retainedEntries(),
-                d.logBytesMax()))
+                d.logBytesMax(),
+                RaftConfig.DEFAULT.idlePurgeAfter(),
+                RaftConfig.DEFAULT.applyTimeout()))
         .hasMessageContaining("node.raft.election-timeout-max");
   }
 

@@ -5,7 +5,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.EraseRecordsRequest;
 import io.halcyon.proto.internal.v1.EraseRecordsResponse;
 import io.halcyon.proto.internal.v1.HistoryChange;
@@ -46,7 +45,6 @@ import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.clock.ClockWatch;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.sql.engine.spread.GroupLoad;
 import java.time.Duration;
 import java.util.HashMap;
@@ -267,17 +265,10 @@ public final class ClusterAdmin {
   /// Changes protections or the records of backups and erasures.
   ///
   /// @return the new state's history; for an empty change, the whole current state
-  /// @throws HalcyonException with `Unsupported` below cluster version 15
   public ClusterState changeHistory(HistoryChange change, Duration timeout) {
     ClusterState known = view.current().state();
     if (known.getVersion() == 0) {
       throw new HalcyonException(new Failure.Unavailable("the router has reached no node"));
-    }
-    if (ClusterVersions.of(known) < FirstVersion.PLACEMENT) {
-      throw new HalcyonException(
-          new Failure.Unsupported(
-              "protecting and erasing history need cluster version %d: run halcyon admin upgrade finalize"
-                  .formatted(FirstVersion.PLACEMENT)));
     }
     return atSystemLeader(timeout, (node, left) -> node.changeHistory(change, left));
   }

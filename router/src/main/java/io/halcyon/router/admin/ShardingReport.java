@@ -1,10 +1,7 @@
 package io.halcyon.router.admin;
 
-import io.halcyon.core.version.FirstVersion;
-import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.ShardingDecision;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -12,6 +9,9 @@ import java.util.stream.Stream;
 /// Automatic splits, merges and moves of virtual nodes as the console and `halcyon admin` show
 /// them.
 public final class ShardingReport {
+  /// The text to show if there are no decisions.
+  public static final String NO_DECISIONS = "No shard has needed a split or merge.";
+
   private static final int GROUPS_NAMED_MAX = 8;
 
   private ShardingReport() {}
@@ -53,14 +53,5 @@ public final class ShardingReport {
         .collect(
             Collectors.joining(
                 ", ", groups.size() == 1 ? "colocation group " : "colocation groups ", ""));
-  }
-
-  /// Returns the text to show if there are no decisions.
-  public static String whyNone(ClusterState state) {
-    return ClusterVersions.of(state) < FirstVersion.SPLITS
-        ? "Automatic splits need cluster version "
-            + FirstVersion.SPLITS
-            + "; see halcyon admin upgrade."
-        : "No shard has needed a split or merge.";
   }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
@@ -20,7 +19,6 @@ import io.halcyon.router.dispatch.BlockingShardClient;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.history.ProtectedTimestamps;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.time.Duration;
 
 /// Reads the pages of a backup from shards, all at one timestamp.
@@ -89,13 +87,6 @@ public final class Exporter {
   /// @throws HalcyonException with `OutOfRange` if the requested versions are no longer retained
   public ExportResponse page(ExportRequest request, Caller caller) {
     check(request);
-    if (request.getAllVersions()
-        && ClusterVersions.of(calls.map().state()) < FirstVersion.PLACEMENT) {
-      throw failed(
-          new Failure.Unsupported(
-              "a continuous backup needs cluster version %d; see halcyon admin upgrade"
-                  .formatted(FirstVersion.PLACEMENT)));
-    }
     if (calls.map().epoch() != request.getEpoch()) {
       return moved();
     }

@@ -5,7 +5,6 @@ import io.halcyon.core.backup.RecordReader;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.HistoryChange;
 import io.halcyon.proto.v1.BeginTablesRequest;
 import io.halcyon.proto.v1.BeginTablesResponse;
@@ -66,8 +65,7 @@ public final class TableRestores {
   /// Refuses earlier timestamps to watches and feeds, because they may be the source cluster's.
   private void restartHistory(String sourceClusterId) {
     if (!sourceClusterId.isEmpty()
-        && !sourceClusterId.equals(view.current().state().getClusterId())
-        && storage.clusterVersion() >= FirstVersion.PLACEMENT) {
+        && !sourceClusterId.equals(view.current().state().getClusterId())) {
       var _ =
           admin.changeHistory(
               HistoryChange.newBuilder().setStartTimestamp(engine.now()).build(), HISTORY_TIMEOUT);
@@ -93,14 +91,6 @@ public final class TableRestores {
   }
 
   private TableRestore restore(SavedTables tables) {
-    // An older router might finish the restore, under the old names.
-    if (!(tables.getDatabase() + tables.getNewName()).isEmpty()
-        && storage.clusterVersion() < FirstVersion.PLACEMENT) {
-      throw new HalcyonException(
-          new Failure.Unsupported(
-              "--database and --as need cluster version %d; see halcyon admin upgrade"
-                  .formatted(FirstVersion.PLACEMENT)));
-    }
     List<SavedCatalog.Row> rows = new ArrayList<>();
     RecordReader record = new RecordReader(catalog(tables));
     while (record.next()) {

@@ -8,7 +8,6 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
@@ -89,8 +88,7 @@ public final class BulkAccess {
 
   /// Returns whether large batches are ingested as SST files.
   public boolean ingests() {
-    return loadMemory.bytesMax() >= ShardedLoad.BATCH_FOOTPRINT_BYTES
-        && clusterVersion() >= FirstVersion.SPLITS;
+    return loadMemory.bytesMax() >= ShardedLoad.BATCH_FOOTPRINT_BYTES;
   }
 
   /// Returns the cluster version.

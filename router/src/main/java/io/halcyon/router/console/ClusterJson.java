@@ -124,7 +124,7 @@ final class ClusterJson {
           json.writeStringField("heldBack", decision.getHeldBack());
         });
     if (decisions.isEmpty()) {
-      json.writeStringField("whyNoDecisions", ShardingReport.whyNone(cluster.getState()));
+      json.writeStringField("whyNoDecisions", ShardingReport.NO_DECISIONS);
     }
   }
 

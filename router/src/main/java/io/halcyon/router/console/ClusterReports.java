@@ -1,6 +1,5 @@
 package io.halcyon.router.console;
 
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.ConsoleReport;
 import io.halcyon.proto.internal.v1.MetricHistory;
 import io.halcyon.proto.internal.v1.RouterAnswer;
@@ -9,7 +8,6 @@ import io.halcyon.proto.internal.v1.RouterQuestion.GetConsoleReport;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.router.peers.PeerRouters;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,9 +22,6 @@ import java.util.stream.Stream;
 /// Collects the metric histories of all processes and the activity of all routers. Thread-safe;
 /// blocks for a few seconds at most.
 public final class ClusterReports {
-  private static final String NOT_FINALIZED =
-      "Only this router is shown until the cluster has version %d; see halcyon admin upgrade."
-          .formatted(FirstVersion.PLACEMENT);
 
   private record Reports(List<ConsoleReport> reports, List<String> warnings) {}
 
@@ -75,10 +70,8 @@ public final class ClusterReports {
     Map<NodeRecord, Future<MetricHistory>> replies = new LinkedHashMap<>();
     Reports gathered;
     try (ExecutorService tasks = Executors.newVirtualThreadPerTaskExecutor()) {
-      if (isSupported()) {
-        for (NodeRecord node : state.get().getNodesList()) {
-          replies.put(node, tasks.submit(() -> nodes.apply(node.getRpcAddress())));
-        }
+      for (NodeRecord node : state.get().getNodesList()) {
+        replies.put(node, tasks.submit(() -> nodes.apply(node.getRpcAddress())));
       }
       gathered = queryRouters(GetConsoleReport.newBuilder().setHistory(true).build());
     }
@@ -102,17 +95,10 @@ public final class ClusterReports {
         new ProcessKey(node, router, address), _ -> new ProcessHistory(node, address));
   }
 
-  private boolean isSupported() {
-    return ClusterVersions.of(state.get()) >= FirstVersion.PLACEMENT;
-  }
-
   private Reports queryRouters(GetConsoleReport request) {
     ConsoleReport own = local.apply(request);
-    if (!isSupported()) {
-      boolean connected = state.get().getNodesCount() > 0;
-      return new Reports(
-          List.of(own),
-          connected ? List.of(NOT_FINALIZED) : unresponsiveWarning(List.of("any node")));
+    if (state.get().getNodesCount() == 0) {
+      return new Reports(List.of(own), unresponsiveWarning(List.of("any node")));
     }
     PeerRouters.Responses others =
         routers.broadcast(

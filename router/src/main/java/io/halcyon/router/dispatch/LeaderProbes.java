@@ -13,9 +13,8 @@ import java.util.concurrent.TimeUnit;
 /// (docs/internals/admission-control.md#timeouts-and-retries).
 ///
 /// A *probe* is an empty `TXN_CALL` on the request's own stream. The node's event loop confirms it
-/// if the node still leads the shard. A node of release 0.2.0 rejects it as malformed, and so
-/// confirms nothing. All overdue requests to one replica share one probe. For a request that any
-/// replica can serve, `NotLeader` is a confirmation too.
+/// if the node still leads the shard. All overdue requests to one replica share one probe. For a
+/// request that any replica can serve, `NotLeader` is a confirmation too.
 ///
 /// The pushed-down pages of one snapshot have probes of their own. These carry its timestamp in
 /// place of an epoch, which tells the node that the pages are still awaited.

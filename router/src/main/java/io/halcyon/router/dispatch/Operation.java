@@ -2,7 +2,6 @@ package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.idempotency.RequestFingerprint;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.v1.ClusterState;
@@ -10,7 +9,6 @@ import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.FrameConnection;
 import io.halcyon.rpc.memory.MessageMemoryPool;
 import io.halcyon.rpc.trace.TraceSpan;
-import io.halcyon.rpc.version.ClusterVersions;
 import org.jspecify.annotations.Nullable;
 
 /// One in-flight request to a shard, with its retry state. The caller creates it and passes it to a
@@ -139,19 +137,16 @@ public final class Operation implements FrameConnection.ReplyHandler {
     return this;
   }
 
-  /// Makes the shard store the outcome of a client's write with this request fingerprint, if the
-  /// cluster version allows it.
+  /// Makes the shard store the outcome of a client's write with this request fingerprint.
   public Operation boundTo(RequestFingerprint fingerprint) {
     unsentBinding = fingerprint;
     return this;
   }
 
-  /// Converts the operation to a BOUND_WRITE if it has a fingerprint and the cluster version in
-  /// `state` allows it. The version is unknown before the first attempt, because the router may
-  /// have no state yet.
+  /// Converts the operation to a BOUND_WRITE if it has a fingerprint.
   void bindAt(ClusterState state) {
     RequestFingerprint fingerprint = unsentBinding;
-    if (fingerprint != null && ClusterVersions.of(state) >= FirstVersion.BOUND_REQUEST_IDS) {
+    if (fingerprint != null) {
       unsentBinding = null;
       body = OpBodyCodec.bound(fingerprint, kind, body, offset, length);
       kind = OpKind.BOUND_WRITE;

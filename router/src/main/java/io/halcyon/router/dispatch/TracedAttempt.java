@@ -1,11 +1,9 @@
 package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.FrameConnection;
 import io.halcyon.rpc.trace.TraceSpan;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Locale;
 
 /// The trace span of one attempt of an operation.
@@ -16,8 +14,8 @@ record TracedAttempt(TraceSpan span, String traceparent, FrameConnection.ReplyHa
     TraceSpan span = operation.span.call("shard " + operation.name.toLowerCase(Locale.ROOT));
     span.set("halcyon.shard", operation.shard);
     span.set("halcyon.node", operation.targetNode);
-    boolean understood = ClusterVersions.of(map.state()) >= FirstVersion.PLACEMENT;
-    return new TracedAttempt(span, understood ? span.traceparent() : "", handler);
+
+    return new TracedAttempt(span, span.traceparent(), handler);
   }
 
   @Override

@@ -25,9 +25,7 @@ public final class HealthChecks {
     // SQL would wait for a shard that has no leader.
     if (findings.stream().noneMatch(each -> each.severity() == Finding.Severity.CRITICAL)) {
       for (SqlCheck check : SqlCheck.values()) {
-        if (check != SqlCheck.REPLICATION || ReplicationStatus.appliesTo(cluster.getState())) {
-          findings.addAll(sql.apply(check));
-        }
+        findings.addAll(sql.apply(check));
       }
     }
     findings.sort(Comparator.comparing(Finding::severity));

@@ -1,8 +1,5 @@
 package io.halcyon.router.health;
 
-import io.halcyon.core.version.FirstVersion;
-import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.List;
 import java.util.Map;
 
@@ -46,11 +43,6 @@ public record ReplicationStatus(List<Subscription> subscriptions, List<Slot> slo
 
   /// @param lagSeconds the age of its position, which is also how much history it holds
   public record Slot(String name, boolean active, boolean lost, double lagSeconds) {}
-
-  /// Returns whether a cluster can have subscriptions and slots. Older routers lack the views.
-  public static boolean appliesTo(ClusterState state) {
-    return ClusterVersions.of(state) >= FirstVersion.LOGICAL_REPLICATION;
-  }
 
   /// Blocks.
   public static ReplicationStatus read(SqlCheck.Queries queries) {

@@ -22,12 +22,7 @@ public record AdmissionConfig(
                 + "large batches as SST files. 0 turns ingestion off.")
         long ingestBytesMax) {
   public static final AdmissionConfig DEFAULT =
-      new AdmissionConfig(20_000, 64L << 20, Duration.ofMillis(50));
-
-  /// Creates settings with the default `ingestBytesMax`.
-  public AdmissionConfig(int operationsMax, long bytesMax, Duration retryAfter) {
-    this(operationsMax, bytesMax, retryAfter, 256L << 20);
-  }
+      new AdmissionConfig(20_000, 64L << 20, Duration.ofMillis(50), 256L << 20);
 
   public AdmissionConfig {
     if (operationsMax < 1) {

@@ -3,7 +3,6 @@ package io.halcyon.router.lease;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.ShardScanRequest;
@@ -14,7 +13,6 @@ import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.router.txn.kv.KvTransaction;
 import io.halcyon.router.txn.kv.KvTransactions;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.record.Key;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +57,7 @@ public final class LeaseExpiry implements AutoCloseable {
     try {
       while (!closed.await(INTERVAL.toMillis() * clock.slowdown(), TimeUnit.MILLISECONDS)) {
         try {
-          if (ClusterVersions.of(dispatcher.view().current().state()) >= FirstVersion.LEASES) {
+          if (dispatcher.view().current().version() > 0) {
             sweep();
           }
         } catch (HalcyonException e) {

@@ -1,9 +1,6 @@
 package io.halcyon.router.lease;
 
 import com.google.protobuf.ByteString;
-import io.halcyon.core.failure.Failure;
-import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.StoredLease;
 import io.halcyon.proto.v1.GrantLeaseRequest;
 import io.halcyon.proto.v1.KeepAliveRequest;
@@ -36,13 +33,6 @@ public final class Leases {
           "a lease's time to live must be 1 second to 365 days: "
               + Long.toUnsignedString(ttl)
               + " ms");
-    }
-    if (transactions.clusterVersion() < FirstVersion.LEASES) {
-      throw new HalcyonException(
-          new Failure.Unsupported(
-              "leases need cluster version "
-                  + FirstVersion.LEASES
-                  + ": finish the upgrade with halcyon admin upgrade finalize"));
     }
     IdentifiedRequest named = transactions.identify(requester, request.getRequestId(), request);
     // A retry derives the same lease id, so it finds the outcome on the same shard.

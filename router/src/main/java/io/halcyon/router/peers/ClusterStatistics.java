@@ -4,7 +4,6 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.proto.internal.v1.StatisticsAnswer;
@@ -20,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
+import java.util.function.BooleanSupplier;
 
 /// Sums the counters of all routers, and finds since when the sums are complete
 /// (docs/internals/read-write-path.md#cumulative-statistics). Thread-safe; blocks.
@@ -36,7 +35,7 @@ public final class ClusterStatistics implements StatisticsSource, AutoCloseable 
   private final LocalStatistics local;
   private final PeerRouters peers;
   private final long id;
-  private final IntSupplier clusterVersion;
+  private final BooleanSupplier connected;
   private final KnownRouters known = new KnownRouters();
   private final Semaphore reports = new Semaphore(REPORTS_MAX, true);
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -44,13 +43,13 @@ public final class ClusterStatistics implements StatisticsSource, AutoCloseable 
   private record Round(List<StatisticsAnswer> answers, List<String> silent, long lostMillis) {}
 
   /// @param id this router's id
-  /// @param clusterVersion supplies the cluster version
+  /// @param connected whether this router has reached a node, through which it finds the others
   public ClusterStatistics(
-      LocalStatistics local, PeerRouters peers, long id, IntSupplier clusterVersion) {
+      LocalStatistics local, PeerRouters peers, long id, BooleanSupplier connected) {
     this.local = local;
     this.peers = peers;
     this.id = id;
-    this.clusterVersion = clusterVersion;
+    this.connected = connected;
   }
 
   /// Pings the other routers in the background: often at first, then once a minute.
@@ -63,7 +62,7 @@ public final class ClusterStatistics implements StatisticsSource, AutoCloseable 
     try {
       while (!closed.await(pause, TimeUnit.MILLISECONDS)) {
         ping();
-        pause = canBroadcast() ? Math.min(PING_MILLIS_MAX, 2 * pause) : PING_MILLIS_MIN;
+        pause = connected.getAsBoolean() ? Math.min(PING_MILLIS_MAX, 2 * pause) : PING_MILLIS_MIN;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -144,15 +143,11 @@ public final class ClusterStatistics implements StatisticsSource, AutoCloseable 
     return StatisticsQuestion.newBuilder().setKind(kind).setAsker(id);
   }
 
-  private boolean canBroadcast() {
-    return clusterVersion.getAsInt() >= FirstVersion.PLACEMENT;
-  }
-
   private Round broadcast(StatisticsQuestion.Builder question) {
     long now = local.clock().millis();
-    if (!canBroadcast()) {
+    if (!connected.getAsBoolean()) {
       known.unknownUntil(now);
-      return new Round(List.of(), List.of("other routers (the upgrade is not finalized)"), now);
+      return new Round(List.of(), List.of("other routers (this one has reached no node)"), now);
     }
     PeerRouters.Responses all =
         peers.broadcast(RouterQuestion.newBuilder().setStatistics(question).build(), _ -> false);

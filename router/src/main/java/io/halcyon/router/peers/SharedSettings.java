@@ -5,7 +5,6 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.proto.v1.ClusterState;
@@ -13,8 +12,6 @@ import io.halcyon.proto.v1.SetSystemSettingRequest;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.shardmap.ClusterView;
-import io.halcyon.rpc.version.ClusterVersions;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.settings.SystemSettingRules;
 import io.halcyon.sql.settings.SystemSettings;
@@ -119,15 +116,8 @@ public final class SharedSettings implements SystemSettings {
         .build();
   }
 
-  private boolean available() {
-    return ClusterVersions.of(view.current().state()) >= FirstVersion.PLACEMENT;
-  }
-
   @Override
   public void alter(@Nullable String name, @Nullable String value) {
-    if (!available()) {
-      throw CatalogVersionGate.versionTooLow();
-    }
     SetSystemSettingRequest.Builder request =
         SetSystemSettingRequest.newBuilder().setName(name == null ? "" : name);
     if (value != null) {
@@ -158,9 +148,6 @@ public final class SharedSettings implements SystemSettings {
 
   @Override
   public List<String> awaitRouters() {
-    if (!available()) {
-      return List.of();
-    }
     long deadline = clock.monotonicNanos() + APPLY_TIMEOUT.toNanos();
     PeerRouters routers = peers.withLocal(_ -> applied());
     PeerRouters.Responses responses = routers.broadcast(APPLIED, _ -> false);

@@ -7,12 +7,10 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.HistoryProtection;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogVersionGate;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.store.CatalogIndex;
 import io.halcyon.sql.catalog.store.StoredSlot;
@@ -201,9 +199,6 @@ public final class Slots implements ReplicationSlots, AutoCloseable {
     if (!request.plugin().equals(PLUGIN)) {
       throw SqlError.unsupported("the output plugin \"%s\"".formatted(request.plugin()))
           .withHint("Use " + PLUGIN + ".");
-    }
-    if (storage.clusterVersion() < FirstVersion.LOGICAL_REPLICATION) {
-      throw CatalogVersionGate.versionTooLow();
     }
   }
 

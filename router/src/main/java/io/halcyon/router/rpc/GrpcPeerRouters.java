@@ -112,8 +112,7 @@ record GrpcPeerRouters(NodeChannels channels, ClusterView view, Supplier<RouterN
     }
 
     private synchronized void onCallClosed(String node, Status status) {
-      // A node of an older release relays to no router.
-      if (!status.isOk() && status.getCode() != Status.Code.UNIMPLEMENTED) {
+      if (!status.isOk()) {
         unresponsiveNodes.add("node " + node);
       }
       if (--open == 0) {

@@ -70,7 +70,10 @@ public record SqlConfig(
           64L << 30,
           Duration.ofSeconds(6),
           EngineConfig.DEFAULT.jobLease(),
-          true);
+          true,
+          DefaultIsolation.SERIALIZABLE,
+          SpreadConfig.DEFAULT,
+          ReplicationConfig.DEFAULT);
 
   public SqlConfig {
     if (sessionsMax < 1) {
@@ -99,32 +102,7 @@ public record SqlConfig(
     }
   }
 
-  /// Creates settings with the defaults for spreading and replication.
-  public SqlConfig(
-      int sessionsMax,
-      long statementBytesMax,
-      long memoryBytesMax,
-      @Nullable Path spillDirectory,
-      long spillBytesMax,
-      Duration catalogLease,
-      Duration jobLease,
-      boolean statistics,
-      DefaultIsolation defaultIsolation) {
-    this(
-        sessionsMax,
-        statementBytesMax,
-        memoryBytesMax,
-        spillDirectory,
-        spillBytesMax,
-        catalogLease,
-        jobLease,
-        statistics,
-        defaultIsolation,
-        SpreadConfig.DEFAULT,
-        ReplicationConfig.DEFAULT);
-  }
-
-  /// Creates settings with SERIALIZABLE as the default isolation.
+  /// Creates settings with the defaults of the last three.
   public SqlConfig(
       int sessionsMax,
       long statementBytesMax,
@@ -143,7 +121,9 @@ public record SqlConfig(
         catalogLease,
         jobLease,
         statistics,
-        DefaultIsolation.SERIALIZABLE);
+        DefaultIsolation.SERIALIZABLE,
+        SpreadConfig.DEFAULT,
+        ReplicationConfig.DEFAULT);
   }
 
   public SqlConfig withDefaultIsolation(DefaultIsolation level) {

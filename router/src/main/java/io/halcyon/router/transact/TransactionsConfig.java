@@ -160,6 +160,7 @@ public record TransactionsConfig(
         base.restMillis(),
         base.pieceKeysMax(),
         base.batchedKeysMax(),
+        base.batchKeysMin(),
         base.pieceBytesMax(),
         base.movesMax(),
         base.locksInOrderMax(),

@@ -145,10 +145,6 @@ public final class TransactionDriver {
     return transactions.clock().millis();
   }
 
-  public int clusterVersion() {
-    return shards.clusterVersion();
-  }
-
   public long ageMillis() {
     return transactions.millis() - startMillis;
   }

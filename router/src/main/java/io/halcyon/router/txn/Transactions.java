@@ -8,7 +8,6 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.activity.RecentEvents;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.history.ProtectedTimestamps;
@@ -188,14 +187,7 @@ public final class Transactions {
       Coordinator.Start start,
       TransactionMetadata metadata) {
     RingRouting routing = shards.newRouting();
-    Coordinator coordinator =
-        new Coordinator(
-            protectsRequests()
-                ? settings
-                : settings.withLifetimeAtMost(config.unprotectedLifetime().toMillis()),
-            routing,
-            start,
-            millis());
+    Coordinator coordinator = new Coordinator(settings, routing, start, millis());
     TransactionDriver driver =
         new TransactionDriver(this, shards, strand, routing, coordinator, metadata);
     open.put(coordinator.id().owner(), driver);
@@ -216,17 +208,13 @@ public final class Transactions {
     }
   }
 
-  private boolean protectsRequests() {
-    return shards.clusterVersion() >= FirstVersion.FAULT_ISOLATION;
-  }
-
   /// Makes the nodes retain a transaction's request id while it runs, and for one retry window
   /// afterwards.
   void protect(TransactionDriver driver) {
     long now = clock.millis();
     long created = driver.coordinator().id().request().createdMillis();
 
-    if (now - created > config.retryWindow().toMillis() / PROTECT_DIVISOR && protectsRequests()) {
+    if (now - created > config.retryWindow().toMillis() / PROTECT_DIVISOR) {
       protectedTimestamps.protectRequest(created, config.retryWindow(), driver.describe());
     }
   }

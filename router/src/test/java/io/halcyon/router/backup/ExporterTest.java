@@ -1,14 +1,12 @@
 package io.halcyon.router.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
 import io.halcyon.router.access.Caller;
@@ -59,15 +57,6 @@ class ExporterTest {
             page(harness.cluster.epoch()).toBuilder().setSinceTimestamp(base).build(),
             Caller.ANONYMOUS);
     assertThat(harness.protectedTimestamps.oldestSeconds()).isGreaterThanOrEqualTo(300);
-  }
-
-  @Test
-  void allVersionsAreRefusedWhileANodeMightIgnoreTheRequest() {
-    harness.cluster.level(FirstVersion.PLACEMENT - 1);
-    ExportRequest all = page(harness.cluster.epoch()).toBuilder().setAllVersions(true).build();
-
-    assertThatThrownBy(() -> exporter.page(all, Caller.ANONYMOUS))
-        .hasMessageContaining("needs cluster version 15");
   }
 
   @Test

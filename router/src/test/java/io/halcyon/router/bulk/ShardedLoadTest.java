@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.PairWriter;
 import io.halcyon.proto.internal.v1.ShardLoadRequest;
 import io.halcyon.router.fake.Harness;
@@ -33,12 +32,12 @@ class ShardedLoadTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"12, 8, 0", "13, 0, 0", "13, 4, 3", "13, 64, 3"})
-  void batchesAreIngestedIfVersionAndMemoryAllow(int level, long mebibytes, int files) {
+  @CsvSource({"0, 0", "4, 3", "64, 3"})
+  void batchesAreIngestedIfMemoryAllows(long mebibytes, int files) {
     try (Harness harness = new Harness(3, 1)) {
       Set<ShardLoadRequest> sent = ConcurrentHashMap.newKeySet();
       harness.cluster.beforeLoad = sent::add;
-      BulkAccess bulk = access(harness, level, mebibytes);
+      BulkAccess bulk = access(harness, mebibytes);
       try (KeyLoad abandoned = bulk.load(() -> Long.MAX_VALUE)) {
         put(abandoned, 20);
       }
@@ -57,7 +56,7 @@ class ShardedLoadTest {
   @CsvSource({"1024, 0, 8, 0", "32, 32, 16, 80"})
   void manyShardsShareTheMemoryOfALoad(int shards, long pool, long heldMax, int ingestedPercent) {
     try (Harness harness = new Harness(3, shards);
-        KeyLoad load = access(harness, FirstVersion.SPLITS, pool).load(() -> Long.MAX_VALUE)) {
+        KeyLoad load = access(harness, pool).load(() -> Long.MAX_VALUE)) {
       AtomicLong arrived = new AtomicLong();
       AtomicLong ingested = new AtomicLong();
       harness.cluster.beforeLoad =
@@ -84,7 +83,7 @@ class ShardedLoadTest {
   @Test
   void aBatchThatASplitLeavesInDoubtIsSentAgain() {
     try (Harness harness = new Harness(3, 1);
-        KeyLoad load = access(harness, FirstVersion.SPLITS, 64).load(() -> Long.MAX_VALUE)) {
+        KeyLoad load = access(harness, 64).load(() -> Long.MAX_VALUE)) {
       harness.cluster.beforeLoad =
           _ -> {
             harness.cluster.beforeLoad = _ -> {};
@@ -99,8 +98,7 @@ class ShardedLoadTest {
     }
   }
 
-  private static BulkAccess access(Harness harness, int level, long mebibytes) {
-    harness.cluster.level(level);
+  private static BulkAccess access(Harness harness, long mebibytes) {
     harness.view.accept(harness.cluster.state());
     return new BulkAccess(harness.dispatcher, SystemClock.INSTANCE, mebibytes << 20);
   }

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.testing.FakeClock;
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.proto.internal.v1.ConsoleReport;
 import io.halcyon.proto.internal.v1.MetricHistory;
 import io.halcyon.proto.internal.v1.MetricSample;
@@ -31,7 +31,7 @@ class ClusterReportsTest {
 
   private final ClusterState.Builder state =
       ClusterState.newBuilder()
-          .setLevel(FirstVersion.PLACEMENT)
+          .setLevel(Finalization.AFTER)
           .addNodes(NodeRecord.newBuilder().setId(1).setRpcAddress("node:1"));
   private final AtomicInteger requests = new AtomicInteger();
   private MetricHistory other = hour(NOW, 5_000, 10, 200);
@@ -122,15 +122,6 @@ class ClusterReportsTest {
     assertThat(soon.at("/processes/0/cpuCores/708").isNull()).isTrue();
     assertThat(history(NOW + HOUR + 1).findValuesAsText("address"))
         .containsExactly("node:1", "router:1");
-  }
-
-  @Test
-  void noOtherProcessIsAskedBeforeTheUpgradeIsFinalized() throws IOException {
-    state.setLevel(FirstVersion.PLACEMENT - 1);
-
-    assertThat(series(history(NOW), "/load/requests")).containsOnly(90.0);
-    assertThat(reports.activityJson()).contains("Only this router", "router:1");
-    assertThat(requests).hasValue(0);
   }
 
   @Test

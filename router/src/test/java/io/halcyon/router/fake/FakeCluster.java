@@ -10,6 +10,7 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.core.wire.PairReader;
@@ -80,7 +81,6 @@ public final class FakeCluster {
   private final AtomicLong clock = new AtomicLong(1_000);
   private final Map<Long, Integer> asked = new HashMap<>();
   private Ring ring;
-  private int level;
   private long version = 1;
   private boolean hints = true;
 
@@ -103,7 +103,10 @@ public final class FakeCluster {
   /// Returns the cluster state that routers receive.
   public synchronized ClusterState state() {
     ClusterState.Builder state =
-        ClusterState.newBuilder().setClusterId("fake").setLevel(level).setVersion(version);
+        ClusterState.newBuilder()
+            .setClusterId("fake")
+            .setLevel(Finalization.AFTER)
+            .setVersion(version);
     addresses.forEach((node, address) ->
         state.addNodes(
             NodeRecord.newBuilder()
@@ -284,8 +287,9 @@ public final class FakeCluster {
                 return OpBodyCodec.deleteResult(at, existed);
               });
       case READ_CALL, WRITE_CALL -> call(shard, request);
-      case BOUND_WRITE, FOLLOWER_READ ->
-          throw new HalcyonException(new Failure.Unsupported("not at this level"));
+      case BOUND_WRITE -> serve(shard, request.unbound());
+      case FOLLOWER_READ ->
+          throw new HalcyonException(new Failure.Unsupported("no follower reads here"));
       case TXN_CALL -> throw new HalcyonException(new Failure.Unsupported("no transactions here"));
     };
   }
@@ -383,11 +387,5 @@ public final class FakeCluster {
     byte[] outcome = work.run();
     shard.remember(id, outcome);
     return outcome;
-  }
-
-  /// Sets the cluster version for routers that are created afterwards.
-  public synchronized void level(int finalized) {
-    level = finalized;
-    version++;
   }
 }

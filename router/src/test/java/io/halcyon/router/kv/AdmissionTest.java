@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AdmissionTest {
   private final Admission admission =
-      new Admission(new AdmissionConfig(16, 1 << 20, Duration.ZERO));
+      new Admission(new AdmissionConfig(16, 1 << 20, Duration.ZERO, 256L << 20));
 
   private long inFlightWhenRefused(Supplier<@Nullable Failure> admit) {
     Failure refused = admit.get();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.idempotency.RequestFingerprint;
+import io.halcyon.core.idempotency.StoredResponse;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
@@ -15,16 +17,19 @@ import io.halcyon.proto.v1.ConditionalRequest;
 import io.halcyon.proto.v1.ConditionalResponse;
 import io.halcyon.proto.v1.Operation;
 import io.halcyon.proto.v1.OperationResult;
-import io.halcyon.proto.v1.TxnBegin;
-import io.halcyon.proto.v1.TxnCommit;
-import io.halcyon.proto.v1.TxnRequest;
 import io.halcyon.proto.v1.Write;
+import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.router.fake.Outcome;
 import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.fake.TxnShards;
 import io.halcyon.router.fake.VirtualSession;
 import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.TxnId;
+import io.halcyon.txn.record.TxnRef;
+import io.halcyon.txn.record.Value;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -195,7 +200,7 @@ class AtomicCallsTest {
 
   @Test
   void aConditionalThatOneShardHasDoneIsAnsweredWhenItsKeysHaveParted() throws Exception {
-    var id = TxnHarness.message(harness.request());
+    var id = harness.request();
     var first =
         ConditionalResponse.newBuilder()
             .setSucceeded(true)
@@ -205,19 +210,31 @@ class AtomicCallsTest {
     ByteString asAShardKeepsIt =
         ByteString.copyFrom(new byte[1])
             .concat(CallResult.newBuilder().setConditional(first).build().toByteString());
-    VirtualSession session = router.session();
-    session.say(VirtualSession.begin(TxnBegin.newBuilder().setRequestId(id)));
-    session.say(VirtualSession.put(keys.get(0), "me"));
-    session.say(
-        TxnRequest.newBuilder()
-            .setCommit(TxnCommit.newBuilder().setRemember(true).setAnswer(asAShardKeepsIt)));
-    var retry = ConditionalRequest.newBuilder().setRequestId(id);
+    var retry = ConditionalRequest.newBuilder().setRequestId(TxnHarness.message(id));
     retry
         .addComparesBuilder()
         .setKey(key(keys.get(1)))
         .setTarget(Compare.Target.EXISTS)
         .setOperator(Compare.Operator.EQUAL);
     retry.addThenBuilder().setWrite(put(keys.get(0), "me"));
+    byte[] call = Call.newBuilder().setConditional(retry).build().toByteArray();
+    var fingerprint =
+        RequestFingerprint.of(KeyGuard.OPEN.role(), RequestFingerprint.Kind.CALL, call);
+    var stored = new Value(StoredResponse.encode(fingerprint, asAShardKeepsIt.toByteArray()), 0);
+    var txn = new TxnRef(new TxnId(id, 1, 1), new Key(key(keys.get(0)).toByteArray()));
+    var shard = harness.shards.shard(harness.shards.shardOf(keys.get(0)));
+    assertThat(
+            shard.answer(
+                new Request.CommitOnePhase(
+                    txn,
+                    List.of(),
+                    List.of(),
+                    shard.now(),
+                    true,
+                    stored,
+                    List.of(),
+                    Long.MAX_VALUE)))
+        .isInstanceOf(Response.Ended.class);
 
     assertThat(conditional(retry)).isEqualTo(first);
   }

@@ -183,7 +183,7 @@ class CallsTest {
 
   @Test
   void shedsWhatExceedsTheBoundOfOperations() {
-    AdmissionConfig two = new AdmissionConfig(2, 64 << 20, Duration.ofMillis(5));
+    AdmissionConfig two = new AdmissionConfig(2, 64 << 20, Duration.ofMillis(5), 256L << 20);
     try (Harness small = new Harness(1, 1, two, KvConfig.DEFAULT)) {
       small.links.fault(1, Fault.SILENT);
       Outcome first = small.put("a", "1", 300);
@@ -202,7 +202,7 @@ class CallsTest {
 
   @Test
   void shedsWhatExceedsTheBoundOfBytes() {
-    AdmissionConfig small = new AdmissionConfig(1_000, 1 << 20, Duration.ofMillis(5));
+    AdmissionConfig small = new AdmissionConfig(1_000, 1 << 20, Duration.ofMillis(5), 256L << 20);
     try (Harness tight = new Harness(1, 1, small, KvConfig.DEFAULT)) {
       tight.links.fault(1, Fault.SILENT);
       Outcome first = tight.put("a", "x".repeat(700_000), 300);

@@ -3,7 +3,6 @@ package io.halcyon.router.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.RouterAnswer;
 import io.halcyon.proto.internal.v1.RouterQuestion;
 import io.halcyon.sql.monitor.LocalStatistics;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /// Since when the sums over two routers are complete.
 class ClusterStatisticsTest {
   private long now = 1_000;
-  private int level = FirstVersion.PLACEMENT;
+  private boolean connected = true;
   private boolean reachable = true;
   private List<String> silent = List.of();
   private int questions;
@@ -33,10 +32,10 @@ class ClusterStatisticsTest {
       };
   private final ClusterStatistics near =
       new ClusterStatistics(
-          new LocalStatistics(clock), (question, _) -> askFar(question), 1, () -> level);
+          new LocalStatistics(clock), (question, _) -> askFar(question), 1, () -> connected);
   private final ClusterStatistics far =
       new ClusterStatistics(
-          new LocalStatistics(clock), (question, _) -> answer(near, question), 2, () -> level);
+          new LocalStatistics(clock), (question, _) -> answer(near, question), 2, () -> connected);
 
   private PeerRouters.Responses askFar(RouterQuestion question) {
     questions++;
@@ -82,14 +81,14 @@ class ClusterStatisticsTest {
   }
 
   @Test
-  void noRouterIsAskedBeforeTheUpgradeIsFinalized() {
-    level = FirstVersion.PLACEMENT - 1;
+  void noRouterIsAskedBeforeANodeIsReached() {
+    connected = false;
     near.ping();
     assertThat(reportAt(2_000).missing())
-        .containsExactly("other routers (the upgrade is not finalized)");
+        .containsExactly("other routers (this one has reached no node)");
     assertThat(questions).isZero();
 
-    level = FirstVersion.PLACEMENT;
+    connected = true;
     assertThat(reportAt(3_000).completeSinceMillis()).isEqualTo(2_000);
   }
 }

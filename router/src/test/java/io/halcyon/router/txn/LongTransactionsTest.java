@@ -8,15 +8,12 @@ import static io.halcyon.router.fake.VirtualSession.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.config.ConfigLoader;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.TxnLockKeys;
 import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.fake.VirtualSession;
 import io.halcyon.router.transact.TransactionsConfig;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /// Transactions that hold locks for long, with the default settings and in virtual time.
 @Tag("slow")
@@ -30,11 +27,6 @@ class LongTransactionsTest {
 
   private final TxnHarness harness = new TxnHarness(1);
   private final String key = "key";
-
-  private TxnHarness.VirtualRouter router(int level) {
-    harness.cluster.level(level);
-    return harness.router(CONFIG);
-  }
 
   private VirtualSession hold(TxnHarness.VirtualRouter router, int minutes) {
     VirtualSession session = router.session();
@@ -57,7 +49,7 @@ class LongTransactionsTest {
 
   @Test
   void aLockHolderCommitsAfter59MinutesAndItsRequestIsProtected() {
-    var router = router(FirstVersion.FAULT_ISOLATION);
+    var router = harness.router(CONFIG);
     long begun = harness.loop.millis();
     VirtualSession session = hold(router, 59);
 
@@ -69,10 +61,9 @@ class LongTransactionsTest {
     assertThat(session.say(commit()).hasCommitted()).isTrue();
   }
 
-  @ParameterizedTest
-  @CsvSource({"12, 60", "11, 5"})
-  void atTheLimitTheLocksGoAndTheErrorNamesTheSetting(int level, int minutes) {
-    VirtualSession session = hold(router(level), minutes - 1);
+  @Test
+  void atTheLimitTheLocksGoAndTheErrorNamesTheSetting() {
+    VirtualSession session = hold(harness.router(CONFIG), 59);
     harness.loop.pass(30_000);
     assertThat(session.say(get(key)).hasRows()).isTrue();
     harness.loop.pass(31_000);
@@ -83,7 +74,7 @@ class LongTransactionsTest {
 
   @Test
   void aDeadRoutersLocksGoWithinSeconds() {
-    var router = router(FirstVersion.FAULT_ISOLATION);
+    var router = harness.router(CONFIG);
     hold(router, 15);
     router.kill();
     harness.loop.pass(2_000);

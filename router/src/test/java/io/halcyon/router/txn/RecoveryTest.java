@@ -87,7 +87,12 @@ class RecoveryTest {
     killAt(dying, Request.Commit.class, TxnShards.Delivery.LOST);
     session.send(commit());
     harness.loop.pass(100);
-    assertThat(harness.shards.intents()).isEqualTo(2);
+    assertThat(harness.shards.intents()).as("none on the anchor's shard").isOne();
+
+    // The anchor has not heard of the transaction, so its timeout begins with the first push.
+    VirtualSession reader = harness.router().session();
+    reader.begin();
+    assertThat(shown(reader.say(get(keys.get(1))))).containsExactly("-");
 
     assertThat(afterRecovery(harness.router(), keys)).containsExactly("-", "-");
   }
@@ -128,6 +133,13 @@ class RecoveryTest {
     assertThat(begun.getBegun().getAnchor()).isEqualTo(TxnHarness.text(keys.get(0)));
     keys.forEach(key -> second.say(put(key, "second")));
     TxnResponse committed = second.say(commit());
+    if (committed.hasMustRestart()) {
+      // A heartbeat was the first to hear of the other attempt. The next attempt fetches its
+      // outcome.
+      second.say(VirtualSession.restart());
+      keys.forEach(key -> second.say(put(key, "second")));
+      committed = second.say(commit());
+    }
 
     assertThat(committed.getCommitted().getByOtherAttempt()).isTrue();
     assertThat(afterRecovery(other, keys)).containsExactly("first", "first");

@@ -6,6 +6,7 @@ import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
+import japicmp.filter.JavadocLikeBehaviorFilter;
 import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
@@ -28,13 +29,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Programs that were compiled against a released client, testkit or Testcontainers module still
-/// link and compile. For each release, a jar in `released-api` holds their classes and those that
-/// their signatures expose; CONTRIBUTING.md says how it is made.
+/// Programs that follow a release's user manual still link and compile. For each release, a jar in
+/// `released-api` holds the classes of the client, testkit and Testcontainers module that the
+/// manual shows; CONTRIBUTING.md says how it is made.
 class ReleasedApiTest {
   private static final Path RELEASED = Path.of("src", "test", "resources", "released-api");
   private static final Path TESTCONTAINERS =
       Path.of("..", "..", "clients", "testcontainers", "target", "classes");
+
+  /// These expose the servers' own classes to Halcyon's tests.
+  private static final List<String> NOT_IN_THE_MANUAL =
+      List.of(
+          "io.halcyon.testkit.EmbeddedCluster#admin()",
+          "io.halcyon.testkit.EmbeddedCluster#ports()",
+          "io.halcyon.testkit.EmbeddedCluster#router()",
+          "io.halcyon.testkit.EmbeddedNode#config()",
+          "io.halcyon.testkit.EmbeddedNode#running()",
+          "io.halcyon.testkit.EmbeddedNode#start(io.halcyon.node.NodeConfig)");
 
   @TempDir Path directory;
 
@@ -80,6 +91,8 @@ class ReleasedApiTest {
   /// Returns japicmp's report of the incompatible changes; empty if there are none.
   private static String breaks(Path release, Path build) {
     JarArchiveComparatorOptions comparison = new JarArchiveComparatorOptions();
+    NOT_IN_THE_MANUAL.forEach(
+        method -> comparison.getFilters().getExcludes().add(new JavadocLikeBehaviorFilter(method)));
     // The superclass of the container, whose library is not on this class path.
     comparison
         .getIgnoreMissingClasses()

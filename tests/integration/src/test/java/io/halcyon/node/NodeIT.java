@@ -11,7 +11,6 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.node.cluster.RingCodec;
@@ -28,7 +27,6 @@ import io.halcyon.rpc.FrameConnection;
 import io.halcyon.rpc.FreePorts;
 import io.halcyon.rpc.HlcExchange;
 import io.halcyon.rpc.PipelineService;
-import io.halcyon.txn.floor.Grantors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -47,7 +45,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -239,61 +236,6 @@ class NodeIT {
 
     assertThat(put("key2", "with four")).isPositive();
     assertThat(get("key2")).isEqualTo("with four");
-  }
-
-  @Test
-  void commitsStayOrderedWhileTheQuorumFloorReplacesTheMemberFloor() throws Exception {
-    firstOfThree();
-    changeState(state ->
-        state.toBuilder().setLevel(FirstVersion.FAULT_ISOLATION - 1).clearGrantors().build());
-    Eventually.holds(
-        "the old version",
-        () -> nodes.values().stream().noneMatch(node -> node.view().current().hasGrantors()));
-    List.of(1, 2, 3).forEach(this::close);
-    firstOfThree();
-    long previous = orderedCommits(0);
-    assertThat(grantors()).containsOnly(Grantors.NONE);
-
-    changeState(state -> state.toBuilder().setLevel(FirstVersion.FAULT_ISOLATION).build());
-    for (int round = 0; grantors().anyMatch(Grantors::needsMemberFloor); round++) {
-      assertThat(round).as("rounds until the upgrade ends").isLessThan(2_000);
-      previous = orderedCommits(previous);
-    }
-
-    assertThat(orderedCommits(previous)).isGreaterThan(previous);
-    assertThat(grantors()).allMatch(grantors -> grantors.current().size() == 3);
-  }
-
-  private Stream<Grantors> grantors() {
-    return nodes.values().stream()
-        .map(node -> node.current().orElseThrow().timestampLeases().grantors());
-  }
-
-  /// Writes and reads keys of both shards, and returns the last commit timestamp.
-  private long orderedCommits(long after) throws InterruptedException {
-    long previous = after;
-    for (int i = 0; i < 10; i++) {
-      long at = put("key" + i, "after " + after);
-      assertThat(at).isGreaterThan(previous);
-      assertThat(get("key" + i)).isEqualTo("after " + after);
-      previous = at;
-    }
-    return previous;
-  }
-
-  private void changeState(UnaryOperator<ClusterState> change) {
-    Eventually.holds(
-        "the system leader", () -> nodes.values().stream().anyMatch(node -> changes(node, change)));
-  }
-
-  private static boolean changes(Node node, UnaryOperator<ClusterState> change) {
-    try {
-      var _ = node.current().orElseThrow().systemLeader().change(change);
-      return true;
-    } catch (HalcyonException e) {
-      assertThat(e.failure()).isInstanceOf(Failure.NotLeader.class);
-      return false;
-    }
   }
 
   private Node startAlone() throws IOException {

@@ -8,7 +8,7 @@ import io.halcyon.core.id.Epoch;
 import io.halcyon.core.ring.PlacementGroups;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.node.cluster.Peers;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.rebalance.GroupLifecycle;
@@ -104,7 +104,7 @@ final class GroupSimulation implements TokenMover.Records {
     ClusterState.Builder first =
         ClusterState.newBuilder()
             .setVersion(1)
-            .setLevel(FirstVersion.PLACEMENT)
+            .setLevel(Finalization.AFTER)
             .setRing(RingRecord.newBuilder().setEpoch(1).addTokens(0).addShards(1));
     first.addNodesBuilder().setId(1).setLiveness(NodeRecord.Liveness.ACTIVE);
     first.addShardsBuilder().setId(1).addReplicasBuilder().setNode(1);

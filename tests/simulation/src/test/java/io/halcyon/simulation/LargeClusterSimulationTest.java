@@ -10,7 +10,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.node.cluster.Peers;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.floor.GrantorRecords;
@@ -134,7 +134,7 @@ class LargeClusterSimulationTest {
         ClusterState.newBuilder()
             .setClusterId("large")
             .setVersion(1)
-            .setLevel(FirstVersion.PLACEMENT)
+            .setLevel(Finalization.AFTER)
             .putSettings(ClusterSettings.REPLICATION, "3");
     IntStream.range(1, NODES).forEach(id -> state.addNodes(node(id)));
     var system = state.addShardsBuilder();

@@ -97,7 +97,7 @@ final class TxnRouter {
           .start();
       return;
     }
-    TxnRouting routing = new TxnRouting(context, this::ring, context.writesWithDecision());
+    TxnRouting routing = new TxnRouting(context, this::ring);
     Coordinator coordinator = begin(program, program.request(), name, routing);
     TxnDriver driver =
         new TxnDriver(

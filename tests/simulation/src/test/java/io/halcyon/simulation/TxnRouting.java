@@ -13,19 +13,12 @@ import java.util.function.Supplier;
 final class TxnRouting implements Routing {
   private final TxnSimulationContext context;
   private final Supplier<TxnRing.Version> view;
-  private final boolean writesWithDecision;
-  private final boolean storesBatches;
   private TxnRing.Version ofStatement;
   private TxnRing.Version ofStep;
 
-  /// @param writesWithDecision whether all nodes run a release that accepts writes with the
-  ///   decision
-  TxnRouting(
-      TxnSimulationContext context, Supplier<TxnRing.Version> view, boolean writesWithDecision) {
+  TxnRouting(TxnSimulationContext context, Supplier<TxnRing.Version> view) {
     this.context = context;
     this.view = view;
-    this.writesWithDecision = writesWithDecision;
-    this.storesBatches = context.storesBatches();
     this.ofStatement = view.get();
     this.ofStep = ofStatement;
   }
@@ -58,23 +51,8 @@ final class TxnRouting implements Routing {
   }
 
   @Override
-  public boolean readsInOneRound() {
+  public boolean hasSqlKeys() {
     return context.oneRoundReads();
-  }
-
-  @Override
-  public boolean writesWithDecision() {
-    return writesWithDecision;
-  }
-
-  @Override
-  public boolean hasLockModes() {
-    return context.locking();
-  }
-
-  @Override
-  public boolean cachesRows() {
-    return context.holding();
   }
 
   @Override
@@ -96,16 +74,6 @@ final class TxnRouting implements Routing {
   @Override
   public List<ShardId> shards() {
     return ofStep.shards();
-  }
-
-  @Override
-  public boolean storesBatches() {
-    return storesBatches;
-  }
-
-  @Override
-  public boolean fencesByEpoch() {
-    return context.split() != null;
   }
 
   @Override

@@ -127,6 +127,7 @@ final class TxnSimulationContext {
         8,
         chunkKeysMax(),
         chunkKeysMax(),
+        batching && cluster.scheduler().chance(0.85) ? 1 : Integer.MAX_VALUE,
         1_000,
         12,
         1,
@@ -210,15 +211,9 @@ final class TxnSimulationContext {
     return spilling;
   }
 
-  /// Makes most attempts prepare intent batches. With the small chunks of the simulation, one write
-  /// is enough for a batch.
+  /// Makes most attempts prepare intent batches. One write is then enough for a batch.
   void batch() {
     batching = true;
-  }
-
-  /// Returns whether a router knows the cluster version that stores batches.
-  boolean storesBatches() {
-    return batching && cluster.scheduler().chance(0.85);
   }
 
   /// Makes half of the transactions write most of the keys.

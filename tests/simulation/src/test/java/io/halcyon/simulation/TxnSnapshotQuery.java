@@ -28,7 +28,7 @@ final class TxnSnapshotQuery {
   TxnSnapshotQuery(TxnRouter router, long shownAtBegin) {
     this.router = router;
     this.context = router.context();
-    this.routing = new TxnRouting(context, context.ring()::current, true);
+    this.routing = new TxnRouting(context, context.ring()::current);
     this.reader = new SnapshotReader(routing);
     this.shownAtBegin = shownAtBegin;
   }

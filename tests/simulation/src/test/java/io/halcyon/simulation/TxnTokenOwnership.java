@@ -180,7 +180,7 @@ final class TxnTokenOwnership {
     boolean fenced =
         request instanceof Request.ResolveAll
             ? !context.hasMutation(TxnMutation.RESOLVE_ALL_NOT_FENCED)
-            : context.split() != null && request.fencedByEpoch();
+            : request.fencedByEpoch();
     if (fenced && epoch != fence.epoch()) {
       return false;
     }

@@ -30,7 +30,7 @@ public enum OpKind {
   BOUND_WRITE(7, true),
   /// Body: `age millis (4) | TxnCall` with a read, which any replica may serve if the read
   /// timestamp is closed on that replica. A body with only the age requests that the leader keep
-  /// timestamps of that age closed. Router to node only, from cluster version 15.
+  /// timestamps of that age closed. Router to node only.
   FOLLOWER_READ(8, false);
 
   private static final OpKind[] BY_CODE = new OpKind[9];

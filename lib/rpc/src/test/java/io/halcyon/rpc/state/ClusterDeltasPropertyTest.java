@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RingRecord;
 import java.util.random.RandomGenerator;
@@ -27,15 +27,6 @@ class ClusterDeltasPropertyTest {
   }
 
   @SeededTest(runs = 1)
-  void belowClusterVersion13StatesAreSentWhole(RandomGenerator random) {
-    ClusterState known = state(random).toBuilder().setLevel(FirstVersion.SPLITS - 1).build();
-    ClusterState next = known.toBuilder().setVersion(known.getVersion() + 1).build();
-
-    assertThat(ClusterDeltas.encode(known, next)).isEqualTo(next);
-    assertThat(ClusterDeltas.decode(known, next)).isEqualTo(next);
-  }
-
-  @SeededTest(runs = 1)
   void aDeltaFromAnotherVersionIsRefused(RandomGenerator random) {
     ClusterState message = ClusterDeltas.encode(state(random), state(random));
     ClusterState other = ClusterState.newBuilder().setVersion(77).build();
@@ -48,7 +39,7 @@ class ClusterDeltasPropertyTest {
   private static ClusterState state(RandomGenerator random) {
     var state =
         ClusterState.newBuilder()
-            .setLevel(FirstVersion.SPLITS)
+            .setLevel(Finalization.AFTER)
             .setVersion(random.nextInt(1, 9))
             .setLastShard(random.nextInt(2));
     ids(random).forEach(id -> state.addNodesBuilder().setId(id).setDraining(random.nextBoolean()));

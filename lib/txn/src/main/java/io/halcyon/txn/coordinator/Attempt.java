@@ -378,7 +378,6 @@ final class Attempt {
   /// Groups writes by shard, each with the timestamp from which it is validated.
   Map<ShardId, List<Write>> byShard(Iterator<BufferedWrite> some, Routing routing) {
     Map<ShardId, List<Write>> byShard = new LinkedHashMap<>();
-    boolean modes = routing.hasLockModes();
     some.forEachRemaining(write -> {
       Key key = write.key();
       byShard
@@ -389,7 +388,7 @@ final class Attempt {
                   write.value(),
                   basis(write),
                   kind(key),
-                  write.keepsKey() && modes,
+                  write.keepsKey(),
                   isLockedForInsert(key) ? 0 : locks.grant(key)));
     });
     return byShard;

@@ -136,7 +136,6 @@ final class CommandExecutor {
         || attempt.speculative().contains(key)
         || attempt.writes().contains(key)
         || attempt.superseded()
-        || !context.routing().cachesRows()
         || attempt.lockCount() >= LOCKS_MAX) {
       context.returnResult(step, new TxnResult.Done());
       return;

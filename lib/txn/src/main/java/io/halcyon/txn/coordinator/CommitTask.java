@@ -126,7 +126,7 @@ final class CommitTask {
     Attempt attempt = context.attempt();
     routingVersion = context.routing().version();
     if (attempt.writes().hasSpilled() && !attempt.mayStillCommit()) {
-      unsent = attempt.writes().batches(null);
+      unsent = attempt.writes().batches();
       prepare(step, txn, List.of());
       return;
     }
@@ -144,7 +144,7 @@ final class CommitTask {
           writes,
           writes.isEmpty() ? attempt.readAt() : checks.minTimestamp(),
           List.of());
-    } else if (attempt.mayStillCommit() && local && context.routing().fencesByEpoch()) {
+    } else if (attempt.mayStillCommit() && local) {
       // Only reads or locks have moved. All writes are sent with the commit, so none gets an
       // intent.
       prepare(step, txn, chunks);
@@ -226,14 +226,12 @@ final class CommitTask {
               @Override
               public boolean retryAfterFailure(CoordinatorStep next) {
                 finalizer.markResponseMissed();
-                if (context.routing().fencesByEpoch() && isSeparatedFromAnchor(txn, request)) {
+                if (isSeparatedFromAnchor(txn, request)) {
                   fallBackToTwoPhases(next, txn);
                   return false;
                 }
-                if (request instanceof Request.Commit) {
-                  return abandonUnlessColocated(next, txn);
-                }
-                if (context.routing().version() == routingVersion) {
+                if (request instanceof Request.Commit
+                    || context.routing().version() == routingVersion) {
                   return true;
                 }
                 // Keys that were on one shard may now be on several. If the transaction has
@@ -277,19 +275,6 @@ final class CommitTask {
             });
   }
 
-  /// Returns whether the writes sent with the commit request are still on the anchor's shard. If
-  /// not, fails the attempt, so that the next attempt routes the keys again.
-  private boolean abandonUnlessColocated(CoordinatorStep step, TxnRef txn) {
-    ShardId anchor = context.routing().shardOf(txn.anchor());
-    for (Write write : writesWithCommit) {
-      if (!context.routing().shardOf(write.key()).equals(anchor)) {
-        finalizer.abandon(step, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, write.key(), 0));
-        return false;
-      }
-    }
-    return true;
-  }
-
   private void prepare(CoordinatorStep step, TxnRef txn, List<List<Write>> chunks) {
     // After the fallback some keys have intents, which only a prepare takes into account.
     boolean again = context.attempt().intents().isPreparing();
@@ -302,7 +287,7 @@ final class CommitTask {
     finalizer.onWritesPending(writesWithCommit);
     List<List<Write>> prepared = new ArrayList<>(chunks);
     prepared.remove(writesWithCommit);
-    if (!again && context.routing().storesBatches() && isLarge(prepared)) {
+    if (!again && isLarge(prepared)) {
       context.attempt().intents().useBatches(context.routing());
       prepared = context.merged(prepared);
     }
@@ -496,8 +481,8 @@ final class CommitTask {
         });
   }
 
-  /// Returns how far to go beyond the timestamp that the anchor asks for. A leader of an earlier
-  /// release reserves none, so readers keep pushing during the refresh.
+  /// Returns how far to go beyond the timestamp that the anchor asks for. A new leader has lost the
+  /// reservation, so readers may keep pushing during the refresh.
   private long margin() {
     return moves <= EXACT_MOVES ? 0 : HlcTimestamp.packMillis(1L << Math.min(moves - 1, 6));
   }

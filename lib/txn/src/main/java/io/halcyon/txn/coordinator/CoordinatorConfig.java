@@ -16,6 +16,7 @@ package io.halcyon.txn.coordinator;
 /// @param restMillis rest before something undelivered is sent again
 /// @param pieceKeysMax keys of one prepare or resolve message
 /// @param batchedKeysMax keys of one prepare message that is stored as intent batches
+/// @param batchKeysMin keys for one shard from which a commit prepares intent batches
 /// @param pieceBytesMax bytes of the keys and values of one message, unless one write is larger
 /// @param movesMax how often a commit timestamp that readers pushed is moved before the transaction
 ///   restarts
@@ -37,6 +38,7 @@ public record CoordinatorConfig(
     long restMillis,
     int pieceKeysMax,
     int batchedKeysMax,
+    int batchKeysMin,
     long pieceBytesMax,
     int movesMax,
     int locksInOrderMax,
@@ -56,6 +58,7 @@ public record CoordinatorConfig(
           10,
           1_000,
           6_000,
+          100,
           1 << 20,
           16,
           4,
@@ -77,34 +80,6 @@ public record CoordinatorConfig(
     if (readLifetimeMillis < lifetimeMillis) {
       throw new IllegalArgumentException("readers must live as long as writers");
     }
-  }
-
-  /// Returns how many writes on one shard make an attempt use intent batches: a tenth of a full
-  /// message.
-  int batchKeysMin() {
-    return pieceKeysMax / 10;
-  }
-
-  /// Returns the same with a lifetime of at most `millis`.
-  public CoordinatorConfig withLifetimeAtMost(long millis) {
-    return new CoordinatorConfig(
-        writesMax,
-        writeBytesMax,
-        readSpansMax,
-        restartsMax,
-        heartbeatMillis,
-        patienceMillis,
-        lockTimeoutMillis,
-        idleTimeoutMillis,
-        Math.min(millis, lifetimeMillis),
-        readLifetimeMillis,
-        restMillis,
-        pieceKeysMax,
-        batchedKeysMax,
-        pieceBytesMax,
-        movesMax,
-        locksInOrderMax,
-        piecesAheadMax);
   }
 
   /// Returns the error message for a transaction that has exceeded its lifetime.

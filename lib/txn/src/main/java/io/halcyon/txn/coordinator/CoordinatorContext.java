@@ -272,23 +272,7 @@ final class CoordinatorContext {
       new ShardResolution(this, batched, new Request.ResolveAll(txn, outcome), done).start(step);
       return;
     }
-    KeyResolution resolution = new KeyResolution(this, txn, outcome, ended, done);
-    WriteBatches spilled = attempt.intents().takePrepared();
-    if (spilled == null) {
-      resolution.start(step, attempt.intents().keys());
-      return;
-    }
-    if (outcome instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)) {
-      // Removing the intents takes long. Meanwhile the abort record lets other transactions ignore
-      // them.
-      requests.send(
-          step,
-          PendingRequests.Scope.BACKGROUND,
-          () -> routing.shardOf(txn.anchor()),
-          new Request.Abort(txn, cause),
-          (_, _) -> {});
-    }
-    resolution.start(step, spilled);
+    new KeyResolution(this, txn, outcome, ended, done).start(step, attempt.intents().keys());
   }
 
   /// Adds the shards to which locks have moved with their tokens.
@@ -333,7 +317,7 @@ final class CoordinatorContext {
             if (!open.isEmpty()) {
               return;
             }
-            if (routing.fencesByEpoch() && routing.ringEpoch() != epoch) {
+            if (routing.ringEpoch() != epoch) {
               // Some locks may have moved to another shard before the release arrived.
               releaseLocks(next, done);
             } else {
@@ -394,9 +378,6 @@ final class CoordinatorContext {
   /// Returns the writes to send with the commit request: those on the anchor's shard, if they form
   /// a single chunk.
   List<Write> writesWithCommit(TxnRef txn, List<List<Write>> chunks) {
-    if (!routing.writesWithDecision()) {
-      return List.of();
-    }
     ShardId anchor = routing.shardOf(txn.anchor());
     List<List<Write>> there =
         chunks.stream()

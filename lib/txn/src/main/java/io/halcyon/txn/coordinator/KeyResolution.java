@@ -1,17 +1,14 @@
 package io.halcyon.txn.coordinator;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
-import io.halcyon.txn.spill.BufferedWrite;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Resolves intents by naming their keys, in the background. It serves attempts without intent
 /// batches, and the intents of other transactions that a request has met.
@@ -21,7 +18,6 @@ final class KeyResolution {
   private final TxnOutcome outcome;
   private final boolean ended;
   private final CoordinatorContext.CleanupCallback done;
-  private @Nullable WriteBatches unsent;
   private int pendingChunks;
 
   /// @param ended whether the transaction has ended, so that its locks are released too
@@ -44,16 +40,8 @@ final class KeyResolution {
     proceed(step);
   }
 
-  /// Resolves spilled writes, which have no intent batches below cluster version 16.
-  void start(CoordinatorStep step, WriteBatches spilled) {
-    unsent = spilled;
-    proceed(step);
-  }
-
   private void proceed(CoordinatorStep step) {
-    if (unsent != null && pendingChunks < context.config().piecesAheadMax() && unsent.hasNext()) {
-      sendAll(step, Lists.map(unsent.next(), BufferedWrite::key));
-    } else if (pendingChunks == 0) {
+    if (pendingChunks == 0) {
       done.onComplete(step);
     }
   }

@@ -91,10 +91,8 @@ final class LockTask {
     this.callback = callback;
     this.required = required;
     this.probes = lock.policy() == WaitPolicy.WAIT && !context.attempt().speculative().isEmpty();
-    boolean modes = context.routing().hasLockModes();
-    LockMode coarse = lock.mode().isExclusive() ? LockMode.EXCLUSIVE : LockMode.SHARED;
-    this.mode = modes ? lock.mode() : coarse;
-    this.sequence = modes && required ? context.attempt().locks().nextSequence() : 0;
+    this.mode = lock.mode();
+    this.sequence = required ? context.attempt().locks().nextSequence() : 0;
   }
 
   /// Makes the timestamp at which the shard reads the only key the snapshot; see {@link
@@ -160,7 +158,6 @@ final class LockTask {
     return lock.policy() == WaitPolicy.WAIT
         && mode != LockMode.KEY_SHARED
         && sequence != 0
-        && context.routing().cachesRows()
         && !contended
         && context.attempt().restarts() == 0
         && pendingChunks > (lock.purpose().inserts() ? 1 : context.config().locksInOrderMax());
@@ -445,7 +442,7 @@ final class LockTask {
     Row row = Objects.requireNonNull(rows.get(key));
     if (isNeedless(key)) {
       needless.add(key);
-      if (exists(key) && context.routing().cachesRows()) {
+      if (exists(key)) {
         attempt.rows().read(List.of(row), grant.at);
       }
     } else if (grant.number != 0) {
@@ -477,9 +474,6 @@ final class LockTask {
   }
 
   private void cacheRow(Row row, long at) {
-    if (!context.routing().cachesRows()) {
-      return;
-    }
     Attempt attempt = context.attempt();
     attempt.speculative().claim(row.key(), mode);
     attempt.rows().locked(row, at, mode);

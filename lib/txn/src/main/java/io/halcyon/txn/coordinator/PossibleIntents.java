@@ -15,7 +15,7 @@ final class PossibleIntents {
   private final Set<Key> withoutIntent = new HashSet<>();
   // Whether the commit has begun to prepare.
   private boolean isPreparing;
-  // For spilled writes: keys below this one may have intents whose resolution has not started.
+  // For spilled writes: keys below this one may have intents.
   private @Nullable Key preparedBelow;
   // The shards that were sent intent batches; null if the attempt stores separate intents.
   private @Nullable BatchedShards batchedShards;
@@ -58,13 +58,6 @@ final class PossibleIntents {
     preparedBelow = last.next();
   }
 
-  /// Returns the spilled writes that may have intents, only once; null if there are none.
-  @Nullable WriteBatches takePrepared() {
-    Key end = preparedBelow;
-    preparedBelow = null;
-    return end == null ? null : writes.batches(end);
-  }
-
   /// Returns whether a key is written, and its write was prepared or is being prepared.
   boolean isPrepareStarted(Key key) {
     return isPreparing
@@ -72,7 +65,7 @@ final class PossibleIntents {
         && writes.contains(key);
   }
 
-  /// Returns the keys that may have intents. For spilled writes see [#takePrepared].
+  /// Returns the keys that may have intents. Spilled writes have intent batches instead.
   List<Key> keys() {
     return isPreparing && !writes.hasSpilled()
         ? Lists.filter(writes.keys(), key -> !withoutIntent.contains(key))

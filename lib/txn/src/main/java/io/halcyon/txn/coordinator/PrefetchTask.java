@@ -27,7 +27,7 @@ final class PrefetchTask {
   }
 
   void start(CoordinatorStep step, TxnCommand.Prefetch prefetch) {
-    if (context.routing().cachesRows() && !attempt.superseded()) {
+    if (!attempt.superseded()) {
       read(step, prefetch.reads());
       lock(step, prefetch);
     }

@@ -307,8 +307,8 @@ final class ReadTask {
       }
     }
     int each = (int) Math.min(Integer.MAX_VALUE, (long) ranges.limitEach() + deleted);
-    long pieceBytesMax = context.routing().boundsRanges() ? context.config().pieceBytesMax() : 0;
-    ShardRanges.Division division = ShardRanges.divide(ranges, context.routing(), pieceBytesMax);
+    ShardRanges.Division division =
+        ShardRanges.divide(ranges, context.routing(), context.config().pieceBytesMax());
     join = division.join();
     for (ShardRanges.Piece piece : division.pieces()) {
       unsent.add(
@@ -383,7 +383,7 @@ final class ReadTask {
       return;
     }
     boolean unassigned = context.attempt().readAt() == 0;
-    if (unassigned && (unsent.size() == 1 || !context.routing().readsInOneRound())) {
+    if (unassigned && (unsent.size() == 1 || !context.routing().hasSqlKeys())) {
       if (pendingRequests == 0) {
         send(step, unsent.remove(), pusher.earlierPushes(), false, then);
       }
@@ -423,7 +423,7 @@ final class ReadTask {
             known,
             piece.limitEach(),
             provisionally,
-            context.routing().readsInOneRound() ? join : null);
+            context.routing().hasSqlKeys() ? join : null);
     context
         .requests()
         .send(
@@ -487,7 +487,7 @@ final class ReadTask {
     rows.rows().forEach(row -> found.put(row.key(), row));
     context.attempt().joined().add(rows.joined(), context.attempt().readAt());
     boolean keys = piece.limit() == 0;
-    if (context.routing().cachesRows() && (keys || rows.rows().size() <= SCANNED_ROWS_KEPT_MAX)) {
+    if (keys || rows.rows().size() <= SCANNED_ROWS_KEPT_MAX) {
       context.attempt().rows().read(rows.rows(), context.attempt().readAt());
     }
     if (!rows.rest().isEmpty() && keys) {

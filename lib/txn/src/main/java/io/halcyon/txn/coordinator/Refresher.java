@@ -96,8 +96,7 @@ final class Refresher {
   /// locked. Those rows can change only if their lock is lost, which the commit or [#checkReads]
   /// detects.
   boolean defersLockedRows() {
-    return context.routing().cachesRows()
-        && context.attempt().isolation() == Isolation.SERIALIZABLE;
+    return context.attempt().isolation() == Isolation.SERIALIZABLE;
   }
 
   /// See {@link TxnCommand.CheckReads}.

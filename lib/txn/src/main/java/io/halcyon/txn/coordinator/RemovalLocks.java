@@ -28,7 +28,7 @@ final class RemovalLocks {
   static void send(CoordinatorStep step, CoordinatorContext context, List<Key> removed) {
     Attempt attempt = context.attempt();
     TxnRef txn = attempt.ref();
-    if (txn == null || attempt.superseded() || !context.routing().hasLockModes()) {
+    if (txn == null || attempt.superseded()) {
       return;
     }
     List<Key> keys = Lists.filter(removed, key -> !attempt.lockedForRemoval().contains(key));

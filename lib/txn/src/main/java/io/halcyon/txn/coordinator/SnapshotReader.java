@@ -166,7 +166,7 @@ public final class SnapshotReader {
     for (Span span : ranges.spans()) {
       bytes += RequestChunker.size(span);
     }
-    if (bytes > KEY_BYTES_MAX || !routing.boundsRanges()) {
+    if (bytes > KEY_BYTES_MAX) {
       return null;
     }
     ShardRanges.Division division = ShardRanges.divide(ranges, routing, KEY_BYTES_MAX);
@@ -198,10 +198,10 @@ public final class SnapshotReader {
   private @Nullable List<Effect.Send> sends(
       List<Piece> pieces, int limitEach, boolean reverse, @Nullable IndexJoin wanted) {
     boolean provisional = readAt == 0 && pieces.size() > 1;
-    if (provisional && !routing.readsInOneRound()) {
+    if (provisional && !routing.hasSqlKeys()) {
       return null;
     }
-    IndexJoin join = routing.readsInOneRound() ? wanted : null;
+    IndexJoin join = routing.hasSqlKeys() ? wanted : null;
     List<Effect.Send> sends = new ArrayList<>(pieces.size());
     for (Piece piece : pieces) {
       var read =

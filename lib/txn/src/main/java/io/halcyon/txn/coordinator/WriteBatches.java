@@ -26,10 +26,6 @@ final class WriteBatches {
     return writes.hasNext();
   }
 
-  List<BufferedWrite> next() {
-    return next(1);
-  }
-
   /// Returns a batch with up to `count` times as many keys, and no more bytes.
   List<BufferedWrite> next(int count) {
     List<BufferedWrite> batch = new ArrayList<>();

@@ -82,11 +82,9 @@ final class WriteBuffer {
   }
 
   /// Returns the writes of a spilled buffer, which must no longer change.
-  ///
-  /// @param end the exclusive end key; null for none
-  WriteBatches batches(@Nullable Key end) {
-    Span span = new Span(SpilledWrites.ALL_KEYS.start(), end);
-    return new WriteBatches(within(span, false), Objects.requireNonNull(spilled).config());
+  WriteBatches batches() {
+    return new WriteBatches(
+        within(SpilledWrites.ALL_KEYS, false), Objects.requireNonNull(spilled).config());
   }
 
   void savepoint(String name) {

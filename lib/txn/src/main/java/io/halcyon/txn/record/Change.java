@@ -13,7 +13,7 @@ public sealed interface Change {
 
   record RemoveIntent(Key key) implements Change {}
 
-  /// Writes many intents as one record. From cluster version 16.
+  /// Writes many intents as one record.
   record PutBatch(IntentBatch batch) implements Change {}
 
   /// Removes a batch. If its transaction has committed, each replica first writes the versions of

@@ -58,6 +58,7 @@ class AbandonedCommitTest {
             10,
             100,
             100,
+            100,
             10_000,
             4,
             4,

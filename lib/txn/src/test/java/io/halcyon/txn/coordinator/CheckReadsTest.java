@@ -30,7 +30,6 @@ class CheckReadsTest {
 
   @BeforeEach
   void createCounter() {
-    cluster.keepRows();
     cluster.put(COUNTER, "1");
     cluster.pass(10);
   }

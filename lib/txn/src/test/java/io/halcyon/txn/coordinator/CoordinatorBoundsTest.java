@@ -37,6 +37,7 @@ class CoordinatorBoundsTest {
               10,
               100,
               100,
+              100,
               PIECE_BYTES,
               4,
               4,

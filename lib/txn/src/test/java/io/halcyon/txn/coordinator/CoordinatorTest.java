@@ -373,6 +373,7 @@ class CoordinatorTest {
             10,
             2,
             2,
+            100,
             d.pieceBytesMax(),
             4,
             4,
@@ -396,8 +397,8 @@ class CoordinatorTest {
   void aLargeTransactionGoesInPieces() {
     CoordinatorConfig pieces =
         new CoordinatorConfig(
-            100_000, 256 << 20, 10, 1, 1_000, 10, 0, 60_000, 300_000, 300_000, 10, 100, 100, 10_000,
-            4, 4, 2);
+            100_000, 256 << 20, 10, 1, 1_000, 10, 0, 60_000, 300_000, 300_000, 10, 100, 100, 100,
+            10_000, 4, 4, 2);
     FakeCluster wide = new FakeCluster(pieces);
     Session txn = wide.begin(Isolation.SERIALIZABLE);
     for (int i = 0; i < 2_500; i++) {
@@ -439,8 +440,8 @@ class CoordinatorTest {
   void aLockIsWaitedForNoLongerThanAllowed() {
     CoordinatorConfig hasty =
         new CoordinatorConfig(
-            100, 1_000, 10, 1, 1_000, 10, 100, 60_000, 300_000, 300_000, 10, 100, 100, 10_000, 4, 4,
-            2);
+            100, 1_000, 10, 1, 1_000, 10, 100, 60_000, 300_000, 300_000, 10, 100, 100, 100, 10_000,
+            4, 4, 2);
     FakeCluster quick = new FakeCluster(hasty);
     quick.begin(Isolation.SERIALIZABLE).say(lock("a1"));
     Session waiter = quick.begin(Isolation.SERIALIZABLE);

@@ -63,9 +63,7 @@ class DistantCommitTest {
   private final List<Session> neighbours = new ArrayList<>();
   private long resolvedLagMax;
 
-  DistantCommitTest() {
-    cluster.keepRows();
-  }
+  DistantCommitTest() {}
 
   static Stream<Arguments> combinations() {
     return Stream.of(Shape.values())

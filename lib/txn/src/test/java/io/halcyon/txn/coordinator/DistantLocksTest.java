@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DistantLocksTest {
   private static FakeCluster cluster() {
     FakeCluster cluster = new FakeCluster(CoordinatorConfig.DEFAULT, ParticipantConfig.DEFAULT);
-    cluster.keepRows();
     return cluster;
   }
 

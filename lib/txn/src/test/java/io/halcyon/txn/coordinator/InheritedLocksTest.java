@@ -15,7 +15,6 @@ import io.halcyon.txn.record.TxnRef;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,11 +28,6 @@ class InheritedLocksTest {
   private static final long DETECTION_MILLIS = 4 * SHARDS.reportWaitMillis() + 50;
 
   private final FakeCluster cluster = new FakeCluster(CoordinatorConfig.DEFAULT, SHARDS);
-
-  @BeforeEach
-  void useLockModes() {
-    cluster.useLockModes();
-  }
 
   private static TxnCommand lock(String key) {
     return new TxnCommand.Lock(List.of(Key.of(key)), LockMode.EXCLUSIVE, WaitPolicy.WAIT);

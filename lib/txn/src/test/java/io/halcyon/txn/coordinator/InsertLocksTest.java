@@ -13,7 +13,6 @@ import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.record.Key;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,11 +21,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// different shards.
 class InsertLocksTest {
   private final FakeCluster cluster = new FakeCluster();
-
-  @BeforeEach
-  void useAllFeatures() {
-    cluster.keepRows();
-  }
 
   private static TxnCommand lock(Purpose purpose, String... keys) {
     return new TxnCommand.Lock(

@@ -19,7 +19,6 @@ class LargeDeleteTest {
   private final FakeCluster cluster = new FakeCluster();
 
   private Session deleting(int rows) {
-    cluster.storeBatches();
     Session txn = cluster.begin(Isolation.SERIALIZABLE);
     for (int key = 0; key < 2 * rows; key++) {
       txn.say(new TxnCommand.Put(Key.of("abc".charAt(key % 3) + "-table/" + key), null));

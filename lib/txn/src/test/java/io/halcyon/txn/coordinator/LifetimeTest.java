@@ -20,8 +20,8 @@ class LifetimeTest {
   private final FakeCluster cluster =
       new FakeCluster(
           new CoordinatorConfig(
-              100, 1_000, 10, 1, 100, 10, 0, 60_000, LIFETIME, 60_000, 10, 100, 100, 10_000, 4, 4,
-              2));
+              100, 1_000, 10, 1, 100, 10, 0, 60_000, LIFETIME, 60_000, 10, 100, 100, 100, 10_000, 4,
+              4, 2));
   private final Session txn = cluster.begin(Isolation.SERIALIZABLE);
 
   @Test
@@ -42,7 +42,7 @@ class LifetimeTest {
     FakeCluster patient =
         new FakeCluster(
             new CoordinatorConfig(
-                100, 1_000, 10, 1, 100, 10, 0, 3_600_000, 3_600_000, 3_600_000, 10, 100, 100,
+                100, 1_000, 10, 1, 100, 10, 0, 3_600_000, 3_600_000, 3_600_000, 10, 100, 100, 100,
                 10_000, 4, 4, 2));
     TxnCommand lock =
         new TxnCommand.Lock(List.of(Key.of("b1")), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT);

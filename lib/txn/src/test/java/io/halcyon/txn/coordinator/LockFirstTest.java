@@ -23,7 +23,6 @@ class LockFirstTest {
 
   @BeforeEach
   void fill() {
-    cluster.keepRows();
     List.of("a1", "a2").forEach(key -> cluster.put(key, "old"));
     cluster.pass(10);
   }

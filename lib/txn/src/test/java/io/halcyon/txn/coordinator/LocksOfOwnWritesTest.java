@@ -23,7 +23,6 @@ class LocksOfOwnWritesTest {
   @EnumSource(Isolation.class)
   void aSearchWaitsForTheLockOfARowThatExistsOnlyInItsOwnWrites(Isolation isolation) {
     FakeCluster cluster = new FakeCluster();
-    cluster.useLockModes();
     Session holder = cluster.begin(isolation);
     holder.say(lock(Purpose.KEYS), TxnResult.Locked.class);
     Session writer = cluster.begin(isolation);

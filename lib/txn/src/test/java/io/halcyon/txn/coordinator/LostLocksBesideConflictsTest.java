@@ -13,7 +13,6 @@ import io.halcyon.txn.record.Key;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,11 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// on different shards.
 class LostLocksBesideConflictsTest {
   private final FakeCluster cluster = new FakeCluster();
-
-  @BeforeEach
-  void useLockModes() {
-    cluster.useLockModes();
-  }
 
   private static TxnCommand lock(String... keys) {
     return new TxnCommand.Lock(

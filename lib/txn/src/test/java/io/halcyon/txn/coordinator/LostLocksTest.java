@@ -23,7 +23,6 @@ class LostLocksTest {
 
   private static FakeCluster cluster() {
     FakeCluster cluster = new FakeCluster();
-    cluster.useLockModes();
     cluster.put("b1", "locked");
     return cluster;
   }

@@ -40,8 +40,8 @@ class ManyIntentsTest {
   }
 
   /// Commits, and dies before it has resolved anything.
-  private void decide(Session txn) {
-    txn.dieBefore(Request.Resolve.class);
+  private void decide(Session txn, Class<? extends Request> resolution) {
+    txn.dieBefore(resolution);
     txn.say(commit());
     cluster.pass(100);
     assertThat(txn.dead()).isTrue();
@@ -59,7 +59,7 @@ class ManyIntentsTest {
   void aScanHasThemPageByPageAmongWhatIsStored(boolean reverse) {
     int count = 60;
     IntStream.range(0, count).forEach(i -> cluster.put(key(2 * i + 1, ""), "stored"));
-    decide(writing("a", count, "", "v".repeat(100_000)));
+    decide(writing("a", count, "", "v".repeat(100_000)), Request.Resolve.class);
     List<String> expected = IntStream.range(0, 2 * count).mapToObj(i -> key(i, "")).toList();
 
     Session reader = cluster.begin(Isolation.SERIALIZABLE);
@@ -73,7 +73,7 @@ class ManyIntentsTest {
     int count = 1_000;
     Session before = cluster.begin(Isolation.SERIALIZABLE);
     before.say(new TxnCommand.Scan(OF_B, 10, false));
-    decide(writing("a" + LONG, count, "", "x"));
+    decide(writing("a" + LONG, count, "", "x"), Request.ResolveAll.class);
 
     before.say(new TxnCommand.Advance(cluster.shardOf("a").now()), TxnResult.MustRestart.class);
     String[] keys = IntStream.range(0, count).mapToObj(i -> key(2 * i, "")).toArray(String[]::new);
@@ -95,7 +95,7 @@ class ManyIntentsTest {
   @ParameterizedTest
   @EnumSource(names = {"NOWAIT", "SKIP_LOCKED"})
   void whoDoesNotWaitGetsPastTheDead(WaitPolicy policy) {
-    decide(writing("a", 1, "", "x"));
+    decide(writing("a", 1, "", "x"), Request.Resolve.class);
     TxnCommand lock = new TxnCommand.Lock(List.of(Key.of(key(0, ""))), LockMode.EXCLUSIVE, policy);
     cluster.pass(10_000);
     Session first = cluster.begin(Isolation.SERIALIZABLE);

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 /// A large transaction gives a shard a few pieces at a time: what others ask of it comes between
 /// them, and not behind all.
 class ManyPiecesTest {
-  private static final int PIECES = 10;
-  private static final int KEYS = PIECES * CoordinatorConfig.DEFAULT.pieceKeysMax();
+  private static final int PIECES = 4;
+  private static final int KEYS = PIECES * CoordinatorConfig.DEFAULT.batchedKeysMax();
   private static final int AHEAD = CoordinatorConfig.DEFAULT.piecesAheadMax();
 
   private final FakeCluster cluster = new FakeCluster();
@@ -48,7 +48,7 @@ class ManyPiecesTest {
   }
 
   @Test
-  void smallChunksCommitTheSameWritesInFourTimesAsManyRequests() {
+  void smallChunksCommitTheSameWritesInRequestsOfAQuarterPiece() {
     Session txn = large();
     txn.coordinator().useSmallChunks();
 
@@ -56,19 +56,20 @@ class ManyPiecesTest {
     cluster.pass(50);
 
     assertThat(txn.last()).isInstanceOf(TxnResult.Committed.class);
-    assertThat(txn.sent(Request.Prepare.class)).isEqualTo(4 * PIECES + 1);
+    assertThat(txn.sent(Request.Prepare.class))
+        .isEqualTo(4 * KEYS / CoordinatorConfig.DEFAULT.pieceKeysMax() + 1);
     assertThat(cluster.intentCount()).isZero();
     assertThat(rows(cluster.begin(Isolation.SERIALIZABLE).say(get("b0")))).containsExactly("b0=x");
   }
 
   @Test
-  void whatWasNotSentBeforeARollbackNeverIsAndAllIsResolvedInTurn() {
+  void whatWasNotSentBeforeARollbackNeverIsAndAllIsResolved() {
     Session txn = large();
     cluster.shardOf("b").hold();
     txn.say(commit());
 
     assertThat(txn.say(new TxnCommand.Rollback())).isEqualTo(new TxnResult.RolledBack());
-    assertThat(txn.sent(Request.Resolve.class)).isEqualTo(AHEAD + 1);
+    assertThat(txn.sent(Request.ResolveAll.class)).isEqualTo(2);
     assertThat(txn.coordinator().isFinished()).isFalse();
 
     cluster.shardOf("b").land();

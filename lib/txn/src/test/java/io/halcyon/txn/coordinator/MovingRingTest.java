@@ -31,7 +31,6 @@ class MovingRingTest {
   private static final Key MOVING = Key.of("m");
 
   private long version;
-  private boolean fences = true;
   private final Routing routing =
       new Routing() {
         @Override
@@ -42,16 +41,6 @@ class MovingRingTest {
         @Override
         public long ringEpoch() {
           return version;
-        }
-
-        @Override
-        public boolean fencesByEpoch() {
-          return fences;
-        }
-
-        @Override
-        public boolean hasLockModes() {
-          return true;
         }
 
         @Override
@@ -160,14 +149,6 @@ class MovingRingTest {
         .isInstanceOfSatisfying(
             Effect.ReturnResult.class,
             told -> assertThat(told.result()).isInstanceOf(TxnResult.Committed.class));
-  }
-
-  @Test
-  void belowClusterVersion13ItIsAborted() {
-    fences = false;
-    TxnRef ref = splitUnderACommit();
-
-    assertThat(asked()).isEqualTo(new Request.Abort(ref, TxnOutcome.Cause.COORDINATOR));
   }
 
   @Test

@@ -62,18 +62,6 @@ class RangesTest {
   }
 
   @Test
-  void nodesOfTheFirstReleaseAreAskedForEachRange() {
-    put10("a");
-    cluster.ofFirstLevel();
-    Session txn = cluster.begin(Isolation.SERIALIZABLE);
-
-    TxnCommand command = ranges(100, ALL, false, span("a1", "a3"), span("a5", "a7"));
-    assertThat(rows(txn.say(command))).containsExactly("a1=x", "a2=x", "a5=x", "a6=x");
-    assertThat(txn.sent(Request.Read.class)).isEqualTo(2);
-    assertThat(new SnapshotReader(cluster).start(command)).isNull();
-  }
-
-  @Test
   void theFirstRowsOfEachRangeAreThoseUnderOwnWrites() {
     put10("a");
     put10("b");

@@ -22,7 +22,6 @@ class ShardResolutionTest {
 
   private long epoch = 1;
   private List<Integer> ring = List.of(1, 2, 3, 4);
-  private boolean storesBatches = true;
   private long millis;
   private final Routing routing =
       new Routing() {
@@ -34,11 +33,6 @@ class ShardResolutionTest {
         @Override
         public List<ShardId> shardsOf(Span span) {
           return ring.stream().map(ShardId::new).toList();
-        }
-
-        @Override
-        public boolean storesBatches() {
-          return storesBatches;
         }
 
         @Override
@@ -113,16 +107,6 @@ class ShardResolutionTest {
     decide();
 
     assertThat(pending()).containsExactly("Resolve 2", "Resolve 3");
-  }
-
-  @Test
-  void anUpgradeDuringTheCommitDoesNotChangeTheKindOfItsIntents() {
-    storesBatches = false;
-    commit(1_500);
-    storesBatches = true;
-    decide();
-
-    assertThat(pending()).containsExactly("Resolve 2", "Resolve 2", "Resolve 3");
   }
 
   @Test

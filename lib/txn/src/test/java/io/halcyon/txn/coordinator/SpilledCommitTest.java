@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A transaction of 900 spilled writes, which are prepared and resolved in batches of 100.
+/// A transaction of 900 spilled writes, which are prepared in batches of 100.
 class SpilledCommitTest {
   private static final int KEYS = 900;
   private static final Span ALL = new Span(Key.of("a"), Key.of("d"));
@@ -61,13 +61,13 @@ class SpilledCommitTest {
   }
 
   @Test
-  void eachWriteIsPreparedAndResolvedOnce() {
+  void eachWriteIsPreparedOnceAndEachShardResolvesOnce() {
     Session txn = large("x");
 
     txn.say(commit(), TxnResult.Committed.class);
 
     assertThat(txn.sent(Request.Prepare.class)).isEqualTo(9);
-    assertThat(txn.sent(Request.Resolve.class)).isEqualTo(9);
+    assertThat(txn.sent(Request.ResolveAll.class)).isEqualTo(3);
     assertThat(txn.coordinator().isFinished()).isTrue();
     assertThat(cluster.intentCount()).isZero();
     assertThat(cluster.recordCount()).isZero();
@@ -80,10 +80,9 @@ class SpilledCommitTest {
     cluster.put(key(250), "other");
 
     txn.say(commit(), TxnResult.MustRestart.class);
-    txn.say(new TxnCommand.Rollback(), TxnResult.RolledBack.class);
 
     assertThat(txn.sent(Request.Prepare.class)).isEqualTo(3);
-    assertThat(txn.sent(Request.Resolve.class)).isEqualTo(3);
+    assertThat(txn.sent(Request.ResolveAll.class)).isOne();
     assertThat(cluster.intentCount()).isZero();
     assertThat(stored()).containsExactly("a250=other");
   }
@@ -120,7 +119,7 @@ class SpilledCommitTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 5, 9, 10, 12, 18})
+  @ValueSource(ints = {1, 5, 9, 10, 12})
   void aRouterThatDiesLeavesAllOrNothing(int sends) {
     Session txn = large("x");
     txn.dieAfter(sends);
@@ -158,13 +157,11 @@ class SpilledCommitTest {
     assertThat(scan.truncated()).isTrue();
   }
 
-  /// Each pass over the files takes about 70 reads.
-  @ParameterizedTest
-  @ValueSource(ints = {30, 110})
-  void aDamagedFileNeitherCommitsAPartNorLosesTheRecord(int read) {
-    boolean decided = read > 70;
+  /// The commit reads the files about 70 times.
+  @Test
+  void aDamagedFileCommitsNoPart() {
     Session txn = large("x");
-    txn.files().corruptRead(read);
+    txn.files().corruptRead(30);
 
     assertThatThrownBy(() -> txn.say(commit())).hasMessageContaining("corrupted");
     // A router would drop the coordinator here. In this test it still receives the responses in
@@ -172,9 +169,9 @@ class SpilledCommitTest {
     Throwable later = catchThrowable(() -> cluster.pass(100));
 
     assertThat(later == null || later instanceof IllegalStateException).isTrue();
-    assertThat(txn.sent(Request.Commit.class)).isEqualTo(decided ? 1 : 0);
+    assertThat(txn.sent(Request.Commit.class)).isZero();
     assertThat(txn.sent(Request.Forget.class)).isZero();
-    assertThat(stored()).hasSize(decided ? KEYS : 0);
+    assertThat(stored()).isEmpty();
   }
 
   @Test

@@ -26,7 +26,6 @@ class TxnRowCacheTest {
 
   @BeforeEach
   void fill() {
-    cluster.keepRows();
     List.of("a1", "a2", "b1", "c1").forEach(key -> cluster.put(key, "old"));
     cluster.pass(10);
   }

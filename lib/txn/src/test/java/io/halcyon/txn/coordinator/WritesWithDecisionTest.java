@@ -61,17 +61,6 @@ class WritesWithDecisionTest {
   }
 
   @Test
-  void besideNodesOfTheFirstReleaseAllShardsPrepare() {
-    cluster.ofFirstLevel();
-    Session txn = transfer(cluster);
-
-    assertThat(txn.say(commit())).isInstanceOf(TxnResult.Committed.class);
-
-    assertThat(txn.sent(Request.Prepare.class)).isEqualTo(2);
-    assertThat(read()).containsExactly("a1=x", "b1=y");
-  }
-
-  @Test
   void whatWasReadThereAndHasChangedSinceIsNotOverwritten() {
     Session txn = transfer(cluster);
     cluster.put("a1", "another's");

@@ -171,9 +171,6 @@ public final class FakeCluster implements Routing {
 
   private static final int MESSAGE_BYTES_MAX = 4 << 20;
 
-  private boolean lockModes;
-  private boolean keepsRows;
-  private boolean storesBatches;
   private boolean oneRoundReads;
 
   private record Place(ShardId shard, long call) {}
@@ -187,7 +184,6 @@ public final class FakeCluster implements Routing {
   private final NavigableMap<Long, List<Runnable>> inTransit = new TreeMap<>();
   private final List<Runnable> periodic = new ArrayList<>();
   private final CoordinatorConfig config;
-  private boolean ofFirstLevel;
   private long requests;
   private long millis;
   private long hlc;
@@ -229,11 +225,6 @@ public final class FakeCluster implements Routing {
     Session session = new Session(new Coordinator(settings, this, start, millis));
     sessions.add(session);
     return session;
-  }
-
-  /// From now on there are nodes of the first release.
-  public void ofFirstLevel() {
-    ofFirstLevel = true;
   }
 
   /// Commits one write outside of any other transaction.
@@ -336,60 +327,20 @@ public final class FakeCluster implements Routing {
     return shards.values().stream().mapToInt(shard -> shard.state().recordCount()).sum();
   }
 
-  @Override
-  public boolean writesWithDecision() {
-    return !ofFirstLevel;
-  }
-
-  /// From now on shards know provisional reads and index joins.
+  /// From now on the keys are SQL's, which allows provisional reads and index joins.
   public void readInOneRound() {
     oneRoundReads = true;
   }
 
   @Override
-  public boolean readsInOneRound() {
+  public boolean hasSqlKeys() {
     return oneRoundReads;
-  }
-
-  /// From now on shards know all lock modes.
-  public void useLockModes() {
-    lockModes = true;
-  }
-
-  @Override
-  public boolean hasLockModes() {
-    return lockModes;
-  }
-
-  /// From now on transactions keep the rows that they have read or locked.
-  public void keepRows() {
-    useLockModes();
-    keepsRows = true;
-  }
-
-  @Override
-  public boolean cachesRows() {
-    return keepsRows;
-  }
-
-  public void storeBatches() {
-    storesBatches = true;
-  }
-
-  @Override
-  public boolean storesBatches() {
-    return storesBatches;
   }
 
   /// Returns how many proposals all shards have applied. A node puts a large one in a log entry of
   /// its own.
   public int proposalCount() {
     return shards.values().stream().mapToInt(FakeShard::proposalCount).sum();
-  }
-
-  @Override
-  public boolean boundsRanges() {
-    return !ofFirstLevel;
   }
 
   @Override

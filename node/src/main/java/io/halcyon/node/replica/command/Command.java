@@ -161,7 +161,7 @@ public sealed interface Command {
   /// @param session the session in which the shard imports them; null to delete the leftovers of
   ///   tokens that have moved away
   /// @param effects an entry that contains only record effects
-  /// @param purge whether the effects remove the leftovers of a split
+  /// @param purge whether the effects remove records regardless of ownership
   record Records(@Nullable MoveSession session, TokenSet tokens, byte[] effects, boolean purge)
       implements Keyless {}
 

@@ -5,7 +5,6 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.idempotency.StoredResponse;
-import io.halcyon.core.ring.TokenSet;
 import io.halcyon.node.replica.command.Evaluator;
 import io.halcyon.node.replica.command.GcHorizonRecord;
 import io.halcyon.node.replica.command.StoredWriteOutcome;
@@ -159,7 +158,7 @@ public final class ReplicaErasure {
 
   private void replicate(EntryWriter effects) {
     if (effects.count() > 0) {
-      commit(internalWrites.purge(TokenSet.EMPTY, effects.finish(0, 0)));
+      commit(internalWrites.purge(effects.finish(0, 0)));
     }
   }
 

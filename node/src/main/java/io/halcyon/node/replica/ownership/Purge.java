@@ -26,15 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// parent and child, `(shard (4) | tokens)*`.
 ///
 /// Once the split is finished, the leader {@linkplain #discard discards} the tokens, and each
-/// replica drops their records from its own files. Below cluster version 16 the leader deletes the
-/// records through the log instead, and each replica then compacts its store.
+/// replica drops their records from its own files. An old log may instead have entries that delete
+/// the records, after which the replica compacts its store.
 ///
 /// Thread-safe.
 public final class Purge {
   private static final byte[] META = "purge".getBytes(StandardCharsets.UTF_8);
 
   private final ReplicaData data;
-  private final InternalWrites internalWrites;
   private final OwnershipChanges ownershipChanges;
   private final AtomicInteger compactionsDue = new AtomicInteger();
   private volatile TokenSet tokens = TokenSet.EMPTY;
@@ -44,11 +43,10 @@ public final class Purge {
 
   public Purge(ReplicaData data, InternalWrites internalWrites, OwnershipChanges ownershipChanges) {
     this.data = data;
-    this.internalWrites = internalWrites;
     this.ownershipChanges = ownershipChanges;
   }
 
-  /// Returns the tokens that the leader has yet to discard, or to delete through the log.
+  /// Returns the tokens that the leader has yet to discard.
   public TokenSet tokens() {
     return tokens;
   }
@@ -75,8 +73,7 @@ public final class Purge {
     return hasForeignRecords() || compactionsDue.get() > 0;
   }
 
-  /// Discards the tokens that remain, unless the shard's ownership has changed since `epoch`. Needs
-  /// cluster version 16.
+  /// Discards the tokens that remain, unless the shard's ownership has changed since `epoch`.
   public CompletableFuture<Boolean> discard(long epoch) {
     return ownershipChanges.submit(entry -> {
       TokenSet foreign = tokens;
@@ -98,26 +95,6 @@ public final class Purge {
     int due = compactionsDue.get();
     data.store().splits().compact();
     var _ = compactionsDue.updateAndGet(now -> Math.max(0, now - due));
-  }
-
-  /// Replicates effects that were planned for `planned`, unless some of these tokens have returned.
-  public CompletableFuture<Boolean> remove(TokenSet planned, byte[] effects) {
-    return internalWrites.purge(planned, effects);
-  }
-
-  /// Records that a pass over the store has purged `planned`, unless the shard's ownership has
-  /// changed since `epoch`, at which the pass began.
-  public CompletableFuture<Boolean> finish(TokenSet planned, long epoch) {
-    return ownershipChanges.submit(entry -> {
-      if (data.ownedEpoch() == epoch) {
-        exclude(planned, entry);
-      }
-      return null;
-    });
-  }
-
-  boolean covers(TokenSet planned) {
-    return planned.minus(tokens).isEmpty();
   }
 
   /// Estimates the fraction of the store's spread data that the shard owns, if tokens have equal

@@ -112,7 +112,7 @@ public final class TokenOwnership {
   /// Returns why records must not be written or removed, or null. Called by the shard's executor.
   public @Nullable Failure checkRecords(Command.Records records) {
     if (records.purge()) {
-      return purge.covers(records.tokens()) ? null : superseded();
+      return null;
     }
     MoveSession session = records.session();
     boolean allowed =

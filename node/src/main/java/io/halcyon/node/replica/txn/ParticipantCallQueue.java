@@ -40,7 +40,6 @@ public final class ParticipantCallQueue {
   private final ReplicaData data;
   private final HlcClock clock;
   private final Lease lease;
-  private final IntSupplier clusterVersion;
   private final Runnable flush;
   private final Queue<ParticipantCall> calls = new ConcurrentLinkedQueue<>();
   private final Queue<LargeCall> large = new ConcurrentLinkedQueue<>();
@@ -58,7 +57,6 @@ public final class ParticipantCallQueue {
     this.data = data;
     this.clock = clock;
     this.lease = lease;
-    this.clusterVersion = clusterVersion;
     this.flush = flush;
   }
 
@@ -119,8 +117,7 @@ public final class ParticipantCallQueue {
           TxnCodec.decodeCall(request.buffer(), request.bodyOffset(), request.bodyLength());
       Request parsed = call.request();
       Ownership checked = data.ownership();
-      Failure refused =
-          ParticipantPreconditions.checkOwner(clusterVersion, checked, parsed, request.epoch());
+      Failure refused = ParticipantPreconditions.checkOwner(checked, parsed, request.epoch());
       if (refused == null && !clock.merge(parsed.latest())) {
         refused = new Failure.ClockSkew("the request names a time too far in the future");
       }

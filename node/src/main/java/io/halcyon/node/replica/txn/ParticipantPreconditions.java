@@ -1,7 +1,6 @@
 package io.halcyon.node.replica.txn;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.replica.state.Ownership;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.txn.participant.Request;
@@ -10,7 +9,6 @@ import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Write;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The checks that a coordinator's request must pass before it reaches the participant. Stateless.
@@ -32,9 +30,8 @@ public final class ParticipantPreconditions {
   /// Returns why this shard must not serve the request (rule R1), or null.
   ///
   /// @param epoch see {@link Ownership#checkRange}
-  static @Nullable Failure checkOwner(
-      IntSupplier clusterVersion, Ownership ownership, Request request, long epoch) {
-    if (request.fencedByEpoch() && clusterVersion.getAsInt() >= FirstVersion.SPLITS) {
+  static @Nullable Failure checkOwner(Ownership ownership, Request request, long epoch) {
+    if (request.fencedByEpoch()) {
       Failure stale = ownership.checkRange(epoch);
       if (stale != null) {
         return stale;

@@ -2,7 +2,6 @@ package io.halcyon.node.replica.txn;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.command.PendingWrite;
 import io.halcyon.node.replica.command.SingleWrite;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class ParticipantResponder {
   private final FloorKeeper floor;
   private final Lease lease;
-  private final IntSupplier clusterVersion;
   private final ReplicationSpans replicationSpans;
   private final WritePreconditions preconditions;
   private final WriteResponder writeResponder;
@@ -47,7 +45,6 @@ public final class ParticipantResponder {
       LoadSampler load) {
     this.floor = floor;
     this.lease = lease;
-    this.clusterVersion = clusterVersion;
     this.replicationSpans = replicationSpans;
     this.preconditions = preconditions;
     this.writeResponder = writeResponder;
@@ -148,11 +145,10 @@ public final class ParticipantResponder {
   }
 
   private void send(ParticipantCall.Remote call, Response response, long lockWaitMillis) {
-    boolean timed = lockWaitMillis > 0 && clusterVersion.getAsInt() >= FirstVersion.PLACEMENT;
     byte[] body;
     try {
       body =
-          timed
+          lockWaitMillis > 0
               ? TxnCodec.encode(new TxnCodec.Timed(response, lockWaitMillis))
               : TxnCodec.encode(response);
     } catch (HalcyonException e) {

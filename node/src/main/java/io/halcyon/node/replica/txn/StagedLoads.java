@@ -3,7 +3,6 @@ package io.halcyon.node.replica.txn;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.replica.command.Command;
 import io.halcyon.node.replica.state.LogHandle;
 import io.halcyon.node.replica.state.ReplicaData;
@@ -69,10 +68,7 @@ public final class StagedLoads {
 
   /// Returns whether a command is a load to be staged.
   public static boolean appliesTo(Command command, ShardId shard, IntSupplier clusterVersion) {
-    return command instanceof Command.Load load
-        && load.ingest()
-        && !shard.equals(ShardId.SYSTEM)
-        && clusterVersion.getAsInt() >= FirstVersion.SPLITS;
+    return command instanceof Command.Load load && load.ingest() && !shard.equals(ShardId.SYSTEM);
   }
 
   /// Registers a call to the participant, and returns whether it is a load to be staged.

@@ -64,9 +64,9 @@ public final class InternalWrites {
     return submitCommand(new Command.Records(session, tokens, effects, false), effects.length);
   }
 
-  /// Removes records that a split has left behind, unless some of their tokens have returned.
-  public CompletableFuture<Boolean> purge(TokenSet tokens, byte[] effects) {
-    return submitCommand(new Command.Records(null, tokens, effects, true), effects.length);
+  /// Removes records of any token, whether or not the shard owns it.
+  public CompletableFuture<Boolean> purge(byte[] effects) {
+    return submitCommand(new Command.Records(null, TokenSet.EMPTY, effects, true), effects.length);
   }
 
   /// Deletes versions whose TTL has passed. Must be called on the leader.

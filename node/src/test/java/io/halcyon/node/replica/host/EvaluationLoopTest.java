@@ -27,7 +27,16 @@ import org.junit.jupiter.api.io.TempDir;
 class EvaluationLoopTest {
   private static final ReplicaConfig SMALL =
       new ReplicaConfig(
-          2, Duration.ZERO, 10, 10_000, 5, 10_000, Duration.ofMinutes(10), Duration.ofMinutes(10));
+          2,
+          Duration.ZERO,
+          10,
+          10_000,
+          5,
+          10_000,
+          Duration.ofMinutes(10),
+          Duration.ofMinutes(10),
+          ReplicaConfig.DEFAULT.protectionMax(),
+          0);
 
   @TempDir Path directory;
 
@@ -127,7 +136,9 @@ class EvaluationLoopTest {
             1_000,
             1 << 20,
             Duration.ofMinutes(10),
-            Duration.ofMinutes(10));
+            Duration.ofMinutes(10),
+            ReplicaConfig.DEFAULT.protectionMax(),
+            0);
     try (TestShard shard = TestShard.led(directory, 1, small)) {
       long before = lastIndex(shard);
       List<Answer> answers = new ArrayList<>();

@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.TxnAnswer;
@@ -194,15 +193,6 @@ class LockHandoverDriverTest {
     assertThat(pages).hasSize(4).allMatch(bytes -> bytes < 260 << 10);
     assertThat(names)
         .allMatch(name -> tryLock(2, txn("a"), name).response() instanceof Response.LockRefused);
-  }
-
-  @Test
-  void belowClusterVersion12NothingIsSavedAndBalancingIsToldSo() {
-    assertThat(shard.replica(1).wouldLoseLocks()).isFalse();
-    shard.cluster(state -> state.setLevel(FirstVersion.FAULT_ISOLATION - 1));
-    assertThat(shard.replica(1).wouldLoseLocks()).isTrue();
-    var _ = transfer(1, 2);
-    assertThat(verify(2)).isInstanceOf(Response.LockLost.class);
   }
 
   @Test

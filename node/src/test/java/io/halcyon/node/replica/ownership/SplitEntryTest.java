@@ -11,7 +11,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.TokenSet;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.cluster.RingCodec;
@@ -20,7 +19,6 @@ import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.Transactions;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.raftstorage.engine.ShardStore;
-import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.txn.movement.MoveSession;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
@@ -46,14 +44,12 @@ class SplitEntryTest {
   private static final RingRecord HALVED =
       TestShard.ring(TestShard.SHARD, CHILD).toBuilder().setEpoch(2).build();
   private static final TokenSet GIVEN = RingCodec.parse(HALVED).tokensOf(CHILD);
-  private static final byte[] NO_EFFECTS = new EntryWriter().begin(0).finish(0, 0);
 
   private TestShard shard;
 
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
     shard = TestShard.led(directory, 3);
-    shard.cluster(state -> state.setLevel(FirstVersion.SPLITS));
   }
 
   @AfterEach
@@ -114,9 +110,7 @@ class SplitEntryTest {
 
     assertThat(shard.call(() -> tokenOwnership.admit(new MoveSession(1, 1), returning))).isFalse();
 
-    assertThat(shard.call(() -> tokenOwnership.purge().remove(GIVEN, NO_EFFECTS).join())).isFalse();
     TokenSet rest = GIVEN.minus(returning);
-    assertThat(shard.call(() -> tokenOwnership.purge().remove(rest, NO_EFFECTS).join())).isTrue();
     shard.settle();
     shard.node(3).store().flush();
     shard.node(3).close();
@@ -181,32 +175,29 @@ class SplitEntryTest {
   }
 
   @Test
-  void sizesCountOnlyTheOwnedHalfUntilThePurgeEnds() {
+  void sizesCountOnlyTheOwnedHalfWhileTokensAreLeftToPurge() {
     split(1);
     Purge purge = shard.replica(1).tokenOwnership().purge();
     assertThat(purge.ownedFraction()).isBetween(0.499, 0.501);
 
-    assertThat(shard.call(() -> purge.finish(GIVEN, 2).join())).isTrue();
+    TokenOwnership tokenOwnership = shard.replica(1).tokenOwnership();
+    assertThat(shard.call(() -> tokenOwnership.admit(new MoveSession(1, 1), GIVEN))).isFalse();
 
     assertThat(purge.ownedFraction()).isEqualTo(1);
     assertThat(purge.isCompactionDue()).isTrue();
   }
 
   @Test
-  void fromClusterVersion13ARequestOfTheOldEpochIsFenced() {
+  void aRequestOfTheOldEpochIsFenced() {
     split(1);
     byte[] body = TxnCodec.encode(new Request.Release(txn("a")));
     var stale = new OpRequest(0, OpKind.TXN_CALL, 1, 1, 1_000, body, 0, body.length);
     var fenced = new Answer();
-    var taken = new Answer();
 
     shard.replica(1).transact(stale, fenced);
-    shard.cluster(state -> state.setLevel(FirstVersion.SPLITS - 1));
-    shard.replica(1).transact(stale, taken);
     shard.replica(1).startEvaluation();
     shard.elapse(20);
 
     assertThat(fenced.failure()).isInstanceOf(Failure.NotOwner.class);
-    assertThat(taken.succeeded()).isTrue();
   }
 }

@@ -8,7 +8,6 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.ColocationGroups;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
@@ -53,7 +52,6 @@ class StoreSizeTest {
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
     shard = TestShard.led(directory, 1);
-    shard.cluster(state -> state.setLevel(FirstVersion.COLOCATION));
     insert(STAYS, 20);
     insert(LEAVES, 80);
   }

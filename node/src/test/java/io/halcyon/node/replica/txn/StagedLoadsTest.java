@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
@@ -36,7 +35,6 @@ class StagedLoadsTest {
   @BeforeEach
   void start() throws IOException {
     shard = TestShard.led(directory, 3);
-    shard.cluster(state -> state.setLevel(FirstVersion.SPLITS));
     shard
         .node(3)
         .onApplied(entry -> {
@@ -66,14 +64,6 @@ class StagedLoadsTest {
     assertThat(shard.read(2, getAt("a", at - 1)).value()).isNull();
     assertThat(ingestions).isEqualTo(1);
     assertThat(loggedBytes).isLessThan(1_000);
-  }
-
-  @Test
-  void anEarlierClusterVersionUsesTheLog() {
-    shard.cluster(state -> state.setLevel(FirstVersion.SPLITS - 1));
-    assertThat(shard.write(1, ingest(false, VALUE, "a")).succeeded()).isTrue();
-    assertThat(ingestions).isZero();
-    assertThat(loggedBytes).isGreaterThan(VALUE.length());
   }
 
   @Test

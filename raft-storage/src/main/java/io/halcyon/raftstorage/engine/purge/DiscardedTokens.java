@@ -17,7 +17,7 @@ import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /// The tokens whose records no longer belong to a store's replicated state, and how far this
-/// replica has removed them. Needs cluster version 16.
+/// replica has removed them.
 ///
 /// The set is a named metadata record, so all replicas agree on it at each index. Each replica
 /// drops the records at its own pace ({@link StorePurge}), and its checksum skips them. A token

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Plans and expands `PURGE` effects. An effect names a key range and tokens, and every replica
-/// finds and deletes the records itself. They clear discarded tokens that move back into a shard,
-/// and do the whole purge below cluster version 16.
+/// finds and deletes the records itself. They clear discarded tokens that move back into a shard.
+/// An old log may also have them for tokens that were never discarded.
 ///
 /// Thread-safe.
 public final class PurgeRanges {

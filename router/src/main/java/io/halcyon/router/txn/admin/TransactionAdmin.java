@@ -6,7 +6,6 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.idempotency.StoredResponse;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.TxnLocks;
 import io.halcyon.proto.v1.AbortTransactionResponse;
 import io.halcyon.proto.v1.GetTransactionResponse;
@@ -142,9 +141,7 @@ public final class TransactionAdmin {
 
   /// Reports the row locks of this router's transactions.
   public CompletableFuture<List<TxnLocks>> rowLocks() {
-    return shards.clusterVersion() < FirstVersion.PLACEMENT
-        ? CompletableFuture.completedFuture(List.of())
-        : RowLockReport.of(transactions.all(), clock);
+    return RowLockReport.of(transactions.all(), clock);
   }
 
   /// Describes the named transaction if this router coordinates it; otherwise the list is empty.

@@ -272,8 +272,7 @@ final class KvSessionTransaction {
     boolean unseen = coordinator.writes() == 0 && (!remember || coordinator.ref() == null);
     RequestFingerprint fingerprint = TxnFingerprints.ofSession(role, coordinator.anchorOfCommit());
     submit(
-        new TxnCommand.Commit(
-            TxnFingerprints.attach(driver.clusterVersion(), fingerprint, answer), remember),
+        new TxnCommand.Commit(TxnFingerprints.attach(fingerprint, answer), remember),
         reply,
         result -> committed(result, fingerprint, unseen));
   }

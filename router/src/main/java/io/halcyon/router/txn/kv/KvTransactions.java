@@ -66,12 +66,6 @@ public final class KvTransactions {
     this.admission = admission;
   }
 
-  /// Returns the cluster version.
-  public int clusterVersion() {
-    BlockingTxnClient.awaitRing(shards);
-    return shards.clusterVersion();
-  }
-
   /// Serves a request under the router's admission control.
   public <R> R admitted(int bytes, Supplier<R> work) {
     Failure refused = admission.admit(bytes);
@@ -156,9 +150,7 @@ public final class KvTransactions {
             request.millis(),
             txn -> {
               Value answer = answer(txn, body);
-              return txn.commit(
-                  TxnFingerprints.attach(shards.clusterVersion(), request.fingerprint(), answer),
-                  true);
+              return txn.commit(TxnFingerprints.attach(request.fingerprint(), answer), true);
             },
             other -> other);
     Failure mismatch = StoredResponse.refusal(committed.answer().bytes(), request.fingerprint());

@@ -174,7 +174,7 @@ final class ProgramExecution {
   }
 
   private void commit(Value answer) {
-    Value sealed = TxnFingerprints.attach(driver.clusterVersion(), program.fingerprint(), answer);
+    Value sealed = TxnFingerprints.attach(program.fingerprint(), answer);
     submit(new TxnCommand.Commit(sealed, program.hasRequestId()), _ -> {});
   }
 

@@ -2,7 +2,6 @@ package io.halcyon.router.txn.kv;
 
 import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.idempotency.StoredResponse;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Value;
@@ -28,13 +27,9 @@ final class TxnFingerprints {
     return RequestFingerprint.of(role, RequestFingerprint.Kind.SESSION, content);
   }
 
-  /// Returns the response to store with a commit. It includes the fingerprint if the cluster
-  /// version allows that, or if the client's own bytes could be mistaken for one.
-  static Value attach(int clusterVersion, RequestFingerprint fingerprint, Value answer) {
-    return clusterVersion >= FirstVersion.BOUND_REQUEST_IDS
-            || StoredResponse.hasFingerprint(answer.bytes())
-        ? new Value(StoredResponse.encode(fingerprint, answer.bytes()), 0)
-        : answer;
+  /// Returns the response to store with a commit, which includes the fingerprint.
+  static Value attach(RequestFingerprint fingerprint, Value answer) {
+    return new Value(StoredResponse.encode(fingerprint, answer.bytes()), 0);
   }
 
   /// Returns a stored response without its fingerprint.

@@ -3,10 +3,8 @@ package io.halcyon.router.txn.shard;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.ColocationGroups;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.coordinator.Routing;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Key;
@@ -143,43 +141,13 @@ public final class RingRouting implements Routing {
   }
 
   @Override
-  public boolean readsInOneRound() {
-    return markKeysAsSql && ClusterVersions.of(commandMap.state()) >= FirstVersion.SPLITS;
-  }
-
-  @Override
-  public boolean writesWithDecision() {
-    return ClusterVersions.of(stepMap.state()) >= FirstVersion.WRITES_WITH_DECISION;
-  }
-
-  @Override
-  public boolean boundsRanges() {
-    return ClusterVersions.of(stepMap.state()) >= FirstVersion.BOUNDED_RANGES;
-  }
-
-  @Override
-  public boolean hasLockModes() {
-    return ClusterVersions.of(stepMap.state()) >= FirstVersion.ROW_LOCK_MODES;
-  }
-
-  @Override
-  public boolean fencesByEpoch() {
-    return ClusterVersions.of(stepMap.state()) >= FirstVersion.SPLITS;
-  }
-
-  @Override
-  public boolean cachesRows() {
-    return ClusterVersions.of(stepMap.state()) >= FirstVersion.SPLITS;
+  public boolean hasSqlKeys() {
+    return markKeysAsSql;
   }
 
   @Override
   public List<ShardId> shards() {
     return stepMap.ringShards().stream().map(ShardId::new).toList();
-  }
-
-  @Override
-  public boolean storesBatches() {
-    return ClusterVersions.of(stepMap.state()) >= FirstVersion.INTENT_BATCHES;
   }
 
   @Override

@@ -10,7 +10,6 @@ import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
 import io.halcyon.rpc.memory.MessageReservation;
 import io.halcyon.rpc.trace.TraceSpan;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
@@ -74,10 +73,6 @@ public final class TxnShardClient {
   /// Returns a new routing on the newest shard map. The router must have a ring.
   public RingRouting newRouting() {
     return new RingRouting(dispatcher.view());
-  }
-
-  public int clusterVersion() {
-    return ClusterVersions.of(dispatcher.view().current().state());
   }
 
   public boolean isInRing(ShardId shard) {

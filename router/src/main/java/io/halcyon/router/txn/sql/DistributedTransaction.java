@@ -4,7 +4,6 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.transact.TransactionsConfig;
@@ -16,7 +15,6 @@ import io.halcyon.sql.bound.LockStrength;
 import io.halcyon.sql.bound.LockWait;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.KeyRange;
-import io.halcyon.sql.encoding.RowPatch;
 import io.halcyon.sql.monitor.FanOut;
 import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.sql.storage.ReadObserver;
@@ -261,7 +259,7 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public boolean hasLockModes() {
-    return bulk.clusterVersion() >= FirstVersion.ROW_LOCK_MODES;
+    return true;
   }
 
   @Override
@@ -286,17 +284,13 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public boolean assumeAbsent(List<byte[]> keys) {
-    if (bulk.clusterVersion() < FirstVersion.BLIND_WRITES) {
-      return false;
-    }
     txnClient.run(new TxnCommand.AssumeAbsent(Lists.map(keys, Key::new)));
     return true;
   }
 
   @Override
   public boolean supportsPatch(byte @Nullable [] patch) {
-    boolean computed = patch != null && RowPatch.isComputed(patch);
-    return bulk.clusterVersion() >= (computed ? FirstVersion.SPLITS : FirstVersion.BLIND_WRITES);
+    return true;
   }
 
   @Override
@@ -313,7 +307,7 @@ final class DistributedTransaction implements StorageTransaction {
 
   @Override
   public boolean supportsOutOfLineValues() {
-    return bulk.clusterVersion() >= FirstVersion.OUT_OF_LINE_VALUES;
+    return true;
   }
 
   @Override

@@ -1,8 +1,6 @@
 package io.halcyon.router.txn.sql;
 
-import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.bulk.RunningScan;
@@ -49,18 +47,12 @@ final class FragmentScans {
     meter = by;
   }
 
-  /// A node of release 0.2.0 would ignore the writes in a request.
   boolean canScan(KeyRange range) {
     ReadObserver observer = reads.observer();
-    return (bulk.clusterVersion() >= FirstVersion.INTENT_BATCHES
-            || buffered.writesIn(range, 1, 0).writes().isEmpty())
-        && (observer == null || observer.allowsScanAtShards(range));
+    return observer == null || observer.allowsScanAtShards(range);
   }
 
   ShardScan start(List<KeyRange> ranges, byte[] fragment, List<WritePage.Write> writes) {
-    if (!writes.isEmpty() && bulk.clusterVersion() < FirstVersion.INTENT_BATCHES) {
-      throw new InvariantViolation("shards would ignore what a transaction has buffered");
-    }
     long first;
     // A read may move the snapshot, and all ranges must have been read at the final one.
     do {

@@ -3,7 +3,6 @@ package io.halcyon.router.txn.sql;
 import io.halcyon.core.hlc.Staleness;
 import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.router.activity.LockKind;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.RunningStatement;
@@ -80,12 +79,12 @@ public final class TransactionStorage implements Storage {
 
   @Override
   public boolean supportsLoadDeadlines() {
-    return bulk.clusterVersion() >= FirstVersion.BOUNDED_LOADS;
+    return true;
   }
 
   @Override
   public boolean hasDatabases() {
-    return bulk.clusterVersion() >= FirstVersion.DATABASES;
+    return true;
   }
 
   @Override
@@ -95,7 +94,7 @@ public final class TransactionStorage implements Storage {
 
   @Override
   public boolean supportsOutOfLineValues() {
-    return bulk.clusterVersion() >= FirstVersion.OUT_OF_LINE_VALUES;
+    return true;
   }
 
   @Override
@@ -152,9 +151,7 @@ public final class TransactionStorage implements Storage {
     BlockingTxnClient.awaitRing(shards);
     long most = transactions.config().stalenessMax().toMillis();
     int ageMillis = Math.clamp(Math.min(maxStalenessMillis, most) / 2, 0, Integer.MAX_VALUE);
-    if (ageMillis == 0
-        || ageMillis > Staleness.ageMaxMillis(maxStalenessMillis)
-        || bulk.clusterVersion() < FirstVersion.PLACEMENT) {
+    if (ageMillis == 0 || ageMillis > Staleness.ageMaxMillis(maxStalenessMillis)) {
       return null;
     }
     transactions.admit();
@@ -192,10 +189,8 @@ public final class TransactionStorage implements Storage {
   }
 
   @Override
-  public @Nullable SequenceState advanceSequence(byte[] key, SequenceSpec spec, long count) {
-    return bulk.clusterVersion() < FirstVersion.SPLITS
-        ? null
-        : new SequenceCall(transactions, shards, new Key(key), spec, count).run();
+  public SequenceState advanceSequence(byte[] key, SequenceSpec spec, long count) {
+    return new SequenceCall(transactions, shards, new Key(key), spec, count).run();
   }
 
   @Override

@@ -28,6 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// One-shot programs over real participants, in virtual time.
 class ProgramExecutionTest {
@@ -307,22 +309,28 @@ class ProgramExecutionTest {
     assertThat(status(router, harness.request(), a).hasUndecided()).isTrue();
   }
 
-  @Test
-  void aProgramThatWaitsForALockTooLongIsUndone() {
+  /// The anchor's write waits as part of the commit request, which could succeed at any moment.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aProgramThatWaitsForALockTooLongIsUndone(boolean atAnchor) {
+    String locked = atAnchor ? a : b;
     VirtualSession holder = router.session();
     holder.begin();
-    holder.say(lock(TxnLockKeys.Wait.WAIT, a));
+    holder.say(lock(TxnLockKeys.Wait.WAIT, locked));
     End end = new End();
     router.programExecutor.execute(
         program(set(a, "1"), set(b, "1")).build(), 700, "client:1", KeyGuard.OPEN, end);
 
     finish(end);
 
-    assertThat(end.failure).isInstanceOf(Failure.DeadlineExceeded.class);
-    holder.say(put(a, "mine"));
+    assertThat(end.failure)
+        .isInstanceOf(atAnchor ? Failure.Ambiguous.class : Failure.DeadlineExceeded.class);
+    harness.loop.pass(100); // for the abort to arrive
+    holder.say(put(locked, "mine"));
     assertThat(holder.say(commit()).hasCommitted()).isTrue();
     harness.settle(router);
-    assertThat(harness.value(b)).isEqualTo("-");
+    assertThat(harness.value(locked)).isEqualTo("mine");
+    assertThat(harness.value(atAnchor ? b : a)).isEqualTo("-");
     assertThat(harness.shards.intents()).isZero();
   }
 

@@ -342,7 +342,8 @@ class SessionLimitsTest {
   @Test
   void whatTheRouterCannotTakeIsShedAndTheTransactionGoesOn() {
     TxnHarness.VirtualRouter busy =
-        harness.router(TxnHarness.CONFIG, new AdmissionConfig(2, 1 << 20, Duration.ofMillis(50)));
+        harness.router(
+            TxnHarness.CONFIG, new AdmissionConfig(2, 1 << 20, Duration.ofMillis(50), 256L << 20));
     VirtualSession holder = router.session();
     holder.begin();
     holder.say(lock(TxnLockKeys.Wait.WAIT, a));

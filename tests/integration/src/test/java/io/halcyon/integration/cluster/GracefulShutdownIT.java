@@ -23,7 +23,8 @@ class GracefulShutdownIT {
             .shards(3)
             .nodeSettings(node ->
                 node.withLiveness(
-                    new LivenessConfig(LEASE, LivenessConfig.DEFAULT.renewEvery(), Duration.ZERO)))
+                    new LivenessConfig(
+                        LEASE, LivenessConfig.DEFAULT.renewEvery(), Duration.ZERO, Duration.ZERO)))
             .start()) {
       HalcyonClient client = cluster.client().withTimeout(Duration.ofSeconds(60));
       for (int stopped = 1; stopped <= 3; stopped++) {

@@ -63,6 +63,8 @@ class MovedNodeIT {
         config.peer(),
         config.storage(),
         config.scrub(),
-        config.placement());
+        config.placement(),
+        config.sharding(),
+        config.traceEndpoint());
   }
 }

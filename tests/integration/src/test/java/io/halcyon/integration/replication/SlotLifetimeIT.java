@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.core.version.FirstVersion;
-import io.halcyon.node.ForcedClusterVersion;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.Jdbc;
@@ -28,15 +25,9 @@ class SlotLifetimeIT {
       "select slot_name, wal_status from pg_replication_slots order by 1";
 
   @Test
-  void aSlotNeedsItsClusterVersionAndIsLostAfter72HoursWithoutProgress() throws Exception {
+  void aSlotIsLostAfter72HoursWithoutProgress() throws Exception {
     try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start()) {
       try (PublisherSession sql = PublisherSession.open(url(cluster))) {
-        setVersion(cluster, FirstVersion.LOGICAL_REPLICATION - 1);
-        assertThatThrownBy(() -> sql.run(CREATE.formatted("early")))
-            .hasMessageContaining("upgrade finalize");
-        assertThat(sql.run(STATUS)).isEmpty();
-
-        setVersion(cluster, FirstVersion.LOGICAL_REPLICATION);
         sql.run(
             "create table t (id int primary key); create publication p for table t",
             CREATE.formatted("read"),
@@ -103,13 +94,6 @@ class SlotLifetimeIT {
     var _ = cluster.node(1).start();
     cluster.startRouter();
     cluster.awaitReady(Duration.ofMinutes(2));
-  }
-
-  private static void setVersion(EmbeddedCluster cluster, int version) {
-    ForcedClusterVersion.set(cluster.node(1).running().orElseThrow(), version);
-    Eventually.holds(
-        "the router has the version",
-        () -> ClusterVersions.of(cluster.router().view().current().state()) == version);
   }
 
   private static String url(EmbeddedCluster cluster) {

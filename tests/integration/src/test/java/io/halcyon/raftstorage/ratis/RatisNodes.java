@@ -56,7 +56,9 @@ final class RatisNodes implements AutoCloseable {
           64 * 1024,
           20,
           0,
-          64 * 1024);
+          64 * 1024,
+          RaftConfig.DEFAULT.idlePurgeAfter(),
+          RaftConfig.DEFAULT.applyTimeout());
 
   private final Path directory;
   private final RaftConfig config;

@@ -1,6 +1,6 @@
 package io.halcyon.backup.rpc;
 
-/// The backup metadata that a cluster stores, from cluster version 15.
+/// The backup metadata that a cluster stores.
 ///
 /// Every method blocks and may throw {@link io.halcyon.core.failure.HalcyonException}. Thread-safe.
 public interface BackupRegistry {

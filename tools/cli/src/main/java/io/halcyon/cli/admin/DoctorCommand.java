@@ -11,7 +11,6 @@ import io.halcyon.client.SqlOptions;
 import io.halcyon.client.SqlRow;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.router.admin.Finding;
 import io.halcyon.router.health.Audience;
@@ -53,10 +52,6 @@ public final class DoctorCommand implements Callable<Integer> {
     GetClusterResponse cluster;
     try (var admin = options.connect()) {
       cluster = admin.clusterWithRouters();
-    }
-    if (cluster.getNowMillis() == 0) {
-      // An older router does not report its time.
-      cluster = cluster.toBuilder().setNowMillis(SystemClock.INSTANCE.millis()).build();
     }
     List<Finding> findings =
         HealthChecks.run(

@@ -41,7 +41,7 @@ final class ShardDecisionsCommand implements Callable<Integer> {
                   cluster.getTableMovesList().stream().map(ShardDecisionsCommand::row))
               .toList();
       if (rows.isEmpty()) {
-        terminal.err().println(ShardingReport.whyNone(cluster.getState()));
+        terminal.err().println(ShardingReport.NO_DECISIONS);
       }
       new Printer(terminal, options.format()).rows(rows);
       return 0;

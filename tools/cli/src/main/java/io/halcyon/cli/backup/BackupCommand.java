@@ -114,7 +114,7 @@ public final class BackupCommand implements Runnable {
         names = "--schedule",
         paramLabel = "NAME",
         description =
-            "Protect the history since this backup from garbage collection, so that the next backup with this NAME can be incremental. Needs cluster version 15.")
+            "Protect the history since this backup from garbage collection, so that the next backup with this NAME can be incremental.")
     private @Nullable String schedule;
 
     Create(Terminal terminal) {

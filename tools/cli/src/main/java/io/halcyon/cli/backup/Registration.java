@@ -3,11 +3,10 @@ package io.halcyon.cli.backup;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.rpc.BackupRegistry;
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 
 /// Registers a finished backup with the cluster. A failure is only a warning, because the backup is
-/// complete. Has no effect below cluster version 15.
+/// complete.
 record Registration(BackupRegistry registry, Terminal terminal) {
   void protect(String schedule, long timestamp) {
     send(
@@ -25,9 +24,7 @@ record Registration(BackupRegistry registry, Terminal terminal) {
     try {
       call.run();
     } catch (HalcyonException e) {
-      if (!(e.failure() instanceof Failure.Unsupported)) {
-        terminal.report("warning: " + consequence + ": " + e.getMessage());
-      }
+      terminal.report("warning: " + consequence + ": " + e.getMessage());
     }
   }
 }

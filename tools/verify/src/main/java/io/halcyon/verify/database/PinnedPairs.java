@@ -11,23 +11,13 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.SqlState;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 
 /// The table of pairs as two partitions. One stays in a tablespace and the other moves in and out,
 /// so transactions span placement groups.
 record PinnedPairs(SqlClient sql, SqlSchema schema) {
 
-  /// A rule without labels is refused only for a while: by release 0.2.0 while a node is down, or
-  /// because dropped rules still count towards the limit.
+  /// A rule without labels is refused only while dropped rules still count towards the limit.
   private static final String RULE_REFUSED = SqlState.INVALID_PARAMETER_VALUE;
-
-  /// The user is not a superuser, or the cluster is too old. Both partitions then stay unpinned, so
-  /// that all workloads still run there.
-  private static final Set<String> NO_TABLESPACES =
-      Set.of(
-          SqlState.INSUFFICIENT_PRIVILEGE,
-          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-          SqlState.FEATURE_NOT_SUPPORTED);
 
   /// Creating a tablespace starts shards, which takes longer than the timeout of an operation.
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -50,7 +40,8 @@ record PinnedPairs(SqlClient sql, SqlSchema schema) {
       if (e.sqlState().equals(RULE_REFUSED)) {
         throw new HalcyonException(new Failure.Unavailable(e.text()), e);
       }
-      if (!NO_TABLESPACES.contains(e.sqlState())
+      // Without a superuser both partitions stay unpinned, so that all workloads still run.
+      if (!e.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE)
           && !e.sqlState().equals(SqlState.DUPLICATE_OBJECT)) {
         throw e;
       }

@@ -100,10 +100,10 @@ record SqlSchema(String name, TableLayout layout, Pairs pairs, @Nullable String 
   }
 
   private void createTable(SqlClient sql, String table, String definition, boolean colocated) {
-    layout.create(
-        sql,
-        in("CREATE TABLE IF NOT EXISTS @" + table + " " + definition),
-        layout.parameters(table, colocated));
+    sql.update(
+        in("CREATE TABLE IF NOT EXISTS @" + table + " " + definition)
+            + " "
+            + layout.parameters(table, colocated));
   }
 
   List<String> removal() {

@@ -1,7 +1,5 @@
 package io.halcyon.verify.database;
 
-import io.halcyon.client.SqlClient;
-import io.halcyon.client.SqlException;
 import java.util.List;
 import java.util.Set;
 
@@ -33,29 +31,5 @@ public record TableLayout(Placement placement, long seed) {
     boolean blocks = MANY_KEYS.contains(table) && (seed & 2) != 0;
     return "WITH (placement = %s%s)"
         .formatted(colocated ? "colocated" : "spread", blocks ? "" : ", key_blocks = off");
-  }
-
-  /// Runs a `CREATE TABLE` with a `WITH` clause. Below cluster version 20 it runs without, and the
-  /// table is spread.
-  ///
-  /// @throws IllegalArgumentException if all tables must be colocated, and this cluster cannot
-  void create(SqlClient sql, String statement, String parameters) {
-    try {
-      sql.update(statement + " " + parameters);
-    } catch (SqlException e) {
-      if (!lacksColocation(e)) {
-        throw e;
-      }
-      if (placement == Placement.COLOCATED) {
-        throw new IllegalArgumentException("this cluster cannot colocate tables: " + e.text(), e);
-      }
-      sql.update(statement);
-    }
-  }
-
-  /// A router of an earlier release does not know the parameters.
-  private static boolean lacksColocation(SqlException refusal) {
-    String message = String.valueOf(refusal.getMessage());
-    return message.contains("upgrade finalize") || message.contains("unrecognized parameter");
   }
 }

@@ -257,7 +257,10 @@ class ManyRowsIT {
                     usual.spillBytesMax(),
                     usual.catalogLease(),
                     usual.jobLease(),
-                    usual.statistics()));
+                    usual.statistics(),
+                    usual.defaultIsolation(),
+                    usual.spread(),
+                    usual.replication()));
     try (Router small = Router.start(config);
         Connection connection = Jdbc.connect(small.postgresAddress())) {
       String sorted = "select n, id from wide order by n, id";

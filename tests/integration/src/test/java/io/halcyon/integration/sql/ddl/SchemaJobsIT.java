@@ -105,7 +105,10 @@ class SchemaJobsIT {
                 usual.spillBytesMax(),
                 usual.catalogLease(),
                 Duration.ofSeconds(4),
-                usual.statistics()));
+                usual.statistics(),
+                usual.defaultIsolation(),
+                usual.spread(),
+                usual.replication()));
   }
 
   private Connection connect(String address) throws SQLException {

@@ -59,7 +59,11 @@ class RouterShutdownIT {
         c.sql(),
         c.postgres(),
         c.console(),
-        c.auditAccess());
+        c.auditAccess(),
+        c.connectionAgeMax(),
+        c.labels(),
+        c.traceEndpoint(),
+        c.traceSampleRatio());
   }
 
   @AfterAll

@@ -5,15 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.hlc.ClockConfig;
 import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.core.version.FirstVersion;
-import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.v1.RouterList;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.admin.PlacementRules;
 import io.halcyon.router.admin.SqlPlacement;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.fake.Harness;
-import io.halcyon.router.fake.Outcome;
 import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.router.txn.Transactions;
@@ -21,25 +18,13 @@ import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.router.txn.sql.TransactionStorage;
 import io.halcyon.router.watch.WatchConfig;
 import io.halcyon.router.watch.Watches;
-import io.halcyon.rpc.trace.TraceSpan;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
-/// Nodes of an earlier release get neither follower reads nor trace contexts.
-class MixedVersionsTest {
-  private static void reach(Harness harness, int level) {
-    long version = harness.view.current().version() + 1_000;
-    assertThat(
-            harness.view.accept(
-                harness.cluster.state().toBuilder().setLevel(level).setVersion(version).build()))
-        .isTrue();
-  }
+class StaleSnapshotTest {
 
-  @ParameterizedTest
-  @ValueSource(ints = {FirstVersion.PLACEMENT - 1, FirstVersion.PLACEMENT})
-  void snapshotsAreStaleOnlyFromTheirLevelOn(int level) {
+  @Test
+  void aSnapshotIsStaleOnlyWithinABoundThatClocksCannotExceed() {
     try (Harness harness = new Harness(3, 1)) {
-      reach(harness, level);
       var admin =
           new ClusterAdmin(
               harness.view,
@@ -73,29 +58,7 @@ class MixedVersionsTest {
               () -> 0);
 
       assertThat(storage.beginStale(2_999, true)).as("a bound that clocks may exceed").isNull();
-      assertThat(storage.beginStale(5_000, true) != null)
-          .isEqualTo(level == FirstVersion.PLACEMENT);
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {FirstVersion.PLACEMENT - 1, FirstVersion.PLACEMENT})
-  void nodesAreToldOfTracesOnlyFromTheirLevelOn(int level) {
-    try (Harness harness = new Harness(3, 1)) {
-      reach(harness, level);
-      TraceSpan span =
-          new TraceSpan() {
-            @Override
-            public String traceparent() {
-              return "parent";
-            }
-          };
-      Operation operation =
-          new Operation(OpKind.READ_CALL, new byte[0], 0, 0, 0, new Outcome())
-              .tracedIn(span, "read");
-
-      assertThat(TracedAttempt.start(operation, harness.view.current(), operation).traceparent())
-          .isEqualTo(level == FirstVersion.PLACEMENT ? "parent" : "");
+      assertThat(storage.beginStale(5_000, true)).isNotNull();
     }
   }
 }
