@@ -19,6 +19,7 @@ import io.halcyon.node.liveness.ServingLease;
 import io.halcyon.node.membership.JoinDriver;
 import io.halcyon.node.membership.LeaveNotifier;
 import io.halcyon.node.membership.Members;
+import io.halcyon.node.migration.Migration;
 import io.halcyon.node.rebalance.TokenSteps;
 import io.halcyon.node.repair.ReplicaComparisons;
 import io.halcyon.node.repair.Scrubber;
@@ -52,6 +53,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,6 +91,7 @@ final class ActiveNode implements AutoCloseable {
   private final TokenSteps tokenSteps;
   private final ReplicaComparisons comparisons;
   private final Scrubber scrubber;
+  private final AtomicBoolean isServing = new AtomicBoolean();
   private volatile boolean isClosed;
   private volatile boolean isActive;
 
@@ -121,7 +124,11 @@ final class ActiveNode implements AutoCloseable {
     this.peers =
         PeerTransport.start(
             resources.config().peer(),
-            new PeerIdentity(identity.clusterId(), self, resources.peerSecurity()),
+            new PeerIdentity(
+                identity.clusterId(),
+                self,
+                resources.peerSecurity(),
+                () -> Migration.admitsEarlierRelease(view.current())),
             resources.peerBind(),
             node -> view.dialAddresses(node, resources.book()),
             clock::tick,
@@ -169,16 +176,28 @@ final class ActiveNode implements AutoCloseable {
     this.unsubscribe = view.listen(this::onClusterState);
   }
 
-  /// Opens the node's replicas and starts joining the cluster in the background.
+  /// Calls {@link #serve} or, if the data awaits its {@link Migration}, opens only the system
+  /// shard.
   static ActiveNode start(NodeIdentity identity, NodeResources resources) throws IOException {
     ActiveNode node = new ActiveNode(identity, resources);
-
-    node.reconciler.open(resources.view().current());
-    node.periodicTasks.start();
-    node.scrubber.start();
+    ClusterState state = resources.view().current();
+    if (Migration.isDue(state)) {
+      node.reconciler.open(state);
+    } else {
+      node.serve();
+    }
     node.feed.start();
-    resources.background().execute(node::join);
     return node;
+  }
+
+  /// Opens the replicas and starts joining the cluster in the background, once.
+  void serve() {
+    if (!isServing.getAndSet(true)) {
+      reconciler.open(resources.view().current());
+      periodicTasks.start();
+      scrubber.start();
+      resources.background().execute(this::join);
+    }
   }
 
   private void onClusterState(ClusterState state) {
@@ -193,7 +212,7 @@ final class ActiveNode implements AutoCloseable {
   }
 
   private void reconcile(ClusterState state) {
-    if (!isClosed) {
+    if (!isClosed && !Migration.isDue(state)) {
       periodicTasks.onClusterStateChanged();
       reconciler.reconcile(state, this::isClosed);
     }
@@ -376,7 +395,7 @@ final class ActiveNode implements AutoCloseable {
   /// nodes.
   SystemLeader systemLeader() {
     SystemLeader current = systemLeader;
-    if (current == null) {
+    if (current == null || Migration.isDue(resources.view().current())) {
       throw new HalcyonException(new Failure.NotLeader(ShardId.SYSTEM, null));
     }
     return current;
@@ -526,7 +545,7 @@ final class ActiveNode implements AutoCloseable {
     private void onLeadershipGained(ShardId shard) {
       try {
         if (shard.equals(ShardId.SYSTEM)) {
-          systemLeader().onLeadershipGained();
+          Optional.ofNullable(systemLeader).ifPresent(SystemLeader::onLeadershipGained);
           systemShard().orElseThrow().seed(resources.view().current());
         } else {
           timestampLeases.tick();

@@ -11,6 +11,8 @@ import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.membership.Bootstrap;
+import io.halcyon.node.migration.Migration;
+import io.halcyon.node.migration.Surveyor;
 import io.halcyon.node.placement.CapacityMetrics;
 import io.halcyon.node.placement.CheckpointThrottle;
 import io.halcyon.node.placement.LabelChanges;
@@ -38,6 +40,7 @@ import io.halcyon.rpc.monitor.ProcessResources;
 import io.halcyon.rpc.monitor.StallMonitor;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.rpc.trace.Tracing;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
@@ -97,6 +100,7 @@ public final class Node implements AutoCloseable {
   private final HttpEndpoints http;
   private final NodeAddresses addresses;
   private final Bootstrap bootstrap;
+  private final Migration migration;
   private final ClockWatch clockWatch;
   private final CompletableFuture<Void> closedSignal = new CompletableFuture<>();
   private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
@@ -185,6 +189,11 @@ public final class Node implements AutoCloseable {
             .start(resolved(config.httpListen()));
     this.addresses = NodeAddresses.advertised(config, server.port(), http.port());
     this.bootstrap = new Bootstrap(config.membership(), directory, peers, hello(Optional.empty()));
+    this.migration =
+        new Migration(
+            directory,
+            new Surveyor(peers, addresses.rpc(), config.membership().join(), pools.background()),
+            clock);
     this.clockWatch =
         peers.clockWatch(clocks.time(), identityResolver.clockHost(addresses.rpc(), this::active));
     this.stopMonitoringStalls = StallMonitor.INSTANCE.retain();
@@ -239,7 +248,10 @@ public final class Node implements AutoCloseable {
   }
 
   private void extendBound() {
-    pools.background().execute(this::keepBoundAhead);
+    // Nothing is written while the directory may go back to an earlier release.
+    if (migration.obstacle().isEmpty()) {
+      pools.background().execute(this::keepBoundAhead);
+    }
   }
 
   /// Extends the persisted HLC bound. A failure is fatal: without its clock the node can send
@@ -273,15 +285,25 @@ public final class Node implements AutoCloseable {
     try {
       var registration =
           new NodeRegistration(config, directory, peers, bootstrap, clock, addresses);
-      NodeIdentity identity =
-          directory.nextStart(identityResolver.find(bootstrap, clockWatch, registration));
-      LabelChanges.check(identityResolver.savedState(), identity.node().value(), config.labels());
+      NodeIdentity found = identityResolver.find(bootstrap, clockWatch, registration);
+      long id = found.node().value();
+      LabelChanges.check(identityResolver.savedState(), id, config.labels());
+      migration.awaitFullStop(id);
+      NodeIdentity identity = directory.nextStart(found);
       directory.state().ifPresent(view::offer);
+      ActiveNode node;
+      synchronized (this) {
+        if (closed) {
+          return;
+        }
+        node = ActiveNode.start(identity, resources());
+        current = node;
+        var _ = node.raft().whenDead().thenAccept(why -> failFatally(new HalcyonException(why)));
+      }
+      migration.awaitRaised(id, view, node::systemShard);
       synchronized (this) {
         if (!closed) {
-          ActiveNode node = ActiveNode.start(identity, resources());
-          current = node;
-          var _ = node.raft().whenDead().thenAccept(why -> failFatally(new HalcyonException(why)));
+          node.serve();
         }
       }
     } catch (InterruptedException e) {
@@ -329,6 +351,7 @@ public final class Node implements AutoCloseable {
         HelloResponse.newBuilder().setRpcAddress(addresses.rpc()).setRaftAddress(addresses.peer());
     hello.setClock(ClockWatch.record(clocks.time().reading()));
     hello.setStopPhase(stopGuard.phase()).setReplicasMax(capacity().getReplicasMax());
+    hello.setNewestLevel(ClusterVersions.BUILD.newest());
     identity.ifPresent(who -> hello.setClusterId(who.clusterId()).setNodeId(who.node().value()));
     return hello.build();
   }
@@ -345,7 +368,7 @@ public final class Node implements AutoCloseable {
   Optional<String> unreadyReason() {
     return closed || failure.get() != null
         ? Optional.of("the node is ending")
-        : readiness.unreadyReason();
+        : readiness.unreadyReason(migration.obstacle().orElse(null));
   }
 
   private HttpPage prepareStop() {

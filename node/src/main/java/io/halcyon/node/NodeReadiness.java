@@ -31,10 +31,15 @@ final class NodeReadiness {
   }
 
   /// Returns why the node is not ready; empty if it is.
-  Optional<String> unreadyReason() {
+  ///
+  /// @param migration what the migration of the node's data waits for, if anything
+  Optional<String> unreadyReason(@Nullable String migration) {
     Optional<ClockProblem> wrongClock = clocks.problem().filter(ClockProblem::unready);
     if (wrongClock.isPresent()) {
       return wrongClock.map(ClockProblem::toString);
+    }
+    if (migration != null) {
+      return Optional.of(migration);
     }
     ActiveNode node = activeNode.get();
     if (node == null) {

@@ -19,6 +19,7 @@ import io.halcyon.proto.internal.v1.ActivateResponse;
 import io.halcyon.proto.internal.v1.CreateSystemReplicaRequest;
 import io.halcyon.proto.internal.v1.HashReplicaRequest;
 import io.halcyon.proto.internal.v1.HashReplicaResponse;
+import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.internal.v1.IntroduceRequest;
 import io.halcyon.proto.internal.v1.IntroduceResponse;
@@ -30,6 +31,7 @@ import io.halcyon.proto.internal.v1.RegisterRequest;
 import io.halcyon.proto.internal.v1.RegisterResponse;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
+import io.halcyon.proto.v1.ClusterState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -73,9 +75,17 @@ final class NodeServices {
 
   private final class Membership implements MembershipPort {
     @Override
-    public HelloResponse hello() {
+    public HelloResponse hello(HelloRequest request) {
       try {
-        return node.hello(identityResolver.identity());
+        HelloResponse hello = node.hello(identityResolver.identity());
+        if (!request.getWantsState()) {
+          return hello;
+        }
+        ClusterState known = view().current();
+        return hello.toBuilder()
+            .setState(known.getVersion() > 0 ? known : directory.state().orElse(known))
+            .setHlc(node.clock().peek())
+            .build();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

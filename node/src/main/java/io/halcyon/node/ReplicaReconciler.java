@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.PlacementGroups;
+import io.halcyon.node.migration.Migration;
 import io.halcyon.node.placement.LabelChanges;
 import io.halcyon.node.replica.host.Replica;
 import io.halcyon.node.replica.host.ReplicaContext;
@@ -76,14 +77,16 @@ final class ReplicaReconciler {
     return children;
   }
 
-  /// Opens the replicas that the state assigns to this node, except those under repair.
+  /// Opens the replicas that the state assigns to this node, except those under repair. Before a
+  /// migration, that is only the system shard's.
   synchronized void open(ClusterState state) {
     for (ShardRecord shard : state.getShardsList()) {
       ShardId id = new ShardId(shard.getId());
 
       // A node that was receiving a replica before its restart resumes the move.
       boolean gaining = isMoveTarget(shard) && resources.directory().hasHeld(id);
-      if ((hosts(shard).contains(self) || gaining)
+      if ((id.equals(ShardId.SYSTEM) || !Migration.isDue(state))
+          && (hosts(shard).contains(self) || gaining)
           && !children.awaitsParent(shard)
           && !callbacks.repairs().mustReplace(id)) {
         open(id, voters(shard));

@@ -21,6 +21,7 @@ import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.proto.internal.v1.ReplaceReplicaRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.RouterList;
 import java.util.function.Consumer;
 
 /// Sends requests to other nodes, by address. Calls block for a bounded time and throw
@@ -54,6 +55,12 @@ public interface Peers {
 
   /// Returns a node's report on its own replicas, without the cluster state.
   GetClusterResponse cluster(String address);
+
+  /// Returns a node's view of the cluster.
+  ClusterState state(String address);
+
+  /// Returns the routers that are connected to the active nodes of a state.
+  RouterList routers(ClusterState state);
 
   /// Streams another node's view of the cluster until the returned task is run or the stream
   /// breaks.

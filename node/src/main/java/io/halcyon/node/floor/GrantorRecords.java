@@ -47,6 +47,20 @@ public final class GrantorRecords {
         : state;
   }
 
+  /// Returns the next state, in which no lease is valid on a node whose clock is below `minHlc`. A
+  /// cluster without grantors gets its first ones, which is safe only while no node serves.
+  public static ClusterState startingAt(ClusterState state, long minHlc) {
+    Grantors known = parse(state.getGrantors());
+    boolean first = known.current().isEmpty();
+    return with(
+        state,
+        new Grantors(
+            state.getVersion() + 1,
+            first ? target(state) : known.current(),
+            first ? List.of() : known.next(),
+            Math.max(known.minHlc(), minHlc)));
+  }
+
   /// Returns whether the grantors need no change.
   public static boolean settled(ClusterState state) {
     Grantors grantors = parse(state.getGrantors());

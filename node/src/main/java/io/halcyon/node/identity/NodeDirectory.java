@@ -107,13 +107,18 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   private void requireReadable() throws IOException {
-    Optional<String> refusal =
-        state()
-            .flatMap(last ->
-                ClusterVersions.BUILD.refusal(
-                    "halcyon " + Release.name(), ClusterVersions.of(last)));
-    if (refusal.isPresent()) {
-      throw new IOException(root + " cannot be used: " + refusal.get());
+    int version = state().map(ClusterVersions::of).orElse(ClusterVersions.BUILD.newest());
+    if (version < ClusterVersions.OLDEST_MIGRATED) {
+      throw new IOException(
+          ("%s cannot be used: its cluster version %d is older than that of any release. Start"
+                  + " 0.4.0 on it and finalize that upgrade (halcyon admin upgrade finalize)")
+              .formatted(root, version));
+    }
+    if (version > ClusterVersions.BUILD.newest()) {
+      throw new IOException(
+          root
+              + " cannot be used: "
+              + ClusterVersions.BUILD.refusal("halcyon " + Release.name(), version).orElseThrow());
     }
   }
 

@@ -4,6 +4,7 @@ import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.proto.internal.v1.ActivateRequest;
 import io.halcyon.proto.internal.v1.ActivateResponse;
 import io.halcyon.proto.internal.v1.CreateSystemReplicaRequest;
+import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.internal.v1.IntroduceRequest;
 import io.halcyon.proto.internal.v1.IntroduceResponse;
@@ -17,7 +18,7 @@ import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 /// The membership requests that this node serves for other nodes. Calls may block; they throw
 /// `HalcyonException`.
 public interface MembershipPort {
-  HelloResponse hello();
+  HelloResponse hello(HelloRequest request);
 
   /// @return false if this node already has another identity
   boolean invite(CreateSystemReplicaRequest request);

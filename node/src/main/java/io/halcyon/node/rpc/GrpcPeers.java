@@ -70,7 +70,7 @@ public final class GrpcPeers implements Peers, AutoCloseable {
     return new ClockWatch(clock, host, this::channel, loops.next());
   }
 
-  /// Returns the routers of a cluster. Blocks for a few seconds at most.
+  @Override
   public RouterList routers(ClusterState state) {
     return RouterDiscovery.discover(state, this::channel);
   }
@@ -169,6 +169,15 @@ public final class GrpcPeers implements Peers, AutoCloseable {
         AdminGrpc.newBlockingStub(channel(address))
             .withDeadlineAfter(stretched(DEADLINE_MILLIS))
             .getCluster(GetClusterRequest.newBuilder().setOmitState(true).build()));
+  }
+
+  @Override
+  public ClusterState state(String address) {
+    return call(() ->
+        AdminGrpc.newBlockingStub(channel(address))
+            .withDeadlineAfter(stretched(DEADLINE_MILLIS))
+            .getCluster(GetClusterRequest.getDefaultInstance())
+            .getState());
   }
 
   @Override

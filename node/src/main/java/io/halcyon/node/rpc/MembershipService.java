@@ -50,7 +50,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
   @Override
   public void hello(HelloRequest request, StreamObserver<HelloResponse> responses) {
-    UnaryResponses.respond(responses, port::hello);
+    UnaryResponses.respond(responses, () -> port.hello(request));
   }
 
   @Override

@@ -2,13 +2,20 @@ package io.halcyon.raftstorage.transport;
 
 import io.halcyon.core.id.Incarnation;
 import java.nio.charset.StandardCharsets;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The identity of this process in peer handshakes, and its means of authentication.
 ///
 /// @param clusterId processes of another cluster are refused; 1 to 128 bytes in UTF-8
 /// @param security null for connections without TLS or authentication
-public record PeerIdentity(String clusterId, Incarnation self, @Nullable PeerSecurity security) {
+/// @param admitsEarlierRelease asked at each handshake with a process of an earlier release, which
+///   could misread the log entries that it received; must not block
+public record PeerIdentity(
+    String clusterId,
+    Incarnation self,
+    @Nullable PeerSecurity security,
+    BooleanSupplier admitsEarlierRelease) {
   static final int CLUSTER_ID_BYTES_MAX = 128;
 
   public PeerIdentity {
@@ -20,6 +27,6 @@ public record PeerIdentity(String clusterId, Incarnation self, @Nullable PeerSec
 
   /// Creates an identity for connections without TLS.
   public PeerIdentity(String clusterId, Incarnation self) {
-    this(clusterId, self, null);
+    this(clusterId, self, null, () -> false);
   }
 }

@@ -7,20 +7,24 @@ import java.util.Optional;
 
 /// The inclusive range of cluster versions that a build supports.
 ///
-/// Each cluster version marks a change of the disk or wire format that an earlier build could not
-/// read. The whole cluster runs at one version, which is stored in the cluster state. A build that
-/// supports a newer version keeps writing the old format until an operator raises the cluster
-/// version to {@link #newestSupported}. An upgrade can therefore be rolled back until it is
-/// finalized.
-///
-/// To change a format, write the new format only if
-/// {@link #of(ClusterState)} allows it, and keep reading the old one as long as `oldest` includes
-/// it.
+/// A release has one cluster version, and also serves that of the release before it. The whole
+/// cluster runs at one version, which is stored in the cluster state. A release writes the old
+/// formats until an operator finalizes the upgrade, so it can be rolled back until then. A new
+/// format is written only if {@link Finalization#isDone}.
 ///
 /// @param oldest at least 1
 public record ClusterVersions(int oldest, int newest) {
   /// The cluster versions that this build supports.
-  public static final ClusterVersions BUILD = new ClusterVersions(1, Finalization.AFTER);
+  public static final ClusterVersions BUILD =
+      new ClusterVersions(Finalization.BEFORE, Finalization.AFTER);
+
+  /// The version of release 0.1.0. Nodes migrate data from this version on, after a full stop.
+  public static final int OLDEST_MIGRATED = 10;
+
+  /// What to do about a running cluster whose version is older than this build serves.
+  public static final String WAYS_FROM_OLD_VERSION =
+      "Either stop all nodes and routers and start them with this release, which migrates the data,"
+          + " or upgrade to 0.4.0 first and finalize that (halcyon admin upgrade finalize)";
 
   public ClusterVersions {
     if (oldest < 1 || newest < oldest) {
@@ -70,9 +74,8 @@ public record ClusterVersions(int oldest, int newest) {
     }
     if (version < oldest) {
       return Optional.of(
-          ("%s is too new for cluster version %d: it needs %d. Start the previous release, "
-                  + "finalize that upgrade (halcyon admin upgrade finalize), then install this one")
-              .formatted(subject, version, oldest));
+          "%s is too new for cluster version %d: it needs %d. %s"
+              .formatted(subject, version, oldest, WAYS_FROM_OLD_VERSION));
     }
     return Optional.empty();
   }

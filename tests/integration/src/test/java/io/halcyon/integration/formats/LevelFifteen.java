@@ -2,11 +2,8 @@ package io.halcyon.integration.formats;
 
 import static io.halcyon.integration.ClusterStates.routerView;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.client.SqlClient;
-import io.halcyon.core.failure.Failure;
-import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.testing.Eventually;
@@ -31,15 +28,6 @@ final class LevelFifteen {
   private static final String PROTECTION = "nightly";
 
   private LevelFifteen() {}
-
-  static void historyIsRefused(EmbeddedCluster cluster) {
-    for (HistoryChange change : history()) {
-      assertThatThrownBy(() -> cluster.admin().changeHistory(change, PATIENCE))
-          .isInstanceOfSatisfying(
-              HalcyonException.class,
-              e -> assertThat(e.failure()).isInstanceOf(Failure.Unsupported.class));
-    }
-  }
 
   static void write(EmbeddedCluster cluster) {
     SqlClient sql = cluster.client().sql();

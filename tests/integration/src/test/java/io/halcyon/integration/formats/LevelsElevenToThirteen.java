@@ -34,12 +34,6 @@ final class LevelsElevenToThirteen {
 
   /// Stored inside the role below cluster version 12, and converted to rows when the role next
   /// changes.
-  static final String GRANTS_BEFORE_LEVEL_TWELVE =
-      """
-      CREATE ROLE porter; CREATE TABLE doors (n int); CREATE TABLE rooms (n int);
-      ALTER TABLE doors OWNER TO porter; GRANT SELECT, DELETE ON rooms TO porter
-      """;
-
   static final String LOCAL_INDEX = "CREATE INDEX by_total ON orders (total) WITH (local)";
 
   private LevelsElevenToThirteen() {}
@@ -86,6 +80,11 @@ final class LevelsElevenToThirteen {
   }
 
   static void writeLevelTwelve(SqlClient sql) {
+    sql.update(
+        """
+        CREATE ROLE porter; CREATE TABLE doors (n int); CREATE TABLE rooms (n int);
+        ALTER TABLE doors OWNER TO porter; GRANT SELECT, DELETE ON rooms TO porter
+        """);
     sql.update("GRANT INSERT ON rooms TO porter; REVOKE DELETE ON rooms FROM porter");
     sql.update("ALTER TABLE rooms ADD floor int; INSERT INTO rooms VALUES (1, 1), (2, 1)");
     sql.update("ANALYZE rooms");

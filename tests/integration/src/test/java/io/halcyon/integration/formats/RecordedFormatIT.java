@@ -7,9 +7,9 @@ import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.Scan;
 import io.halcyon.client.SqlClient;
-import io.halcyon.client.SqlOptions;
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.integration.Erasures;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.testkit.ClusterBuilder;
@@ -37,8 +37,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests that this build reads data written by earlier builds, because an upgrade does not rewrite
-/// data. The recorded node was killed, so its newest entries are only in the Raft log.
+/// Tests that this build migrates and reads data written by earlier builds. The recorded node was
+/// killed, so its newest entries are only in the Raft log.
 ///
 /// A failure means that a format has changed. Give the new format a cluster version (ADR-0028), or
 /// existing clusters lose their data.
@@ -59,34 +59,13 @@ class RecordedFormatIT {
 
   /// The last cluster versions of the releases 0.1.0 to 0.4.0.
   @ParameterizedTest
-  @ValueSource(
-      ints = {
-        FirstVersion.OWNERS_PRIVILEGES,
-        FirstVersion.PLACEMENT,
-        FirstVersion.LOGICAL_REPLICATION,
-        FirstVersion.RECORDED_REFERENCES
-      })
+  @ValueSource(ints = {10, 15, 17, 21})
   void dataOfAReleaseIsReadAndWritten(int level) throws IOException {
     readAndWrite(level);
   }
 
   static IntStream unreleasedVersions() {
-    return IntStream.of(
-        1,
-        FirstVersion.DATABASES,
-        FirstVersion.INVERTED_INDEXES,
-        FirstVersion.OUT_OF_LINE_VALUES,
-        FirstVersion.DEFERRALS,
-        FirstVersion.VIEW_TRIGGERS,
-        FirstVersion.RANGES,
-        FirstVersion.ROW_LOCK_MODES,
-        FirstVersion.FAULT_ISOLATION,
-        FirstVersion.SPLITS,
-        FirstVersion.PARTITIONS,
-        FirstVersion.INTENT_BATCHES,
-        FirstVersion.PREDEFINED_ROLES,
-        FirstVersion.CHANGE_RECORDS,
-        FirstVersion.COLOCATION);
+    return IntStream.of(11, 12, 13, 14, 16, 18, 19, 20);
   }
 
   @Tag("slow")
@@ -95,8 +74,8 @@ class RecordedFormatIT {
   void dataOfAnotherVersionIsRead(int level) throws IOException {
     unpack(level);
     try (EmbeddedCluster cluster = cluster()) {
+      requireMigrated(cluster, level);
       readFirstLevel(cluster);
-      finalizeUpgrade(cluster);
       readLaterLevels(cluster, level, false);
     }
   }
@@ -111,9 +90,9 @@ class RecordedFormatIT {
   private void readAndWrite(int level) throws IOException {
     unpack(level);
     try (EmbeddedCluster cluster = cluster()) {
+      requireMigrated(cluster, level);
       readFirstLevel(cluster);
-      requireLaterFeaturesRefused(cluster, level);
-      if (level < ClusterVersions.BUILD.newest()) {
+      if (level == Finalization.BEFORE) {
         finalizeUpgrade(cluster);
       }
       readLaterLevels(cluster, level, true);
@@ -153,59 +132,12 @@ class RecordedFormatIT {
         .hasMessageContaining("duplicate key");
   }
 
-  private static void requireLaterFeaturesRefused(EmbeddedCluster cluster, int level) {
-    SqlClient sql = cluster.client().sql();
-    if (level < FirstVersion.DATABASES) {
-      databasesWaitForTheirLevel(sql);
-    }
-    if (level < FirstVersion.INVERTED_INDEXES) {
-      refusedUntilFinalized(
-          sql, LevelsThreeToTen.INVERTED.getFirst(), LevelsThreeToTen.INVERTED.getLast());
-    }
-    if (level < FirstVersion.OUT_OF_LINE_VALUES) {
-      refusedUntilFinalized(sql, LevelsThreeToTen.OF_LEVEL_SIX.toArray(String[]::new));
-    }
-    if (level < FirstVersion.DEFERRALS) {
-      refusedUntilFinalized(
-          sql,
-          LevelsThreeToTen.OF_LEVEL_SEVEN.stream()
-              .map(each -> LevelsThreeToTen.MARKS + each)
-              .toArray(String[]::new));
-    }
-    if (level < FirstVersion.VIEW_TRIGGERS) {
-      refusedUntilFinalized(sql, LevelsThreeToTen.OF_LEVEL_EIGHT.toArray(String[]::new));
-    }
-    if (level < FirstVersion.RANGES) {
-      refusedUntilFinalized(sql, LevelsThreeToTen.OF_LEVEL_NINE.toArray(String[]::new));
-    }
-    if (level < FirstVersion.OWNERS_PRIVILEGES) {
-      refusedUntilFinalized(sql, LevelsThreeToTen.OF_LEVEL_TEN.toArray(String[]::new));
-    }
-    if (level < FirstVersion.ROW_LOCK_MODES) {
-      refusedUntilFinalized(sql, LevelsElevenToThirteen.OF_LEVEL_ELEVEN.toArray(String[]::new));
-    }
-    if (level < FirstVersion.FAULT_ISOLATION) {
-      sql.update(LevelsElevenToThirteen.GRANTS_BEFORE_LEVEL_TWELVE);
-    }
-    if (level < FirstVersion.SPLITS) {
-      refusedUntilFinalized(sql, LevelsElevenToThirteen.LOCAL_INDEX);
-    }
-    if (level < FirstVersion.PARTITIONS) {
-      refusedUntilFinalized(sql, LevelFourteen.DEFINITIONS.toArray(String[]::new));
-    }
-    if (level < FirstVersion.PLACEMENT) {
-      refusedUntilFinalized(sql, LevelFifteen.DEFINITIONS.toArray(String[]::new));
-      LevelFifteen.historyIsRefused(cluster);
-    }
-    if (level < FirstVersion.LOGICAL_REPLICATION) {
-      refusedUntilFinalized(sql, LevelSeventeen.DEFINITIONS.toArray(String[]::new));
-    }
-    if (level < FirstVersion.PREDEFINED_ROLES) {
-      refusedUntilFinalized(sql, LevelEighteen.DEFINITIONS.toArray(String[]::new));
-    }
-    if (level < FirstVersion.COLOCATION) {
-      refusedUntilFinalized(sql, LevelTwenty.DEFINITIONS.toArray(String[]::new));
-    }
+  /// Data of the previous release keeps its version until the upgrade is finalized.
+  private static void requireMigrated(EmbeddedCluster cluster, int level) {
+    ClusterState state = cluster.admin().cluster().getState();
+    boolean old = level < Finalization.BEFORE;
+    assertThat(state.getLevel()).isEqualTo(old ? Finalization.AFTER : level);
+    assertThat(state.getMigratedFrom()).isEqualTo(old ? level : 0);
   }
 
   /// Reads what each cluster version has added to the archive.
@@ -222,108 +154,50 @@ class RecordedFormatIT {
           }
           return level >= version || completes;
         };
-    if (has.test(FirstVersion.RECORDED_REFERENCES, () -> LevelTwentyOne.write(sql))) {
+    if (has.test(21, () -> LevelTwentyOne.write(sql))) {
       LevelTwentyOne.read(sql);
     }
-    if (level >= FirstVersion.COLOCATION) {
+    if (level >= 20) {
       LevelTwenty.readAutomaticMoves(sql);
     }
-    if (has.test(FirstVersion.COLOCATION, () -> LevelTwenty.write(sql))) {
+    if (has.test(20, () -> LevelTwenty.write(sql))) {
       LevelTwenty.read(sql);
     }
-    if (has.test(FirstVersion.CHANGE_RECORDS, () -> LevelNineteen.write(sql))) {
+    if (has.test(19, () -> LevelNineteen.write(sql))) {
       LevelNineteen.read(sql);
     }
-    if (has.test(FirstVersion.PREDEFINED_ROLES, () -> LevelEighteen.write(sql))) {
+    if (has.test(18, () -> LevelEighteen.write(sql))) {
       LevelEighteen.read(sql);
     }
-    if (has.test(FirstVersion.LOGICAL_REPLICATION, () -> LevelSeventeen.write(sql))) {
+    if (has.test(17, () -> LevelSeventeen.write(sql))) {
       LevelSeventeen.read(sql);
     }
-    if (has.test(FirstVersion.INTENT_BATCHES, () -> LevelSixteen.write(sql))) {
+    if (has.test(16, () -> LevelSixteen.write(sql))) {
       LevelSixteen.read(sql);
     }
-    if (has.test(FirstVersion.PARTITIONS, () -> LevelFourteen.write(sql))) {
+    if (has.test(14, () -> LevelFourteen.write(sql))) {
       LevelFourteen.read(sql);
     }
-    if (has.test(FirstVersion.SPLITS, () -> LevelsElevenToThirteen.writeLevelThirteen(cluster))) {
+    if (has.test(13, () -> LevelsElevenToThirteen.writeLevelThirteen(cluster))) {
       LevelsElevenToThirteen.readLevelThirteen(cluster);
     }
-    if (level >= FirstVersion.PLACEMENT) {
+    if (level >= 15) {
       LevelFifteen.readErasure(cluster);
     }
-    if (has.test(FirstVersion.PLACEMENT, () -> LevelFifteen.write(cluster))) {
+    if (has.test(15, () -> LevelFifteen.write(cluster))) {
       LevelFifteen.read(cluster);
     }
-    if (has.test(
-        FirstVersion.FAULT_ISOLATION, () -> LevelsElevenToThirteen.writeLevelTwelve(sql))) {
+    if (has.test(12, () -> LevelsElevenToThirteen.writeLevelTwelve(sql))) {
       LevelsElevenToThirteen.readLevelTwelve(sql);
     }
-    if (has.test(FirstVersion.ROW_LOCK_MODES, () -> LevelsElevenToThirteen.writeLevelEleven(sql))) {
-      if (level < FirstVersion.ROW_LOCK_MODES) {
+    if (has.test(11, () -> LevelsElevenToThirteen.writeLevelEleven(sql))) {
+      if (level < 11) {
         LevelsElevenToThirteen.writeLease(cluster.client());
       }
       LevelsElevenToThirteen.readLease(cluster.client());
       LevelsElevenToThirteen.readLevelEleven(sql);
     }
-    if (has.test(
-        FirstVersion.OWNERS_PRIVILEGES, () -> LevelsThreeToTen.OF_LEVEL_TEN.forEach(sql::update))) {
-      LevelsThreeToTen.readLevelTen(sql);
-    }
-    boolean hasNine =
-        has.test(FirstVersion.RANGES, () -> LevelsThreeToTen.OF_LEVEL_NINE.forEach(sql::update));
-    boolean hasEight =
-        has.test(
-            FirstVersion.VIEW_TRIGGERS, () -> LevelsThreeToTen.OF_LEVEL_EIGHT.forEach(sql::update));
-    if (hasNine) {
-      LevelsThreeToTen.readLevelNine(sql);
-    }
-    if (hasEight) {
-      LevelsThreeToTen.readLevelEight(sql);
-    }
-    boolean hasSeven =
-        has.test(FirstVersion.DEFERRALS, () -> LevelsThreeToTen.writeLevelSeven(sql));
-    boolean hasSix =
-        has.test(FirstVersion.OUT_OF_LINE_VALUES, () -> LevelsThreeToTen.writeLevelSix(sql));
-    if (hasSeven) {
-      LevelsThreeToTen.readLevelSeven(sql);
-    }
-    boolean hasFive =
-        has.test(
-            FirstVersion.INVERTED_INDEXES, () -> LevelsThreeToTen.INVERTED.forEach(sql::update));
-    if (hasSix) {
-      LevelsThreeToTen.readLevelSix(sql);
-    }
-    if (hasFive) {
-      sql.query("SELECT bt_index_check('terms')");
-      assertThat(sql.query("CALL find(3, NULL)").getFirst().getLong(0)).isOne();
-    }
-    if (has.test(FirstVersion.DATABASES, () -> LevelsThreeToTen.writeDatabase(sql))) {
-      assertThat(
-              sql.with(LevelsThreeToTen.SHOP)
-                  .query("UPDATE t SET a = a RETURNING current_setting('lock_timeout') || a"))
-          .extracting(row -> row.getString(0))
-          .containsExactly("3sx!");
-    }
-  }
-
-  private static void databasesWaitForTheirLevel(SqlClient sql) {
-    assertThat(sql.with(SqlOptions.DEFAULT.in("any name")).query("TABLE kinds")).hasSize(2);
-    sql.update("CREATE USER old; ALTER ROLE halcyon PASSWORD 'p'");
-    refusedUntilFinalized(
-        sql,
-        "CREATE DATABASE shop",
-        "CREATE FUNCTION one() RETURNS int RETURN 1",
-        "ALTER ROLE old CREATEDB",
-        "ALTER ROLE old SET lock_timeout = 1",
-        "GRANT CONNECT ON DATABASE halcyon TO old",
-        "DROP SCHEMA public CASCADE");
-  }
-
-  private static void refusedUntilFinalized(SqlClient sql, String... statements) {
-    for (String statement : statements) {
-      assertThatThrownBy(() -> sql.update(statement)).hasMessageContaining("upgrade finalize");
-    }
+    LevelTen.read(sql);
   }
 
   private static void finalizeUpgrade(EmbeddedCluster cluster) throws IOException {
@@ -392,16 +266,9 @@ class RecordedFormatIT {
             "CREATE VIEW spenders AS SELECT customer, sum(total) FROM orders GROUP BY customer")) {
       sql.update(statement);
     }
-    LevelsThreeToTen.writeDatabase(sql);
-    LevelsThreeToTen.INVERTED.forEach(sql::update);
-    LevelsThreeToTen.writeLevelSix(sql);
-    LevelsThreeToTen.writeLevelSeven(sql);
-    LevelsThreeToTen.OF_LEVEL_EIGHT.forEach(sql::update);
-    LevelsThreeToTen.OF_LEVEL_NINE.forEach(sql::update);
-    LevelsThreeToTen.OF_LEVEL_TEN.forEach(sql::update);
+    LevelTen.write(sql);
     LevelsElevenToThirteen.writeLevelEleven(sql);
     LevelsElevenToThirteen.writeLease(client);
-    sql.update(LevelsElevenToThirteen.GRANTS_BEFORE_LEVEL_TWELVE);
     LevelsElevenToThirteen.writeLevelTwelve(sql);
     sql.update("INSERT INTO lines VALUES (1, 1); UPDATE lines SET n = 2");
     LevelFourteen.write(sql);

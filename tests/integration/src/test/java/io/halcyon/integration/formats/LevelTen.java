@@ -8,17 +8,17 @@ import io.halcyon.client.SqlOptions;
 import java.util.List;
 import java.util.Objects;
 
-/// What format levels 3 to 10 add to the archives of {@link RecordedFormatIT}.
-final class LevelsThreeToTen {
-  static final SqlOptions SHOP = SqlOptions.DEFAULT.in("shop");
+/// The features of release 0.1.0 in the archives of {@link RecordedFormatIT}.
+final class LevelTen {
+  private static final SqlOptions SHOP = SqlOptions.DEFAULT.in("shop");
 
-  static final List<String> INVERTED =
+  private static final List<String> INVERTED =
       List.of(
           "CREATE INDEX terms ON kinds USING gin (j, j jsonb_path_ops, a, t gin_trgm_ops, n, u, ts, m)",
           "CREATE PROCEDURE find(element int, OUT found int) LANGUAGE sql SECURITY DEFINER"
               + " AS 'SELECT id FROM kinds WHERE element = ANY (a)'");
 
-  static final List<String> OF_LEVEL_SIX =
+  private static final List<String> POLICIES =
       List.of(
           "CREATE TABLE people (mail citext PRIMARY KEY, words tsvector, asked tsquery)",
           "CREATE INDEX lexemes ON kinds USING gin (to_tsvector('german', t))",
@@ -28,7 +28,7 @@ final class LevelsThreeToTen {
           "CREATE ROLE auditor BYPASSRLS",
           "CREATE TABLE wide AS SELECT repeat('w', 1100000) AS v");
 
-  static final String MARKS =
+  private static final String MARKS =
       """
       CREATE TABLE marks (a int);
       CREATE FUNCTION seat() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
@@ -37,7 +37,7 @@ final class LevelsThreeToTen {
       END $$;
       """;
 
-  static final List<String> OF_LEVEL_SEVEN =
+  private static final List<String> TRIGGERS =
       List.of(
           "CREATE TABLE seats (n int UNIQUE INITIALLY DEFERRED)",
           "CREATE CONSTRAINT TRIGGER late AFTER INSERT ON marks INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION seat()",
@@ -48,7 +48,7 @@ final class LevelsThreeToTen {
           "CREATE FUNCTION half(n int) RETURNS int IMMUTABLE RETURN n / 2; CREATE INDEX halves ON marks (half(a))",
           "COMMENT ON CONSTRAINT kinds_pkey ON kinds IS 'first'");
 
-  static final List<String> OF_LEVEL_EIGHT =
+  private static final List<String> POLYMORPHISM =
       List.of(
           "CREATE TABLE documents (j jsonb PRIMARY KEY); INSERT INTO documents VALUES ('[]'), ('{\"a\": [1.5, true, null, \"s\"]}')",
           "CREATE FUNCTION twice(anyelement) RETURNS anyarray LANGUAGE sql AS 'SELECT ARRAY[$1, $1]'",
@@ -57,7 +57,7 @@ final class LevelsThreeToTen {
           CREATE TRIGGER spend INSTEAD OF INSERT ON spenders FOR EACH ROW EXECUTE FUNCTION spend()
           """);
 
-  static final List<String> OF_LEVEL_NINE =
+  private static final List<String> RANGES =
       List.of(
           """
           CREATE TABLE stays (room int, nights daterange, prices nummultirange UNIQUE, EXCLUDE USING gist (nights WITH &&, room WITH =));
@@ -68,7 +68,7 @@ final class LevelsThreeToTen {
           "CREATE DOMAIN term AS tstzrange",
           "CREATE FUNCTION extent(anyrange) RETURNS anyelement LANGUAGE sql AS 'SELECT upper($1) - lower($1)'");
 
-  static final List<String> OF_LEVEL_TEN =
+  private static final List<String> KEYS_AND_OWNERS =
       List.of(
           "CREATE TABLE lines (n int, bill int, PRIMARY KEY (n, bill)) DISTRIBUTE BY (bill)",
           """
@@ -76,9 +76,34 @@ final class LevelsThreeToTen {
           REVOKE DELETE ON ledger FROM scribe
           """);
 
-  private LevelsThreeToTen() {}
+  private LevelTen() {}
 
-  static void writeDatabase(SqlClient sql) {
+  static void write(SqlClient sql) {
+    writeDatabase(sql);
+    INVERTED.forEach(sql::update);
+    writePolicies(sql);
+    writeTriggers(sql);
+    POLYMORPHISM.forEach(sql::update);
+    RANGES.forEach(sql::update);
+    KEYS_AND_OWNERS.forEach(sql::update);
+  }
+
+  static void read(SqlClient sql) {
+    readKeysAndOwners(sql);
+    readRanges(sql);
+    readPolymorphism(sql);
+    readTriggers(sql);
+    readPolicies(sql);
+    sql.query("SELECT bt_index_check('terms')");
+    assertThat(sql.query("CALL find(3, NULL)").getFirst().getLong(0)).isOne();
+    assertThat(
+            sql.with(SHOP)
+                .query("UPDATE t SET a = a RETURNING current_setting('lock_timeout') || a"))
+        .extracting(row -> row.getString(0))
+        .containsExactly("3sx!");
+  }
+
+  private static void writeDatabase(SqlClient sql) {
     sql.update("CREATE USER ada CREATEDB; CREATE DATABASE shop OWNER ada");
     sql.update("ALTER DATABASE shop SET lock_timeout = '3s'");
     sql.with(SHOP).update("CREATE TABLE t AS SELECT 'x' AS a");
@@ -92,13 +117,13 @@ final class LevelsThreeToTen {
             """);
   }
 
-  static void writeLevelSix(SqlClient sql) {
-    OF_LEVEL_SIX.forEach(sql::update);
+  private static void writePolicies(SqlClient sql) {
+    POLICIES.forEach(sql::update);
     sql.update("INSERT INTO people VALUES ('Äda', 'a:1B,2', 'a:* <2> !b')");
     sql.update("CREATE ROLE clerk; GRANT SELECT ON kinds, orders, own, people, wide TO clerk");
   }
 
-  static void readLevelSix(SqlClient sql) {
+  private static void readPolicies(SqlClient sql) {
     sql.query("SELECT bt_index_check('lexemes'), bt_index_check('people_pkey')");
     String read =
         sql.transact(session -> {
@@ -114,11 +139,11 @@ final class LevelsThreeToTen {
     assertThat(read).isEqualTo("Äda 'a':1B,2 'a':* <2> !'b' 1100000 20");
   }
 
-  static void writeLevelSeven(SqlClient sql) {
-    sql.update(MARKS + String.join(";", OF_LEVEL_SEVEN));
+  private static void writeTriggers(SqlClient sql) {
+    sql.update(MARKS + String.join(";", TRIGGERS));
   }
 
-  static void readLevelSeven(SqlClient sql) {
+  private static void readTriggers(SqlClient sql) {
     sql.update(
         "INSERT INTO seats VALUES (6), (6); INSERT INTO marks VALUES (1); DELETE FROM seats");
     assertThat(
@@ -137,7 +162,7 @@ final class LevelsThreeToTen {
         .containsExactly(1L, 6L, 8L);
   }
 
-  static void readLevelEight(SqlClient sql) {
+  private static void readPolymorphism(SqlClient sql) {
     assertThat(
             sql.query("INSERT INTO spenders VALUES ('x') RETURNING twice(sum)::text")
                 .getFirst()
@@ -148,7 +173,7 @@ final class LevelsThreeToTen {
         .hasSize(1);
   }
 
-  static void readLevelNine(SqlClient sql) {
+  private static void readRanges(SqlClient sql) {
     sql.query("SELECT bt_index_check('spans'), bt_index_check('stays_prices_key')");
     assertThat(
             sql.query(
@@ -159,7 +184,7 @@ final class LevelsThreeToTen {
         .hasMessageContaining("exclusion constraint");
   }
 
-  static void readLevelTen(SqlClient sql) {
+  private static void readKeysAndOwners(SqlClient sql) {
     assertThat(
             sql.query(
                 "SELECT FROM pg_constraint WHERE pg_get_constraintdef(oid) = 'PRIMARY KEY (n, bill)'"))
