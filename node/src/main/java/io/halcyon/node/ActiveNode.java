@@ -18,7 +18,6 @@ import io.halcyon.node.liveness.NodeLatencySampler;
 import io.halcyon.node.liveness.ServingLease;
 import io.halcyon.node.membership.JoinDriver;
 import io.halcyon.node.membership.LeaveNotifier;
-import io.halcyon.node.membership.Members;
 import io.halcyon.node.migration.Migration;
 import io.halcyon.node.rebalance.TokenSteps;
 import io.halcyon.node.repair.ReplicaComparisons;
@@ -43,8 +42,7 @@ import io.halcyon.raftstorage.transport.PeerIdentity;
 import io.halcyon.raftstorage.transport.PeerListener;
 import io.halcyon.raftstorage.transport.PeerMessage;
 import io.halcyon.raftstorage.transport.PeerTransport;
-import io.halcyon.txn.floor.Floor;
-import io.halcyon.txn.member.MemberTable;
+import io.halcyon.txn.floor.QuorumFloor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -72,7 +70,6 @@ final class ActiveNode implements AutoCloseable {
   private final HlcClock clock;
   private final FloorKeeper floor;
   private final TimestampLeases timestampLeases;
-  private final Members members;
   private final PeerTransport peers;
   private final RatisHost raft;
   private final ReplicaSet replicas = new ReplicaSet();
@@ -100,8 +97,7 @@ final class ActiveNode implements AutoCloseable {
     this.resources = resources;
     this.clock = resources.clock();
     Incarnation self = identity.self();
-    Floor floorSet = new Floor(self);
-    this.floor = new FloorKeeper(floorSet, clock, new PeerClockExchange());
+    this.floor = new FloorKeeper(new QuorumFloor(self.node()), clock, new PeerClockExchange());
     this.timestampLeases =
         new TimestampLeases(
             self.node(),
@@ -120,7 +116,6 @@ final class ActiveNode implements AutoCloseable {
             view,
             this::latencyReading,
             this::onDeclaredDown);
-    this.members = new Members(self, clock, floor, new MemberTable(self, floorSet), lease::lost);
     this.peers =
         PeerTransport.start(
             resources.config().peer(),
@@ -139,7 +134,7 @@ final class ActiveNode implements AutoCloseable {
         new NodeLatencySampler(peers, resources.metrics()::logSyncs, clock.physical());
     this.machine = new MachineSampler(resources.addresses().rpc(), clock.physical());
     this.relay = new ClockRelay(peers, clock, floor);
-    AggregationService.start(peers, floor, view::current, resources.timer());
+    AggregationService.start(peers, floor, resources.timer());
     this.raft =
         RatisHost.start(
             resources.config().raft(),
@@ -201,7 +196,10 @@ final class ActiveNode implements AutoCloseable {
   }
 
   private void onClusterState(ClusterState state) {
-    members.learn(state);
+    Incarnation self = identity.self();
+    if (JoinDriver.hasEnded(state, self)) {
+      lease.lost(self);
+    }
     timestampLeases.adopt(state.getGrantors());
     resources.background().execute(() -> reconcile(state));
     state.getNodesList().stream()
@@ -229,12 +227,8 @@ final class ActiveNode implements AutoCloseable {
               lease.registered(self);
             },
             clock,
-            floor,
-            members,
             resources.view(),
-            resources.peers(),
-            systemLeaderCalls,
-            resources.background());
+            systemLeaderCalls);
     try {
       inviteOthers();
       if (joining.run()) {
@@ -265,12 +259,7 @@ final class ActiveNode implements AutoCloseable {
       if (!resources.diskWriteRetry().retryUntilWritten(this::isClosed, count)) {
         return;
       }
-      Incarnation self = identity.self();
-      Floor floorSet = new Floor(self);
-      floor.begin(floorSet);
-      members.begin(self, new MemberTable(self, floorSet));
     }
-    members.learn(resources.view().current());
     join();
   }
 
@@ -333,10 +322,6 @@ final class ActiveNode implements AutoCloseable {
   private boolean leadsData() {
     return replicas.all().stream()
         .anyMatch(replica -> replica.leaderTerm() != 0 && !replica.shard().equals(ShardId.SYSTEM));
-  }
-
-  Members members() {
-    return members;
   }
 
   LeaseKeeper lease() {

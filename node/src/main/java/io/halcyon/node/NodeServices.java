@@ -6,6 +6,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.identity.NodeDirectory;
+import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.membership.MembershipPort;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.host.Replica;
@@ -101,9 +102,15 @@ final class NodeServices {
       return current().systemLeader().register(request);
     }
 
+    /// A node of release 0.4.0 activates only after every member has answered this.
     @Override
     public IntroduceResponse introduce(IntroduceRequest request) {
-      return current().members().introduced(request);
+      NodeIdentity own = current().identity();
+      return IntroduceResponse.newBuilder()
+          .setNodeId(own.node().value())
+          .setIncarnation(own.incarnation())
+          .setHlc(node.clock().tick())
+          .build();
     }
 
     @Override

@@ -226,11 +226,7 @@ final class PeriodicTasks implements AutoCloseable {
     }
     // Renewals may overlap: a renewal that hangs must not cost the lease.
     resources.background().execute(node.lease()::renew);
-    // Below cluster version 12 a node serves only while it holds this lease.
-    int slowdown =
-        node.timestampLeases().grantors().needsMemberFloor()
-            ? 1
-            : node.transport().sharedSlowdown();
+    int slowdown = node.transport().sharedSlowdown();
     // A power of two, so that nodes with slightly different slowdowns still renew together.
     long period =
         resources.config().liveness().renewEvery().toMillis() * Integer.highestOneBit(slowdown);
@@ -313,7 +309,9 @@ final class PeriodicTasks implements AutoCloseable {
     long leaseNanos = resources.config().liveness().lease().toNanos();
     long recentMillis = resources.clock().physical().stretch(leaseNanos) / 1_000_000 * 2 / 3;
     long since = HlcTimestamp.packMillis(resources.clock().physical().millis() - recentMillis);
-    return node.floor().hasClockReached(member, since) ? MemberHealth.HEARD : MemberHealth.SILENT;
+    return node.floor().hasClockReached(member.node(), since)
+        ? MemberHealth.HEARD
+        : MemberHealth.SILENT;
   }
 
   private void collectGarbage() {

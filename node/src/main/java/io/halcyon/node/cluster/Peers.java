@@ -8,8 +8,6 @@ import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.internal.v1.HistoryChange;
-import io.halcyon.proto.internal.v1.IntroduceRequest;
-import io.halcyon.proto.internal.v1.IntroduceResponse;
 import io.halcyon.proto.internal.v1.LeaveRequest;
 import io.halcyon.proto.internal.v1.LeaveResponse;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
@@ -32,8 +30,6 @@ public interface Peers {
   void createSystemReplica(String address, CreateSystemReplicaRequest request);
 
   RegisterResponse register(String address, RegisterRequest request);
-
-  IntroduceResponse introduce(String address, IntroduceRequest request);
 
   ActivateResponse activate(String address, ActivateRequest request);
 

@@ -2,20 +2,16 @@ package io.halcyon.node.floor;
 
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
-import io.halcyon.core.version.FirstVersion;
-import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.transport.PeerMessage;
 import io.halcyon.raftstorage.transport.PeerResponder;
 import io.halcyon.raftstorage.transport.PeerService;
 import io.halcyon.raftstorage.transport.PeerTransport;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,12 +37,8 @@ public final class AggregationService implements PeerService {
   }
 
   /// Enables aggregation for a node's floor until the transport closes.
-  public static void start(
-      PeerTransport peers,
-      FloorKeeper floor,
-      Supplier<ClusterState> state,
-      ScheduledExecutorService timer) {
-    peers.serve(SERVICE, new AggregationService(floor.aggregate(new Sender(peers, state, timer))));
+  public static void start(PeerTransport peers, FloorKeeper floor, ScheduledExecutorService timer) {
+    peers.serve(SERVICE, new AggregationService(floor.aggregate(new Sender(peers, timer))));
   }
 
   @Override
@@ -66,14 +58,8 @@ public final class AggregationService implements PeerService {
     }
   }
 
-  private record Sender(
-      PeerTransport peers, Supplier<ClusterState> state, ScheduledExecutorService timer)
+  private record Sender(PeerTransport peers, ScheduledExecutorService timer)
       implements FloorAggregator.Host {
-    @Override
-    public boolean enabled() {
-      return ClusterVersions.of(state.get()) >= FirstVersion.SPLITS;
-    }
-
     @Override
     public boolean connected(NodeId node) {
       return peers.connected(node).isPresent();

@@ -57,9 +57,6 @@ public final class FloorAggregator {
   /// The aggregator's access to its node. Methods are called under a lock, and must neither block
   /// nor call back.
   public interface Host {
-    /// Returns whether the cluster version allows aggregation.
-    boolean enabled();
-
     boolean connected(NodeId node);
 
     void send(NodeId to, Message message);
@@ -116,7 +113,7 @@ public final class FloorAggregator {
   /// @param lagging the number of nodes whose clocks the caller would request
   /// @return false if the caller must request them itself
   public boolean delegate(long timestamp, int lagging) {
-    if (lagging <= DIRECT_MAX || !host.enabled() || quorum.grantors().needsMemberFloor()) {
+    if (lagging <= DIRECT_MAX || !quorum.grantors().enabled()) {
       return false;
     }
     synchronized (this) {

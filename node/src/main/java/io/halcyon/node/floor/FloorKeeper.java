@@ -1,11 +1,8 @@
 package io.halcyon.node.floor;
 
 import io.halcyon.core.hlc.HlcClock;
-import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.txn.floor.Floor;
-import io.halcyon.txn.floor.Grantors;
 import io.halcyon.txn.floor.QuorumFloor;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Delays each response until the floor has reached the timestamps that it exposes (rule C2), and
 /// requests the clocks that advance the floor.
-///
-/// The floor is the {@link QuorumFloor}. Below cluster version 12 it is the member {@link Floor},
-/// and during the upgrade the lower of the two.
 ///
 /// Thread-safe. A task runs on the thread that delivers a clock reading, or on the caller's.
 public final class FloorKeeper {
@@ -44,8 +38,6 @@ public final class FloorKeeper {
 
   private record Waiter(long timestamp, Runnable task) {}
 
-  // Replaced when the node rejoins as a new incarnation.
-  private volatile Floor floor;
   private final QuorumFloor quorum;
   private final HlcClock clock;
   private final ClockRequester clockRequester;
@@ -57,27 +49,22 @@ public final class FloorKeeper {
   private final AtomicLong earliestBefore = new AtomicLong();
   private final AtomicLong earliestAtReminder = new AtomicLong();
 
-  public FloorKeeper(Floor floor, HlcClock clock, ClockRequester clockRequester) {
-    this.floor = floor;
-    this.quorum = new QuorumFloor(floor.self().node());
+  public FloorKeeper(QuorumFloor quorum, HlcClock clock, ClockRequester clockRequester) {
+    this.quorum = quorum;
     this.clock = clock;
     this.clockRequester = clockRequester;
   }
 
   /// Returns the greatest timestamp that a response may expose now.
   public long floor() {
-    Grantors grantors = quorum.grantors();
-    return Math.min(
-        grantors.needsMemberFloor() ? floor.floor() : Long.MAX_VALUE,
-        grantors.enabled() ? quorum.floor(clock.peek()) : Long.MAX_VALUE);
+    return quorum.floor(clock.peek());
   }
 
   /// Starts sharing clock exchanges with other nodes.
   ///
   /// @return the handler for the messages of their aggregators
   BiConsumer<NodeId, FloorAggregator.Message> aggregate(FloorAggregator.Host host) {
-    var started =
-        new FloorAggregator(floor.self().node(), quorum, clock, host, AGGREGATED_PEERS_MIN);
+    var started = new FloorAggregator(quorum.self(), quorum, clock, host, AGGREGATED_PEERS_MIN);
     aggregator = started;
     return (from, message) -> {
       started.onMessage(from, message);
@@ -97,18 +84,11 @@ public final class FloorKeeper {
 
   /// Returns whether a response may expose `timestamp` now.
   public boolean passed(long timestamp) {
-    long own = clock.peek();
-    Grantors grantors = quorum.grantors();
-    return (!grantors.needsMemberFloor() || floor.passed(timestamp, own))
-        && (!grantors.enabled() || quorum.passed(timestamp, own));
+    return quorum.passed(timestamp, clock.peek());
   }
 
   private Set<NodeId> lagging(long timestamp) {
-    Set<NodeId> lagging = quorum.lagging(timestamp, clock.peek());
-    if (quorum.grantors().needsMemberFloor()) {
-      floor.lagging(timestamp).forEach(member -> lagging.add(member.node()));
-    }
-    return lagging;
+    return quorum.lagging(timestamp, clock.peek());
   }
 
   /// Requests clocks for `timestamp`, which was assigned to the next entry of `shard`, so that the
@@ -149,13 +129,6 @@ public final class FloorKeeper {
     }
   }
 
-  /// Switches to the member floor of a new incarnation. Delayed responses wait until the new floor
-  /// passes them. Those that began under the liveness lease then fail, because its session has
-  /// ended.
-  public void begin(Floor next) {
-    floor = next;
-  }
-
   /// Records a node's HLC reading, from any of its incarnations. A node's clock never goes back, so
   /// the current incarnation's clock is at least as high (C3).
   ///
@@ -164,20 +137,9 @@ public final class FloorKeeper {
     if (!clock.merge(hlc)) {
       return false;
     }
-    floor.recordNodeClock(node, hlc);
     quorum.recordClock(node, hlc);
     wake();
     return true;
-  }
-
-  /// Releases the responses that the floor no longer delays. Called when a member has left the
-  /// floor's set.
-  public void membersChanged() {
-    wake();
-  }
-
-  public Set<Incarnation> members() {
-    return floor.members();
   }
 
   /// Repeats the clock requests that responses are waiting for. Called periodically, because a
@@ -198,9 +160,9 @@ public final class FloorKeeper {
     return stuck ? lagging(waiting) : Set.of();
   }
 
-  /// Returns whether a member's clock is known to have reached a timestamp.
-  public boolean hasClockReached(Incarnation member, long timestamp) {
-    return floor.has(member) && !floor.lagging(timestamp).contains(member);
+  /// Returns whether a node's clock is known to have reached a timestamp.
+  public boolean hasClockReached(NodeId node, long timestamp) {
+    return node.equals(quorum.self()) || quorum.hasReached(node, timestamp);
   }
 
   /// Returns the number of delayed responses.
@@ -220,9 +182,7 @@ public final class FloorKeeper {
     }
     List<Runnable> woken = new ArrayList<>();
     synchronized (waiters) {
-      // Read the local clock first: see Floor.passed.
-      long own = clock.peek();
-      long now = Math.min(own, floor());
+      long now = Math.min(clock.peek(), floor());
       while (!waiters.isEmpty() && waiters.element().timestamp() <= now) {
         woken.add(waiters.remove().task());
       }

@@ -2,13 +2,11 @@ package io.halcyon.node.floor;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GrantorsRecord;
 import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.floor.GrantorChange;
 import io.halcyon.txn.floor.Grantors;
 import java.util.List;
@@ -39,12 +37,10 @@ public final class GrantorRecords {
   /// Sets the grantors without a joint configuration, which is safe only while no node runs. The
   /// state's version becomes the epoch, since no epoch exceeds it.
   public static ClusterState reset(ClusterState state) {
-    return supported(state)
-        ? with(
-            state,
-            new Grantors(
-                state.getVersion(), target(state), List.of(), state.getGrantors().getMinHlc()))
-        : state;
+    return with(
+        state,
+        new Grantors(
+            state.getVersion(), target(state), List.of(), state.getGrantors().getMinHlc()));
   }
 
   /// Returns the next state, in which no lease is valid on a node whose clock is below `minHlc`. A
@@ -64,7 +60,7 @@ public final class GrantorRecords {
   /// Returns whether the grantors need no change.
   public static boolean settled(ClusterState state) {
     Grantors grantors = parse(state.getGrantors());
-    return !supported(state) || (!grantors.joint() && grantors.current().equals(target(state)));
+    return !grantors.joint() && grantors.current().equals(target(state));
   }
 
   /// Returns the state after the next step of a change, or `state` if none is possible.
@@ -77,7 +73,7 @@ public final class GrantorRecords {
     }
     Grantors grantors = parse(state.getGrantors());
     if (grantors.joint()) {
-      return change.mayComplete(grantors, members)
+      return change.mayComplete(grantors)
           ? with(state, grantors.completed(hlc.getAsLong()))
           : state;
     }
@@ -97,10 +93,6 @@ public final class GrantorRecords {
     ReplicaMove move = system.getMove();
     long leaving = move.getTo() == 0 || hosts.contains(move.getTo()) ? move.getFrom() : 0;
     return nodes(hosts.stream().filter(host -> host != leaving).sorted().toList());
-  }
-
-  private static boolean supported(ClusterState state) {
-    return ClusterVersions.of(state) >= FirstVersion.FAULT_ISOLATION;
   }
 
   private static ClusterState with(ClusterState state, Grantors grantors) {

@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A node's durable copy of the cluster state: a snapshot file and, from cluster version 13, a file
-/// with the delta from it. Each save replaces one of them atomically. Not thread-safe.
+/// A node's durable copy of the cluster state: a snapshot file and a file with the delta from it.
+/// Each save replaces one of them atomically. Not thread-safe.
 final class StateFiles {
   private static final int FILE_BYTES_MAX = 16 << 20;
 
@@ -52,7 +52,6 @@ final class StateFiles {
   void write(ClusterState state) throws IOException {
     // An earlier release reads the cluster version from the snapshot, in order to refuse it.
     if (snapshot != null
-        && ClusterDeltas.enabled(snapshot)
         && snapshot.getLevel() == state.getLevel()
         && snapshot.getSerializedSize() > DELTA_BYTES_MAX) {
       ClusterDelta delta = ClusterDeltas.between(snapshot, state);

@@ -5,7 +5,6 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.cluster.SystemLeaderCalls;
-import io.halcyon.node.replica.state.Lease;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.proto.v1.ClusterState;
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// reports whether it is valid.
 ///
 /// Thread-safe. {@link #renew} blocks; a timer starts each call on a separate thread.
-public final class LeaseKeeper implements Lease {
+public final class LeaseKeeper {
   private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
   private final HlcClock clock;
@@ -115,7 +114,7 @@ public final class LeaseKeeper implements Lease {
     }
   }
 
-  /// Ends the session of an incarnation that was declared down or superseded.
+  /// Ends the lease of an incarnation that was declared down or superseded.
   public void lost(Incarnation self) {
     if (registered.compareAndSet(self, null)) {
       activated = null;
@@ -125,22 +124,13 @@ public final class LeaseKeeper implements Lease {
     }
   }
 
-  /// Ends the session of whichever incarnation is registered.
-  public void lost() {
-    Incarnation self = registered.get();
-    if (self != null) {
-      lost(self);
-    }
-  }
-
-  /// Ends the session without rejoining, because the node is closing.
+  /// Ends the lease without rejoining, because the node is closing.
   public void close() {
     registered.set(null);
     activated = null;
     holder.lost();
   }
 
-  @Override
   public boolean valid() {
     return activated != null && holder.valid(clock.physical().monotonicNanos());
   }
@@ -151,10 +141,5 @@ public final class LeaseKeeper implements Lease {
     long length = leaseNanos;
     long graceNanos = clock.physical().stretch(length) - length;
     return activated != null && holder.valid(clock.physical().monotonicNanos() - graceNanos);
-  }
-
-  @Override
-  public long session() {
-    return holder.session();
   }
 }

@@ -3,18 +3,13 @@ package io.halcyon.node.liveness;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.node.floor.TimestampLeases;
 import io.halcyon.node.replica.state.Lease;
-import io.halcyon.txn.floor.Grantors;
 import java.time.Duration;
 
-/// The lease that replicas check. A leader needs the timestamp lease (C4). Below cluster version 12
-/// it needs the liveness lease instead (C3), and during the upgrade both.
+/// The lease that replicas check: the timestamp lease at a leader (C4), and the liveness lease at a
+/// follower (C3).
 ///
 /// Thread-safe.
-public record ServingLease(Lease liveness, TimestampLeases timestamps) implements Lease {
-  /// The session of an operation that began under the timestamp lease alone, and so needs no check
-  /// at its end. Liveness sessions are positive.
-  private static final long NO_SESSION = -1;
-
+public record ServingLease(LeaseKeeper liveness, TimestampLeases timestamps) implements Lease {
   /// For this long a grant is probably in flight, and the router should stay with this leader.
   private static final Duration GRANT_EXPECTED = Duration.ofMillis(500);
 
@@ -22,9 +17,7 @@ public record ServingLease(Lease liveness, TimestampLeases timestamps) implement
 
   @Override
   public boolean valid() {
-    Grantors grantors = timestamps.grantors();
-    return (!grantors.needsMemberFloor() || liveness.valid())
-        && (!grantors.enabled() || timestamps.valid());
+    return timestamps.valid();
   }
 
   /// Checks the liveness lease. It vouches for the wall clock, by which a follower judges
@@ -36,9 +29,6 @@ public record ServingLease(Lease liveness, TimestampLeases timestamps) implement
 
   @Override
   public Failure refusal() {
-    if (timestamps.grantors().needsMemberFloor() && !liveness.valid()) {
-      return liveness.refusal();
-    }
     return timestamps.isUnleasedForLessThan(GRANT_EXPECTED)
         ? new Failure.Overloaded("the leader is waiting for its timestamp lease", RETRY_AFTER)
         : new Failure.Unavailable(
@@ -48,11 +38,12 @@ public record ServingLease(Lease liveness, TimestampLeases timestamps) implement
 
   @Override
   public long session() {
-    return timestamps.grantors().needsMemberFloor() ? liveness.session() : NO_SESSION;
+    return 0;
   }
 
+  /// An operation that began under the timestamp lease needs no check at its end.
   @Override
   public boolean holds(long session) {
-    return session == NO_SESSION || liveness.holds(session);
+    return true;
   }
 }

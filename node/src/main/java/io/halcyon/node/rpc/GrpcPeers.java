@@ -18,8 +18,6 @@ import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.internal.v1.HistoryChange;
-import io.halcyon.proto.internal.v1.IntroduceRequest;
-import io.halcyon.proto.internal.v1.IntroduceResponse;
 import io.halcyon.proto.internal.v1.LeaveRequest;
 import io.halcyon.proto.internal.v1.LeaveResponse;
 import io.halcyon.proto.internal.v1.MembershipGrpc;
@@ -109,11 +107,6 @@ public final class GrpcPeers implements Peers, AutoCloseable {
   @Override
   public RegisterResponse register(String address, RegisterRequest request) {
     return call(() -> membership(address).register(request));
-  }
-
-  @Override
-  public IntroduceResponse introduce(String address, IntroduceRequest request) {
-    return call(() -> membership(address).introduce(request));
   }
 
   @Override

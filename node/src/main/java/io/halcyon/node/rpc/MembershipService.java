@@ -22,30 +22,17 @@ import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.proto.internal.v1.WatchClusterRequest;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.state.ClusterDeltas;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /// Serves `halcyon.internal.v1.Membership` from a {@link MembershipPort}. Its calls may block.
 public final class MembershipService extends MembershipGrpc.MembershipImplBase {
   private final MembershipPort port;
   private final OpenStreams streams;
-  private final Map<OpenStreams.Outgoing<?>, String> watchersWithoutDeltas =
-      new ConcurrentHashMap<>();
 
   MembershipService(MembershipPort port, OpenStreams streams) {
     this.port = port;
     this.streams = streams;
-  }
-
-  /// Returns the IP address of each process that watches the cluster state without deltas, as
-  /// release 0.1.0 does. That is the only way to detect a router of that release that rejects the
-  /// cluster version.
-  List<String> watchersWithoutDeltas() {
-    return List.copyOf(watchersWithoutDeltas.values());
   }
 
   @Override
@@ -97,15 +84,12 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     ServerCallStreamObserver<ClusterState> stream =
         (ServerCallStreamObserver<ClusterState>) responses;
     OpenStreams.Outgoing<ClusterState> outgoing = streams.open(stream);
+    // A router of 0.1.0 must get whole states, or it would not notice that it is too old.
     LatestState latest = new LatestState(outgoing, request.getAcceptsDeltas());
     stream.setOnReadyHandler(latest::send);
     Runnable unsubscribe = port.view().listen(latest::offer);
-    if (!request.getAcceptsDeltas()) {
-      watchersWithoutDeltas.put(outgoing, ClientAddress.current().replaceFirst(":\\d+$", ""));
-    }
     Runnable stop =
         () -> {
-          watchersWithoutDeltas.remove(outgoing);
           unsubscribe.run();
           streams.ended(outgoing);
         };

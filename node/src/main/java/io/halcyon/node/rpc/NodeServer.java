@@ -1,11 +1,9 @@
 package io.halcyon.node.rpc;
 
-import io.grpc.ServerInterceptors;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.node.membership.MembershipPort;
 import io.halcyon.node.replica.host.ReplicaSet;
 import io.halcyon.proto.internal.v1.ShardsGrpc;
-import io.halcyon.rpc.ClientAddress;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameServer;
 import io.halcyon.rpc.FrameServerConfig;
@@ -48,7 +46,6 @@ public final class NodeServer implements AutoCloseable {
       throws IOException {
     OpenStreams streams = new OpenStreams();
     FrameServer frames = new FrameServer(FrameServerConfig.DEFAULT, services.responsePool(), loops);
-    MembershipService membership = new MembershipService(services.membership(), streams);
     RpcServer server =
         RpcServer.builder(RpcServerConfig.at(address), loops)
             .blocking(
@@ -63,9 +60,9 @@ public final class NodeServer implements AutoCloseable {
                             scans,
                             services.metrics(),
                             services.tracing())))
-            .blocking(ServerInterceptors.intercept(membership, new ClientAddress()))
+            .blocking(new MembershipService(services.membership(), streams).bindService())
             .blocking(new MetricHistoriesService(services.sampler()).bindService())
-            .blocking(new RoutersService(streams, membership::watchersWithoutDeltas).bindService())
+            .blocking(new RoutersService(streams).bindService())
             .blocking(new AdminService(services.admin()).bindService())
             .blocking(new NodeHistoryService(services.history()).bindService())
             .frames(frames)

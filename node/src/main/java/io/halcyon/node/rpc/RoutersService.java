@@ -17,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Relays a router's request to the other routers that are attached to this node, and relays their
@@ -28,12 +27,10 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final OpenStreams streams;
-  private final Supplier<List<String>> watchersWithoutDeltas;
   private final Map<Long, RouterStream> routerStreams = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
 
-  RoutersService(OpenStreams streams, Supplier<List<String>> watchersWithoutDeltas) {
-    this.watchersWithoutDeltas = watchersWithoutDeltas;
+  RoutersService(OpenStreams streams) {
     this.streams = streams;
   }
 
@@ -64,14 +61,6 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
       for (int left = others.size(); left > 0; left--) {
         responses.onNext(answers.take());
       }
-      if (request.getListRouters()) {
-        for (String host : watchersWithoutDeltas.get()) {
-          responses.onNext(
-              RelayedAnswer.newBuilder()
-                  .setRouter(RouterName.newBuilder().setAddress(host))
-                  .build());
-        }
-      }
       responses.onCompleted();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -92,10 +81,8 @@ final class RoutersService extends RoutersGrpc.RoutersImplBase {
     /// Sends a request. The future completes with the response, or with an empty one on timeout.
     CompletableFuture<RelayedAnswer> send(RelayedQuestion question) {
       RelayedAnswer silence = RelayedAnswer.newBuilder().setRouter(name).build();
-      boolean nameSuffices =
-          question.getListRouters() && !silence.getRouter().getRelease().isEmpty();
       // Requests must not pile up for a router that does not read them.
-      if (nameSuffices || !questions.ready()) {
+      if (question.getListRouters() || !questions.ready()) {
         return CompletableFuture.completedFuture(silence);
       }
       CompletableFuture<RelayedAnswer> answer = new CompletableFuture<>();

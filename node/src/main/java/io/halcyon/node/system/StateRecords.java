@@ -16,10 +16,10 @@ import java.util.zip.InflaterInputStream;
 
 /// The cluster state as the system shard stores it (docs/adr/0004). Immutable.
 ///
-/// | record | below cluster version 13 | from version 13 |
-/// |---|---|---|
-/// | head | `ClusterState` | a zero byte, then the `ClusterDelta` from the snapshot |
-/// | snapshot | absent | the `ClusterDelta` from the empty state, compressed with zlib |
+/// | record | content |
+/// |---|---|
+/// | head | a zero byte, then the `ClusterDelta` from the snapshot; before a migration possibly a `ClusterState` |
+/// | snapshot | the `ClusterDelta` from the empty state, compressed with zlib |
 ///
 /// Every change writes the head. A change that writes the snapshot does so in the same log entry.
 ///
@@ -43,9 +43,6 @@ public record StateRecords(ClusterState state, ClusterState snapshot) {
 
   /// Returns the values, by stored key, that replace this state with `next` if written atomically.
   public Map<ByteString, ByteString> writes(ClusterState next) {
-    if (!ClusterDeltas.enabled(next)) {
-      return Map.of(HEAD, next.toByteString());
-    }
     if (snapshot.getVersion() != 0) {
       ClusterDelta delta = verifiedDelta(snapshot, next);
       if (delta.getSerializedSize() <= DELTA_BYTES_MAX) {

@@ -5,7 +5,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.node.liveness.LivenessConfig;
 import io.halcyon.node.placement.LabelChanges;
@@ -157,8 +156,7 @@ public final class SystemLeader {
     return LeaveResponse.getDefaultInstance();
   }
 
-  /// Registers an incarnation as joining. The response carries the member set after the
-  /// registration. A request without id and incarnation only gets an id.
+  /// Registers an incarnation as joining. A request without id and incarnation only gets an id.
   public RegisterResponse register(RegisterRequest request) {
     mergeClock(request.getHlc());
     requireClock(request.getWallMillis());
@@ -244,12 +242,7 @@ public final class SystemLeader {
     }
     given[0] = id;
     given[1] = incarnation;
-    // Below cluster version 12, all responses wait for a member's clock from its registration on
-    // (C2). A node can send its clock only once it has an id.
-    if (ClusterVersions.of(before) >= FirstVersion.PLACEMENT) {
-      LabelChanges.check(before, id, request.getLabelsMap());
-      known = known.toBuilder().clearLabels().build();
-    }
+    LabelChanges.check(before, id, request.getLabelsMap());
     NodeRecord.Builder node =
         known.toBuilder()
             .setId(id)
@@ -262,15 +255,11 @@ public final class SystemLeader {
             .setRelease(request.getRelease())
             .setOldestLevel(versions.oldest())
             .setNewestLevel(versions.newest())
+            .clearLabels()
             .putAllLabels(request.getLabelsMap());
     return at < 0
-        ? before.toBuilder().addNodes(node.setNeverActive(clearsNeverActive(before))).build()
+        ? before.toBuilder().addNodes(node.setNeverActive(true)).build()
         : before.toBuilder().setNodes(at, node).build();
-  }
-
-  /// Returns whether every system leader clears `never_active` when it activates a node.
-  private static boolean clearsNeverActive(ClusterState state) {
-    return ClusterVersions.of(state) >= FirstVersion.INTENT_BATCHES;
   }
 
   /// Returns the index of a node's record: by its id or, for a node without one, the record that

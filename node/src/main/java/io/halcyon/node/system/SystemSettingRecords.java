@@ -3,10 +3,8 @@ package io.halcyon.node.system;
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.SetSystemSettingRequest;
-import io.halcyon.rpc.version.ClusterVersions;
 
 /// The settings of `ALTER SYSTEM` in the cluster state. Routers validate their meaning; this bounds
 /// their size. Stateless.
@@ -16,13 +14,8 @@ public final class SystemSettingRecords {
 
   private SystemSettingRecords() {}
 
-  /// @throws HalcyonException with `Unsupported` below cluster version 15, or `Invalid`
+  /// @throws HalcyonException with `Invalid`
   public static ClusterState changed(ClusterState before, SetSystemSettingRequest request) {
-    if (ClusterVersions.of(before) < FirstVersion.PLACEMENT) {
-      throw new HalcyonException(
-          new Failure.Unsupported(
-              "ALTER SYSTEM needs cluster version 15: finalize the upgrade first"));
-    }
     ClusterState.Builder after = before.toBuilder();
     String key = ClusterSettings.SQL_PREFIX + request.getName();
     if (request.hasValue()) {

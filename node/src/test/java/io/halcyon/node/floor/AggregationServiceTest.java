@@ -10,13 +10,11 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.core.testing.FakeClock;
-import io.halcyon.core.version.FirstVersion;
-import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.transport.PeerIdentity;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import io.halcyon.raftstorage.transport.PeerTransportConfig;
-import io.halcyon.txn.floor.Floor;
 import io.halcyon.txn.floor.Grantors;
+import io.halcyon.txn.floor.QuorumFloor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -83,7 +81,7 @@ class AggregationServiceTest {
   private Member start(NodeId id) throws IOException {
     var self = new Incarnation(id, 1);
     var clock = new HlcClock(time, ClockConfig.DEFAULT, HlcBound.NONE);
-    var floor = new FloorKeeper(new Floor(self), clock, (_, _) -> {});
+    var floor = new FloorKeeper(new QuorumFloor(id), clock, (_, _) -> {});
     floor.quorum().adopt(new Grantors(1, List.of(GRANTOR), List.of(), 0));
     floor.quorum().ownHolders(NODES);
     floor.quorum().reported(GRANTOR, 0, NODES);
@@ -97,8 +95,7 @@ class AggregationServiceTest {
             (from, hlc) -> floor.onClockReading(from.node(), hlc),
             time);
     addresses.put(id, peers.localAddress());
-    AggregationService.start(
-        peers, floor, () -> ClusterState.newBuilder().setLevel(FirstVersion.SPLITS).build(), timer);
+    AggregationService.start(peers, floor, timer);
     return new Member(clock, floor, peers);
   }
 }

@@ -10,10 +10,10 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.node.testing.TestFloors;
 import io.halcyon.raftstorage.transport.PeerIdentity;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import io.halcyon.raftstorage.transport.PeerTransportConfig;
-import io.halcyon.txn.floor.Floor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,8 +41,9 @@ class ClockRelayTest {
   private Member start(int id) throws IOException {
     var self = new Incarnation(new NodeId(id), 1);
     var clock = new HlcClock(time, ClockConfig.DEFAULT, HlcBound.NONE);
-    var members = new Floor(self);
-    var floor = new FloorKeeper(members, clock, (_, _) -> {});
+    var quorum =
+        TestFloors.grantingTo(self.node(), List.of(new NodeId(1), new NodeId(2), new NodeId(3)));
+    var floor = new FloorKeeper(quorum, clock, (_, _) -> {});
     var peers =
         PeerTransport.start(
             PeerTransportConfig.DEFAULT,
@@ -54,7 +55,6 @@ class ClockRelayTest {
             SystemClock.INSTANCE);
     addresses.put(self.node(), peers.localAddress());
     for (int other = 1; other <= 3; other++) {
-      members.join(new Incarnation(new NodeId(other), 1), 0);
       if (Math.abs(other - id) == 1) {
         peers.open(new NodeId(other));
       }

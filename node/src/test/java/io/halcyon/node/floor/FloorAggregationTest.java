@@ -6,12 +6,11 @@ import io.halcyon.core.hlc.ClockConfig;
 import io.halcyon.core.hlc.HlcBound;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.PhysicalClock;
-import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.txn.floor.Floor;
 import io.halcyon.txn.floor.Grantors;
+import io.halcyon.txn.floor.QuorumFloor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,7 +45,6 @@ class FloorAggregationTest {
   private final RandomGenerator random = Randomness.seeded(1);
   private final List<Member> members = new ArrayList<>();
   private List<NodeId> holders = List.of();
-  private boolean upgraded = true;
   private int writesPerSecond;
   private long now;
   private long sequence;
@@ -73,12 +71,11 @@ class FloorAggregationTest {
   @ParameterizedTest
   @CsvSource({"300, 0.7", "1000, 0.4"})
   void onNineBusyNodesAggregationSavesMessages(int writesPerLeader, double fractionMax) {
-    upgraded = false;
-    start(9, writesPerLeader);
+    startWithoutAggregation(9, writesPerLeader);
     run(200);
     double direct = messagesPerWrite();
 
-    upgraded = true;
+    members.forEach(Member::aggregate);
     run(1_000);
     run(200);
 
@@ -86,17 +83,6 @@ class FloorAggregationTest {
         "%d writes/s each: %.1f floor messages per write, %.1f without aggregation%n",
         writesPerLeader, messagesPerWrite(), direct);
     assertThat(messagesPerWrite()).isLessThan(fractionMax * direct);
-  }
-
-  @Test
-  void belowClusterVersion13EveryWriteAsksEveryLeader() {
-    upgraded = false;
-    start(30, BUSY);
-
-    run(50);
-
-    assertThat(aggregationMessages).isZero();
-    assertThat(messagesPerWrite()).isGreaterThan(40);
   }
 
   @Test
@@ -153,6 +139,11 @@ class FloorAggregationTest {
   }
 
   private void start(int nodes, int rate) {
+    startWithoutAggregation(nodes, rate);
+    members.forEach(Member::aggregate);
+  }
+
+  private void startWithoutAggregation(int nodes, int rate) {
     writesPerSecond = rate;
     List<NodeId> ids = LongStream.rangeClosed(1, nodes).mapToObj(NodeId::new).toList();
     holders = ids.subList(1, nodes);
@@ -195,15 +186,18 @@ class FloorAggregationTest {
     private final long offsetMillis = 1_000_000L + random.nextInt(20);
     private final HlcClock clock;
     private final FloorKeeper floor;
-    private final BiConsumer<NodeId, FloorAggregator.Message> receiver;
+    private BiConsumer<NodeId, FloorAggregator.Message> receiver = (_, _) -> {};
     private final Map<NodeId, Long> asked = new HashMap<>();
     private boolean silent;
 
     Member(NodeId id) {
       this.id = id;
       this.clock = new HlcClock(this, ClockConfig.DEFAULT, HlcBound.NONE);
-      this.floor = new FloorKeeper(new Floor(new Incarnation(id, 1)), clock, this);
-      this.receiver = floor.aggregate(this);
+      this.floor = new FloorKeeper(new QuorumFloor(id), clock, this);
+    }
+
+    void aggregate() {
+      receiver = floor.aggregate(this);
     }
 
     void writeLater() {
@@ -279,11 +273,6 @@ class FloorAggregationTest {
     public void send(NodeId to, FloorAggregator.Message message) {
       aggregationMessages++;
       frame(to, other -> other.receiver.accept(id, message));
-    }
-
-    @Override
-    public boolean enabled() {
-      return upgraded;
     }
 
     @Override

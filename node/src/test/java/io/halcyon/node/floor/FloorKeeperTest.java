@@ -10,29 +10,29 @@ import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.FakeClock;
-import io.halcyon.txn.floor.Floor;
+import io.halcyon.node.testing.TestFloors;
+import io.halcyon.txn.floor.QuorumFloor;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Rule C2: answers are held back until every member was heard of.
+/// Rule C2: answers are held back until every holder of a lease was heard of.
 class FloorKeeperTest {
   private static final Incarnation SELF = new Incarnation(new NodeId(1), 1);
   private static final Incarnation SECOND = new Incarnation(new NodeId(2), 1);
   private static final Incarnation THIRD = new Incarnation(new NodeId(3), 1);
 
   private final HlcClock clock = new HlcClock(new FakeClock(), ClockConfig.DEFAULT, HlcBound.NONE);
-  private final Floor floor = new Floor(SELF);
+  private final QuorumFloor floor = TestFloors.grantingTo(SELF.node(), List.of());
   private final List<Set<NodeId>> asked = new ArrayList<>();
   private final List<String> answers = new ArrayList<>();
   private final FloorKeeper keeper =
       new FloorKeeper(floor, clock, (members, _) -> asked.add(members));
 
-  private void join(Incarnation... members) {
-    for (Incarnation member : members) {
-      floor.join(member, 0);
-    }
+  private void holders(Incarnation... members) {
+    floor.ownHolders(Arrays.stream(members).map(Incarnation::node).toList());
   }
 
   @Test
@@ -44,7 +44,7 @@ class FloorKeeperTest {
 
   @Test
   void anAnswerWaitsForTheLastMember() {
-    join(SECOND, THIRD);
+    holders(SECOND, THIRD);
     long ts = clock.now();
     keeper.whenPassed(ts, () -> answers.add("a"));
     assertThat(asked).containsExactly(Set.of(SECOND.node(), THIRD.node()));
@@ -59,7 +59,7 @@ class FloorKeeperTest {
 
   @Test
   void answersGoInTheOrderOfTheirTimestamps() {
-    join(SECOND);
+    holders(SECOND);
     long first = clock.now();
     long second = clock.now();
     long third = clock.now();
@@ -78,58 +78,31 @@ class FloorKeeperTest {
     keeper.whenPassed(ahead, () -> answers.add("a"));
     keeper.whenPassed(ahead + 10, () -> answers.add("b"));
     assertThat(answers).isEmpty();
-    join(SECOND);
+    holders(SECOND);
     keeper.onClockReading(SECOND.node(), ahead);
     assertThat(answers).containsExactly("a");
-    floor.leave(SECOND);
-    keeper.membersChanged();
+    holders();
+    keeper.wake();
     assertThat(answers).containsExactly("a");
     clock.merge(ahead + 10);
-    keeper.membersChanged();
+    keeper.wake();
     assertThat(answers).containsExactly("a", "b");
   }
 
   @Test
   void whoeverLeavesHoldsNothingBack() {
-    join(SECOND, THIRD);
+    holders(SECOND, THIRD);
     long ts = clock.now();
     keeper.whenPassed(ts, () -> answers.add("a"));
     keeper.onClockReading(SECOND.node(), ts);
-    floor.leave(THIRD);
-    keeper.membersChanged();
+    holders(SECOND);
+    keeper.wake();
     assertThat(answers).containsExactly("a");
-  }
-
-  @Test
-  void aNewcomerHoldsBackFromItsJoiningOn() {
-    join(SECOND);
-    long ts = clock.now();
-    keeper.onClockReading(SECOND.node(), ts);
-    assertThat(keeper.passed(ts)).isTrue();
-    join(THIRD);
-    assertThat(keeper.passed(ts)).isFalse();
-    keeper.whenPassed(ts, () -> answers.add("a"));
-    assertThat(answers).isEmpty();
-  }
-
-  @Test
-  void anotherFloorBeginsAnewAndHoldsWhatWasHeld() {
-    join(SECOND);
-    long ts = clock.now();
-    keeper.whenPassed(ts, () -> answers.add("a"));
-    Floor next = new Floor(new Incarnation(SELF.node(), 2));
-    next.join(THIRD, 0);
-    keeper.begin(next);
-    keeper.onClockReading(SECOND.node(), ts);
-    assertThat(answers).isEmpty();
-    keeper.onClockReading(THIRD.node(), ts);
-    assertThat(answers).containsExactly("a");
-    assertThat(keeper.members()).contains(THIRD).doesNotContain(SECOND);
   }
 
   @Test
   void aClockTooFarAheadIsRefusedAndCountsForNothing() {
-    join(SECOND);
+    holders(SECOND);
     long ts = clock.now();
     keeper.whenPassed(ts, () -> answers.add("a"));
     long far = HlcTimestamp.packMillis(FakeClock.START_MILLIS + 60_000);
@@ -140,7 +113,7 @@ class FloorKeeperTest {
 
   @Test
   void aReminderAsksThoseThatAreStillMissing() {
-    join(SECOND, THIRD);
+    holders(SECOND, THIRD);
     keeper.retryClockRequests();
     assertThat(asked).isEmpty();
     long ts = clock.now();
@@ -157,7 +130,7 @@ class FloorKeeperTest {
 
   @Test
   void anAnswerMayWaitForAnother() {
-    join(SECOND);
+    holders(SECOND);
     long first = clock.now();
     long second = clock.now();
     keeper.whenPassed(first, () -> keeper.whenPassed(second, () -> answers.add("nested")));
@@ -176,7 +149,7 @@ class FloorKeeperTest {
 
   @Test
   void replicasAreAskedOnlyOnceAnAnswerWaitsForThem() {
-    join(SECOND, THIRD);
+    holders(SECOND, THIRD);
     FloorKeeper thrifty =
         new FloorKeeper(
             floor,

@@ -3,7 +3,6 @@ package io.halcyon.node.floor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.NodeId;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.txn.floor.GrantorChange;
@@ -16,22 +15,18 @@ class GrantorRecordsTest {
   private final GrantorChange change = new GrantorChange();
 
   @Test
-  void thereAreNoGrantorsBelowTheirClusterVersion() {
-    ClusterState old =
-        state(1, 2, 3).toBuilder().setLevel(FirstVersion.FAULT_ISOLATION - 1).build();
-    assertThat(GrantorRecords.reset(old).hasGrantors()).isFalse();
-    assertThat(advance(old, 1, 2, 3)).isEqualTo(old);
-  }
+  void aMigrationGivesTheFirstGrantorsOrKeepsTheirChange() {
+    assertThat(grantors(GrantorRecords.startingAt(state(1, 2, 3), 50)))
+        .isEqualTo(new Grantors(2, nodes(1, 2, 3), nodes(), 50));
 
-  @Test
-  void theUpgradeWaitsForEveryMember() {
-    ClusterState joint = advance(state(1, 2, 3), 1, 2, 3, 4);
-    nodes(1, 2, 3).forEach(node -> change.acknowledged(node, 1));
-    assertThat(grantors(advance(joint, 1, 2, 3, 4)))
-        .isEqualTo(new Grantors(1, nodes(), nodes(1, 2, 3), 0));
-    change.acknowledged(new NodeId(4), 1);
-    assertThat(grantors(advance(joint, 1, 2, 3, 4)))
-        .isEqualTo(new Grantors(2, nodes(1, 2, 3), nodes(), 77));
+    var changing = state(2, 3).toBuilder().setVersion(7);
+    changing.setGrantors(GrantorRecords.record(new Grantors(4, nodes(1), nodes(2, 3), 60)));
+    assertThat(grantors(GrantorRecords.startingAt(changing.build(), 50)))
+        .isEqualTo(new Grantors(8, nodes(1), nodes(2, 3), 60));
+
+    changing.getGrantorsBuilder().clearCurrent();
+    assertThat(grantors(GrantorRecords.startingAt(changing.build(), 70)))
+        .isEqualTo(new Grantors(8, nodes(2, 3), nodes(), 70));
   }
 
   @Test
@@ -66,10 +61,6 @@ class GrantorRecordsTest {
     for (long host : hosts) {
       system.addReplicasBuilder().setNode(host);
     }
-    return ClusterState.newBuilder()
-        .setVersion(1)
-        .setLevel(FirstVersion.FAULT_ISOLATION)
-        .addShards(system)
-        .build();
+    return ClusterState.newBuilder().setVersion(1).addShards(system).build();
   }
 }

@@ -8,6 +8,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -126,6 +127,7 @@ class NodeDirectoryTest {
     ClusterState state =
         ClusterState.newBuilder()
             .setClusterId("c1")
+            .setLevel(ClusterVersions.OLDEST_MIGRATED)
             .setVersion(3)
             .addNodes(NodeRecord.newBuilder().setId(1).setRpcAddress("127.0.0.1:1"))
             .build();
@@ -162,6 +164,16 @@ class NodeDirectoryTest {
     assertThatThrownBy(() -> NodeDirectory.open(parent))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("too old for cluster version 1000");
+  }
+
+  @Test
+  void whatNoReleaseHasWrittenIsNotTouched() throws IOException {
+    try (NodeDirectory directory = NodeDirectory.open(parent)) {
+      directory.saveState(ClusterState.newBuilder().setLevel(9).build());
+    }
+    assertThatThrownBy(() -> NodeDirectory.open(parent))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("cluster version 9 is older than that of any release. Start 0.4.0");
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.halcyon.node.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.node.testing.TestStates;
 import io.halcyon.proto.v1.ClusterState;
 import java.io.IOException;
@@ -18,7 +18,7 @@ class StateFilesTest {
   @Test
   void aSmallChangeWritesOnlyADeltaAndALeftoverDeltaIsIgnored() throws IOException {
     StateFiles files = new StateFiles(directory);
-    ClusterState second = writeTwo(files, FirstVersion.SPLITS);
+    ClusterState second = writeTwo(files);
     byte[] delta = Files.readAllBytes(deltaFile());
     assertThat(delta).hasSizeLessThan(100);
     assertThat(new StateFiles(directory).read()).contains(second);
@@ -32,15 +32,8 @@ class StateFilesTest {
   }
 
   @Test
-  void belowClusterVersion13TheStateIsOneFile() throws IOException {
-    ClusterState second = writeTwo(new StateFiles(directory), FirstVersion.SPLITS - 1);
-
-    assertThat(directory.resolve("cluster-state.pb")).hasBinaryContent(second.toByteArray());
-  }
-
-  @Test
   void anEmptiedDeltaIsDamage() throws IOException {
-    var _ = writeTwo(new StateFiles(directory), FirstVersion.SPLITS);
+    var _ = writeTwo(new StateFiles(directory));
     Files.write(deltaFile(), new byte[0]);
 
     assertThatThrownBy(new StateFiles(directory)::read)
@@ -51,8 +44,8 @@ class StateFilesTest {
     return directory.resolve("cluster-state.delta");
   }
 
-  private static ClusterState writeTwo(StateFiles files, int level) throws IOException {
-    ClusterState first = TestStates.withShards(200, level);
+  private static ClusterState writeTwo(StateFiles files) throws IOException {
+    ClusterState first = TestStates.withShards(200, Finalization.AFTER);
     ClusterState second = TestStates.grown(first, 1);
     files.write(first);
     files.write(second);

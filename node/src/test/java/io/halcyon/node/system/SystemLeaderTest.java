@@ -7,7 +7,6 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.liveness.LivenessConfig;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.testing.TestShard;
@@ -193,19 +192,14 @@ class SystemLeaderTest {
   }
 
   @Test
-  void aNewNodeIsMarkedUntilItsFirstActivationIfEveryLeaderClearsTheMark() {
-    long early = register(newcomer("early:1").clearIncarnation()).getNodeId();
-    assertThat(record(early).getNeverActive()).isFalse();
-    int level = FirstVersion.INTENT_BATCHES;
-    shard.call(() -> system.update(before -> before.toBuilder().setLevel(level).build()));
-
-    long id = register(newcomer("late:1").clearIncarnation().setNewestLevel(level)).getNodeId();
-    register(known(id, 2, "late:1").setNewestLevel(level));
+  void aNewNodeIsMarkedUntilItsFirstActivation() {
+    long id = register(newcomer("late:1").clearIncarnation()).getNodeId();
+    register(known(id, 2, "late:1"));
     assertThat(record(id).getNeverActive()).isTrue();
 
     var activation = ActivateRequest.newBuilder().setNodeId(id).setIncarnation(2).build();
     shard.call(() -> leader.activate(activation));
-    register(known(id, 3, "late:1").setNewestLevel(level));
+    register(known(id, 3, "late:1"));
     assertThat(record(id).getNeverActive()).isFalse();
   }
 

@@ -1,20 +1,15 @@
 package io.halcyon.node.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.config.ClusterSettings;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.SetSystemSettingRequest;
 import org.junit.jupiter.api.Test;
 
 class SystemSettingRecordsTest {
   private static final ClusterState STATE =
-      ClusterState.newBuilder()
-          .setLevel(FirstVersion.PLACEMENT)
-          .putSettings(ClusterSettings.REPLICATION, "3")
-          .build();
+      ClusterState.newBuilder().putSettings(ClusterSettings.REPLICATION, "3").build();
   private static final SetSystemSettingRequest SET =
       SetSystemSettingRequest.newBuilder().setName("lock_timeout").setValue("5").build();
 
@@ -25,13 +20,5 @@ class SystemSettingRecordsTest {
     assertThat(set.getSettingsMap()).containsEntry("sql.lock_timeout", "5");
     assertThat(SystemSettingRecords.changed(set, SetSystemSettingRequest.getDefaultInstance()))
         .isEqualTo(STATE);
-  }
-
-  @Test
-  void nothingIsStoredDuringARollingUpgrade() {
-    ClusterState older = STATE.toBuilder().setLevel(FirstVersion.PLACEMENT - 1).build();
-
-    assertThatThrownBy(() -> SystemSettingRecords.changed(older, SET))
-        .hasMessageContaining("cluster version 15");
   }
 }

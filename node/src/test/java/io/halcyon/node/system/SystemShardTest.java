@@ -4,16 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.version.FirstVersion;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.node.rebalance.RingPlans;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.TestStates;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Objects;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +39,7 @@ class SystemShardTest {
 
   @Test
   void aStateBeyondTheValueLimitIsStoredAndReadByEveryReplica() {
-    SystemShard leader = seeded(TestStates.withShards(5_000, FirstVersion.SPLITS));
+    SystemShard leader = seeded(TestStates.withShards(5_000, Finalization.AFTER));
     SystemShard follower = at(2);
     var removal = ChangeRingRequest.newBuilder();
     removal.getRemoveShardBuilder().setShard(7);
@@ -55,21 +56,10 @@ class SystemShardTest {
   }
 
   @Test
-  void theRecordStaysWholeUntilTheUpgradeIsFinalized() throws IOException {
-    SystemShard leader = seeded(TestStates.withShards(100, FirstVersion.SPLITS - 1));
-    ClusterState old = update(leader, before -> TestStates.grown(before, 1));
-    assertThat(ClusterState.parseFrom(head())).isEqualTo(old);
+  void aWholeRecordOfAnOldClusterIsRead() {
+    ClusterState old = TestStates.withShards(100, ClusterVersions.OLDEST_MIGRATED);
 
-    ClusterState upgraded =
-        update(leader, before -> before.toBuilder().setLevel(FirstVersion.SPLITS).build());
-
-    assertThat(head()).hasSizeLessThan(20);
-    assertThat(at(2).applied()).contains(upgraded);
-  }
-
-  private byte[] head() {
-    return Objects.requireNonNull(shard.replica(2).store().newest(StateRecords.HEAD.toByteArray()))
-        .value();
+    assertThat(StateRecords.NONE.read(old.toByteString(), List::of).state()).isEqualTo(old);
   }
 
   private SystemShard at(int node) {

@@ -21,7 +21,7 @@ import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.log.InMemoryLog;
 import io.halcyon.raftstorage.log.StoreDirectory;
-import io.halcyon.txn.floor.Floor;
+import io.halcyon.txn.floor.QuorumFloor;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,7 +50,7 @@ public final class TestNode implements AutoCloseable {
   private final NodeId id;
   private final FakeClock time = new FakeClock();
   private final HlcClock clock;
-  private final Floor floorSet;
+  private final QuorumFloor quorum;
   private final FloorKeeper floor;
   private final FakeLease lease = new FakeLease();
   private final List<Consumer<EntryReader>> listeners = new ArrayList<>();
@@ -65,9 +65,10 @@ public final class TestNode implements AutoCloseable {
     this.shard = shard;
     this.id = id;
     this.clock = shard.clock(time);
-    this.floorSet = new Floor(new Incarnation(id, 1));
-    this.floor = new FloorKeeper(floorSet, clock, (members, _) -> ask(members));
-    shard.incarnations(count).forEach(member -> floorSet.join(member, 0));
+    this.quorum =
+        TestFloors.grantingTo(
+            id, shard.incarnations(count).stream().map(Incarnation::node).toList());
+    this.floor = new FloorKeeper(quorum, clock, (members, _) -> ask(members));
   }
 
   /// Opens the replica, or reopens it after {@link #close}.
@@ -179,10 +180,6 @@ public final class TestNode implements AutoCloseable {
     return id;
   }
 
-  public Incarnation incarnation() {
-    return new Incarnation(id, 1);
-  }
-
   public FakeClock time() {
     return time;
   }
@@ -191,8 +188,8 @@ public final class TestNode implements AutoCloseable {
     return clock;
   }
 
-  public Floor floorSet() {
-    return floorSet;
+  public QuorumFloor quorum() {
+    return quorum;
   }
 
   public FloorKeeper floor() {

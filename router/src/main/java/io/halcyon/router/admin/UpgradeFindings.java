@@ -20,7 +20,7 @@ final class UpgradeFindings {
     List<Finding> findings = new ArrayList<>();
     for (Upgrade.Server server : upgrade.servers()) {
       Build build = server.build();
-      // A founding node that has yet to register, or an old router that did not respond.
+      // A founding node that has yet to register, or a router older than 0.3.0.
       if (build.release().isEmpty()) {
         continue;
       }

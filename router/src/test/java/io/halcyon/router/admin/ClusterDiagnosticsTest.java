@@ -184,7 +184,7 @@ class ClusterDiagnosticsTest {
     cluster
         .getRoutersBuilder()
         .addRouters(Build.reported("0.3.0", 1, 15).router(1, "a:7400"))
-        .addRouters(Build.reported("0.1.0-SNAPSHOT", 1, 10).router(2, "b:7400"));
+        .addRouters(Build.reported("0.1.0+746411f9", 1, 10).router(2, "b:7400"));
 
     assertThat(findings())
         .extracting(Finding::severity, Finding::where, Finding::what)

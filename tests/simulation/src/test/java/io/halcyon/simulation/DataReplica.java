@@ -85,8 +85,7 @@ final class DataReplica implements RaftMember.Listener {
       request.refuse();
       return;
     }
-    long session = node.lease().session();
-    Operation operation = new Operation(request, leader, session);
+    Operation operation = new Operation(request, leader);
     if (request.kind() == ClientRequest.Kind.GET) {
       operation.read();
     } else {
@@ -109,13 +108,11 @@ final class DataReplica implements RaftMember.Listener {
   private final class Operation {
     private final ClientRequest request;
     private final TermState begun;
-    private final long session;
     private final String key;
 
-    Operation(ClientRequest request, TermState begun, long session) {
+    Operation(ClientRequest request, TermState begun) {
       this.request = request;
       this.begun = begun;
-      this.session = session;
       this.key = request.key();
     }
 
@@ -287,7 +284,6 @@ final class DataReplica implements RaftMember.Listener {
     private void show(Outcome outcome) {
       node.show(
           outcome.shown(),
-          session,
           () -> {
             cluster.oracle().answered(request, outcome);
             request.reply().accept(outcome);

@@ -2,7 +2,6 @@ package io.halcyon.simulation;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -68,7 +67,7 @@ final class Faults {
     List<Machine> machines = new ArrayList<>(cluster.machines());
     Machine newcomer = machines.removeLast();
     machines.forEach(Machine::start);
-    after(scheduler.between(300, 2_000), () -> join(newcomer));
+    after(scheduler.between(300, 2_000), newcomer::start);
     cluster.network().weather(0.01, 0.02);
     after(scheduler.between(200, 600), this::strike);
   }
@@ -114,12 +113,7 @@ final class Faults {
   }
 
   private void keepFaulty(NodeId node) {
-    // The member floor needs a link between any two members.
-    boolean relays =
-        cluster.floorMode() == FloorMode.QUORUM || cluster.floorMode() == FloorMode.AGGREGATED;
-    List<Remaining> faults =
-        Lists.filter(
-            List.of(Remaining.values()), each -> relays || each != Remaining.PARTLY_CONNECTED);
+    List<Remaining> faults = List.of(Remaining.values());
     Remaining fault = faults.get(scheduler.random().nextInt(faults.size()));
     cluster.trace(node, "stays " + fault);
     if (fault == Remaining.DOWN) {
@@ -131,22 +125,6 @@ final class Faults {
         cluster.network().cut(node, other, Long.MAX_VALUE);
         if (fault != Remaining.SEND_BLOCKED) {
           cluster.network().cut(other, node, Long.MAX_VALUE);
-        }
-      }
-    }
-  }
-
-  /// Starts the new machine. In some runs a leader is partitioned from it during the introductions,
-  /// and then crashes.
-  private void join(Machine newcomer) {
-    newcomer.start();
-    if (cluster.floorMode() == FloorMode.UPGRADE && scheduler.chance(0.5)) {
-      for (NodeId voter : cluster.voters(SimulatedCluster.FIRST)) {
-        if (cluster.believesToLead(voter, SimulatedCluster.FIRST)) {
-          cut(List.of(newcomer.id()), List.of(voter));
-          after(
-              scheduler.between(30, 200),
-              () -> crash(cluster.machine(voter), scheduler.between(1, 900)));
         }
       }
     }

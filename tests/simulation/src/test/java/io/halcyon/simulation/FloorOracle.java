@@ -1,16 +1,10 @@
 package io.halcyon.simulation;
 
 import io.halcyon.core.failure.InvariantViolation;
-import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
-import io.halcyon.txn.floor.Floor;
 import io.halcyon.txn.floor.Grantors;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -18,8 +12,6 @@ import java.util.stream.Stream;
 /// stale read that it permits.
 final class FloorOracle {
   private final SimulatedCluster cluster;
-  // The greatest timestamp shown under each set of members.
-  private final Map<Set<Incarnation>, Long> shownByMembers = new HashMap<>();
   private Grantors committed = Grantors.NONE;
   private final List<Grantors> proposed = new ArrayList<>();
   private long floorMax;
@@ -35,7 +27,7 @@ final class FloorOracle {
       return;
     }
     floorMax = floor;
-    if (!committed.needsMemberFloor() && floor > committed.minHlc()) {
+    if (committed.enabled() && floor > committed.minHlc()) {
       check(
           majority(
               committed.current(),
@@ -88,33 +80,6 @@ final class FloorOracle {
         majority(own.current(), lists) && majority(own.next(), lists),
         "serves although most grantors omit it",
         node.id());
-  }
-
-  /// Records that a version was shown after a member floor with these members had passed its
-  /// timestamp.
-  void shown(Set<Incarnation> members, long timestamp) {
-    shownByMembers.merge(members, timestamp, Math::max);
-  }
-
-  /// Checks that the introductions alone have advanced a joining node's clock past the versions
-  /// shown without it. This applies if a member of the floor that showed a version replied in the
-  /// last round.
-  void introduced(Incarnation newcomer, Set<Incarnation> lastRound, long repliedMax) {
-    shownByMembers.forEach((members, shown) ->
-        check(
-            repliedMax >= shown
-                || members.contains(newcomer)
-                || Collections.disjoint(members, lastRound),
-            "introductions missed a shown version",
-            newcomer));
-  }
-
-  /// Checks that a member floor includes a live incarnation that its node has learned of.
-  void learned(Floor floor, Incarnation member) {
-    check(
-        floor.has(member) || cluster.oracle().gone(member),
-        "a registered node is not in the floor",
-        member);
   }
 
   private static boolean majority(List<NodeId> nodes, Predicate<NodeId> test) {

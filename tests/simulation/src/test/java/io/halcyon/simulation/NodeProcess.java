@@ -4,11 +4,8 @@ import io.halcyon.core.hlc.ClockConfig;
 import io.halcyon.core.hlc.HlcBound;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.txn.floor.Floor;
-import io.halcyon.txn.floor.Grantors;
 import io.halcyon.txn.liveness.LeaseHolder;
 import java.time.Duration;
 import java.util.Map;
@@ -82,11 +79,10 @@ final class NodeProcess {
 
   /// Returns whether this node may start operations now.
   boolean serving() {
-    Grantors grantors = lease.grantors();
     if (cluster.hasMutation(ProtocolMutation.SERVE_WITHOUT_TIMESTAMP_LEASE)) {
       return member();
     }
-    return (!grantors.needsMemberFloor() || member()) && (!grantors.enabled() || lease.valid());
+    return lease.valid();
   }
 
   /// Returns whether the node is active and holds its liveness lease.
@@ -94,53 +90,35 @@ final class NodeProcess {
     return membership.active() && liveness.valid(machine.clock().monotonicNanos());
   }
 
-  /// Applies rules C2 and C3 to a response: waits for the floor, then checks the lease, then
-  /// responds.
+  /// Applies rule C2 to a response: waits for the floor, then responds.
   ///
   /// @param shown the timestamp of the version that the response depends on
-  /// @param session the lease's session when the operation began
-  void show(long shown, long session, Runnable answer) {
+  void show(long shown, Runnable answer) {
     long since = cluster.scheduler().now();
-    later(() -> awaitFloor(shown, session, since, answer));
+    later(() -> awaitFloor(shown, since, answer));
   }
 
-  private void awaitFloor(long shown, long session, long sinceNanos, Runnable answer) {
-    Floor floor = membership.floor();
+  void show(long shown, long session, Runnable answer) {
+    show(shown, answer);
+  }
+
+  private void awaitFloor(long shown, long sinceNanos, Runnable answer) {
     if (hlc.peek() < shown) {
       hlc.merge(shown);
     }
-    Grantors grantors = lease.grantors();
-    boolean byMembers =
-        !grantors.needsMemberFloor()
-            || (floor != null && floor.passed(shown, hlc.peek()))
-            || cluster.hasMutation(ProtocolMutation.FORGET_FLOOR)
-            || (grantors.enabled()
-                && cluster.hasMutation(ProtocolMutation.UPGRADE_DROPS_MEMBER_FLOOR));
-    boolean byQuorum =
-        !grantors.enabled()
-            || lease.floor().passed(shown, hlc.peek())
-            || cluster.hasMutation(ProtocolMutation.QUORUM_FLOOR_NOT_AWAITED);
-    if (byMembers && byQuorum) {
-      Set<Incarnation> members =
-          floor != null && grantors.needsMemberFloor() ? floor.members() : Set.of();
-      later(() -> checkLease(shown, session, members, answer));
+    if (lease.floor().passed(shown, hlc.peek())
+        || cluster.hasMutation(ProtocolMutation.FORGET_FLOOR)) {
+      later(() -> {
+        cluster.oracle().shown(this, shown);
+        answer.run();
+      });
     } else if (cluster.scheduler().now() - sinceNanos
         < cluster.scheduler().nanos(HELD_BACK_MAX_MILLIS)) {
       ping(shown);
-      if (cluster.floorMode() != FloorMode.MEMBERS && cluster.scheduler().chance(0.2)) {
+      if (cluster.scheduler().chance(0.2)) {
         lagging(shown).forEach(this::askThroughRelay);
       }
-      soon(() -> awaitFloor(shown, session, sinceNanos, answer));
-    }
-  }
-
-  private void checkLease(long shown, long session, Set<Incarnation> members, Runnable answer) {
-    if (session == SimulatedLeases.NO_SESSION
-        || liveness.holds(session, machine.clock().monotonicNanos())
-        || cluster.hasMutation(ProtocolMutation.LEASE_NOT_RECHECKED)) {
-      cluster.oracle().shown(this, shown);
-      cluster.floorOracle().shown(members, shown);
-      answer.run();
+      soon(() -> awaitFloor(shown, sinceNanos, answer));
     }
   }
 
@@ -159,12 +137,7 @@ final class NodeProcess {
   }
 
   private Set<NodeId> lagging(long timestamp) {
-    Set<NodeId> lagging = lease.floor().lagging(timestamp, hlc.peek());
-    Floor floor = membership.floor();
-    if (floor != null && lease.grantors().needsMemberFloor()) {
-      floor.lagging(timestamp).forEach(member -> lagging.add(member.node()));
-    }
-    return lagging;
+    return lease.floor().lagging(timestamp, hlc.peek());
   }
 
   /// Requests a node's clock through a third node, as `node.floor.ClockRelay` does.
@@ -189,15 +162,7 @@ final class NodeProcess {
   }
 
   private void passOn(Machine to, NodeId member, long reading) {
-    send(
-        to,
-        asker -> {
-          asker.lease.floor().recordClock(member, reading);
-          Floor floor = asker.membership.floor();
-          if (floor != null) {
-            floor.recordNodeClock(member, reading);
-          }
-        });
+    send(to, asker -> asker.lease.floor().recordClock(member, reading));
   }
 
   /// Sends a message that carries this node's HLC. The receiver merges the HLC first, and drops the
@@ -205,7 +170,6 @@ final class NodeProcess {
   void send(Machine to, Consumer<NodeProcess> message) {
     long sent = hlc.tick();
     SimulatedLeases.Report report = lease.report();
-    Incarnation self = membership.self();
     cluster
         .network()
         .send(
@@ -213,7 +177,6 @@ final class NodeProcess {
             to,
             receiver -> {
               if (receiver.hlc.merge(sent)) {
-                receiver.membership.heard(self, sent);
                 receiver.lease.heard(id(), sent, report);
                 receiver.aggregation.floorChanged();
                 message.accept(receiver);

@@ -6,7 +6,6 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.simulation.LogEntry.Effect;
 import io.halcyon.simulation.LogEntry.Outcome;
-import io.halcyon.txn.floor.Floor;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,7 +27,6 @@ final class Oracle {
   private final Map<ShardId, ShardLog> logs = new HashMap<>();
   private final Map<String, Long> readServed = new HashMap<>();
   private final long[] clocks = new long[SimulatedCluster.MACHINES];
-  private final NodeProcess[] members = new NodeProcess[SimulatedCluster.MACHINES];
   private final History history = new History();
   // Per node, the greatest incarnation that has been declared down or superseded.
   private final Map<NodeId, Long> gone = new HashMap<>();
@@ -104,11 +102,6 @@ final class Oracle {
 
   /// Checks a response that is about to be sent and depends on a version at `timestamp`.
   void shown(NodeProcess by, long timestamp) {
-    check(
-        !by.lease().grantors().needsMemberFloor() || by.member(),
-        "answers without a lease",
-        by.id(),
-        timestamp);
     shownMax = Math.max(shownMax, timestamp);
     for (Machine machine : cluster.machines()) {
       NodeProcess node = machine.running();
@@ -135,8 +128,6 @@ final class Oracle {
 
   /// Checks the invariants that must hold at all times.
   void afterEvent() {
-
-    int count = 0;
     for (Machine machine : cluster.machines()) {
       NodeProcess node = machine.running();
       if (node == null) {
@@ -153,24 +144,8 @@ final class Oracle {
       if (node.member()) {
         Incarnation self = node.membership().self();
         check(self != null && !gone(self), "serves although declared down", self, clock);
-        members[count++] = node;
       }
     }
-    for (int i = 0; i < count; i++) {
-      for (int j = 0; j < count; j++) {
-        check(
-            i == j || knows(members[i], members[j]),
-            "not in the floor set of",
-            members[j].id(),
-            members[i].id());
-      }
-    }
-  }
-
-  private static boolean knows(NodeProcess node, NodeProcess other) {
-    Floor floor = node.membership().floor();
-    Incarnation named = other.membership().self();
-    return floor != null && named != null && floor.has(named);
   }
 
   /// Boxes the number only if the check fails, since most checks run after every event.

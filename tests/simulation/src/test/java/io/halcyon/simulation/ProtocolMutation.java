@@ -5,10 +5,6 @@ package io.halcyon.simulation;
 public enum ProtocolMutation {
   /// C2: responses do not wait for the floor.
   FORGET_FLOOR,
-  /// C2, C3: members add a joining node only once it is active.
-  FLOOR_IGNORES_JOINING,
-  /// C2: the lease is checked when an operation begins, but not again before its response.
-  LEASE_NOT_RECHECKED,
   /// C1: reads do not wait for a bound.
   READ_WITHOUT_BOUND,
   /// C1: a bound counts whatever the term of its entry.
@@ -27,15 +23,6 @@ public enum ProtocolMutation {
   GRANT_WITHOUT_ENTRY,
   /// C3: a lease counts from the arrival of its grant.
   LEASE_FROM_REPLY,
-  /// C3: grants count before the node is activated, so it serves while joining.
-  SERVE_WHILE_JOINING,
-  /// C3: a joining node activates after registering, without introductions.
-  NO_INTRODUCTIONS,
-  /// C3: when a member goes down during a join, the others are not asked again.
-  NO_SECOND_ROUND(FloorMode.UPGRADE),
-  /// C3: members learn of joining nodes only by introductions, not also from the system shard's
-  /// state.
-  ONLY_INTRODUCTIONS,
   /// C3: activation does not check whether the incarnation is still registered.
   UNCONDITIONAL_ACTIVATION,
   /// S2: an entry takes effect although it was evaluated in another term.
@@ -47,76 +34,68 @@ public enum ProtocolMutation {
   FORGET_OUTCOMES,
   /// T3: a failed comparison is returned without being stored under its request id.
   FORGET_FAILED_CONDITION,
-  /// C2: responses do not wait for the quorum floor.
-  QUORUM_FLOOR_NOT_AWAITED(FloorMode.QUORUM),
   /// C2: one report counts as a quorum.
-  FLOOR_OF_ONE_REPORT(FloorMode.QUORUM),
+  FLOOR_OF_ONE_REPORT,
   /// C2: a report covers its clock whatever the clocks of its holders.
-  FLOOR_IGNORES_HOLDERS(FloorMode.QUORUM),
+  FLOOR_IGNORES_HOLDERS,
   /// C2: a report covers timestamps above its own clock.
-  FLOOR_IGNORES_GRANTOR_CLOCK(FloorMode.QUORUM),
+  FLOOR_IGNORES_GRANTOR_CLOCK,
   /// C2: a report lists the holders of an earlier moment than its clock.
-  HOLDERS_READ_BEFORE_CLOCK(FloorMode.QUORUM),
+  HOLDERS_READ_BEFORE_CLOCK,
   /// C2: a relay responds with its own clock.
-  RELAY_OF_OWN_CLOCK(FloorMode.QUORUM),
+  RELAY_OF_OWN_CLOCK,
   /// C2: an aggregator replies with its clock instead of its floor.
   AGGREGATOR_RELAYS_CLOCK(FloorMode.AGGREGATED),
   /// C2: a reply counts for every timestamp delegated by the time it arrives.
   REPLY_COVERS_LATER_TIMESTAMPS(FloorMode.AGGREGATED),
   /// C4: the liveness lease is enough to serve.
-  SERVE_WITHOUT_TIMESTAMP_LEASE(FloorMode.QUORUM),
+  SERVE_WITHOUT_TIMESTAMP_LEASE,
   /// C4: one grant counts as a quorum.
-  LEASE_OF_ONE_GRANT(FloorMode.QUORUM),
+  LEASE_OF_ONE_GRANT,
   /// C4: a grant does not carry the grantor's clock.
-  GRANT_WITHOUT_CLOCK(FloorMode.QUORUM),
+  GRANT_WITHOUT_CLOCK,
   /// C4: a grant counts from its arrival.
-  GRANT_TIMED_FROM_REPLY(FloorMode.QUORUM),
+  GRANT_TIMED_FROM_REPLY,
   /// C4: a holder ignores that the grantor has shortened the lease.
-  GRANT_AS_LONG_AS_REQUESTED(FloorMode.QUORUM),
+  GRANT_AS_LONG_AS_REQUESTED,
   /// C4: a grantor allows no margin for clock drift.
-  GRANT_WITHOUT_MARGIN(FloorMode.QUORUM),
+  GRANT_WITHOUT_MARGIN,
   /// C4: a restarted grantor assumes that it has granted nothing.
-  RESTART_FORGETS_GRANTS(FloorMode.QUORUM),
+  RESTART_FORGETS_GRANTS,
   /// C4: a restarted node begins with an old configuration.
-  START_BEFORE_REGISTRATION(FloorMode.QUORUM),
+  START_BEFORE_REGISTRATION,
   /// C4: a holder counts its grants after releasing them.
-  RELEASE_KEEPS_LEASE(FloorMode.QUORUM),
+  RELEASE_KEEPS_LEASE,
   /// C4: a grant that was in flight at a release counts.
-  GRANT_COUNTS_AFTER_RELEASE(FloorMode.QUORUM),
+  GRANT_COUNTS_AFTER_RELEASE,
   /// C4: a delayed release drops a later grant.
-  RELEASE_OUT_OF_ORDER(FloorMode.QUORUM),
+  RELEASE_OUT_OF_ORDER,
   /// C4: the grantors change in one step.
-  NO_JOINT_CONFIGURATION(FloorMode.QUORUM),
+  NO_JOINT_CONFIGURATION,
   /// C4: during a change a lease needs only the new grantors.
-  JOINT_LEASE_OF_ONE_SET(FloorMode.QUORUM),
+  JOINT_LEASE_OF_ONE_SET,
   /// C4: during a change the floor needs only the new grantors.
-  JOINT_FLOOR_OF_ONE_SET(FloorMode.QUORUM),
+  JOINT_FLOOR_OF_ONE_SET,
   /// C4: a change completes without a majority of the old grantors.
-  CHANGE_NOT_ACKNOWLEDGED(FloorMode.QUORUM),
+  CHANGE_NOT_ACKNOWLEDGED,
   /// C4: a grantor acknowledges a change that its holders do not know.
-  ACKNOWLEDGE_BEFORE_HOLDERS(FloorMode.QUORUM),
+  ACKNOWLEDGE_BEFORE_HOLDERS,
   /// C4: a grant does not carry the configuration.
-  GRANT_WITHOUT_CONFIGURATION(FloorMode.QUORUM),
+  GRANT_WITHOUT_CONFIGURATION,
   /// C4: a report does not carry the configuration.
-  REPORT_WITHOUT_CONFIGURATION(FloorMode.QUORUM),
+  REPORT_WITHOUT_CONFIGURATION,
   /// C4: holders need not reach the clock of former grantors.
-  NO_MIN_HLC(FloorMode.QUORUM),
-  /// C4: the upgrade completes before every member knows of it.
-  UPGRADE_NOT_ACKNOWLEDGED(FloorMode.UPGRADE),
-  /// C4: the member floor ends when the upgrade begins.
-  UPGRADE_DROPS_MEMBER_FLOOR(FloorMode.UPGRADE),
+  NO_MIN_HLC,
   /// Liveness: a follower learns of commits only with later entries, so it lags on an idle shard.
   HEARTBEAT_WITHOUT_COMMIT_INDEX,
-  /// Liveness: the member floor waits for a silent node until it returns.
-  NEVER_DECLARED_DOWN,
   /// Liveness: the quorum floor waits for a silent lease holder until it returns.
-  GRANTS_NEVER_EXPIRE(FloorMode.QUORUM);
+  GRANTS_NEVER_EXPIRE;
 
   /// The floor mode in which the mutation is tested.
   final FloorMode floorMode;
 
   ProtocolMutation() {
-    this(FloorMode.MEMBERS);
+    this(FloorMode.DIRECT);
   }
 
   ProtocolMutation(FloorMode floorMode) {

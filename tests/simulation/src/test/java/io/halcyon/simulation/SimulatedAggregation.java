@@ -20,7 +20,7 @@ final class SimulatedAggregation implements FloorAggregator.Host {
   /// Returns false if the node must request clocks itself. It also returns false at random, to
   /// model the retry of overdue clock requests.
   boolean delegate(long timestamp) {
-    if (!enabled()
+    if (cluster.floorMode() != FloorMode.AGGREGATED
         || cluster.scheduler().chance(0.1)
         || !aggregator.delegate(timestamp, cluster.machines().size())) {
       return false;
@@ -31,11 +31,6 @@ final class SimulatedAggregation implements FloorAggregator.Host {
 
   void floorChanged() {
     aggregator.floorChanged();
-  }
-
-  @Override
-  public boolean enabled() {
-    return cluster.floorMode() == FloorMode.AGGREGATED;
   }
 
   /// Safety must not depend on nodes agreeing on the aggregator.

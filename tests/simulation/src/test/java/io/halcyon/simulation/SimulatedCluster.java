@@ -53,7 +53,7 @@ final class SimulatedCluster {
             .sorted()
             .map(mutation -> mutation.floorMode)
             .findFirst()
-            .orElse(FloorMode.of(seed));
+            .orElse(FloorMode.DIRECT);
     this.scheduler = new Scheduler(Randomness.seeded(seed), settings.timeScale());
     this.network = new Network(scheduler);
     this.oracle = new Oracle(this);
@@ -137,11 +137,6 @@ final class SimulatedCluster {
   TxnSimulationContext transactions(Set<TxnMutation> txnMutations) {
     TxnSimulationContext context = new TxnSimulationContext(this, txnMutations);
     transactions = context;
-    if (!txnMutations.isEmpty()) {
-      // This mode is the cheapest to simulate, and the transaction rules are the same in every
-      // mode.
-      floorMode = FloorMode.MEMBERS;
-    }
     return context;
   }
 
@@ -154,15 +149,13 @@ final class SimulatedCluster {
     return floorMode;
   }
 
-  /// Overrides the mode that the seed chose. Call before anything starts.
+  /// Overrides the default mode. Call before anything starts.
   void floorMode(FloorMode mode) {
     floorMode = mode;
   }
 
   Grantors firstGrantors() {
-    return floorMode == FloorMode.QUORUM || floorMode == FloorMode.AGGREGATED
-        ? new Grantors(1, voters(ShardId.SYSTEM), List.of(), 0)
-        : Grantors.NONE;
+    return new Grantors(1, voters(ShardId.SYSTEM), List.of(), 0);
   }
 
   FloorOracle floorOracle() {

@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// Drives a node's side of rule C4, as `node.floor.TimestampLeases` does: the holder, the grantor
 /// and the quorum floor.
 final class SimulatedLeases {
-  /// The session of an operation that needs no lease check at its end.
-  static final long NO_SESSION = -1;
-
   /// The report that accompanies the clock in each message.
   record Report(Grantors grantors, List<NodeId> holders) {}
 
@@ -48,7 +45,7 @@ final class SimulatedLeases {
   /// Begins to hold and grant leases, with the configuration as of the process's registration.
   void start(Grantors registered) {
     adopt(registered);
-    if (started || cluster.floorMode() == FloorMode.MEMBERS) {
+    if (started) {
       return;
     }
     started = true;
@@ -96,7 +93,7 @@ final class SimulatedLeases {
   }
 
   long session() {
-    return grantors.needsMemberFloor() ? node.liveness().session() : NO_SESSION;
+    return 0;
   }
 
   long acknowledgedEpoch() {
@@ -146,7 +143,7 @@ final class SimulatedLeases {
               ? List.of()
               : report.holders());
     }
-    if (!grantors.needsMemberFloor()) {
+    if (grantors.enabled()) {
       cluster.floorOracle().computed(floor.floor(node.hlc().peek()));
     }
   }

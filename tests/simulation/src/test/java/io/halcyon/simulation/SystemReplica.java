@@ -11,7 +11,6 @@ import io.halcyon.txn.liveness.MemberHealth;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -50,9 +49,7 @@ final class SystemReplica implements RaftMember.Listener {
     this.arrivedNanos = now();
     this.grantors = cluster.firstGrantors();
     node.every(40, this::declare);
-    if (cluster.floorMode() != FloorMode.MEMBERS) {
-      node.every(40, this::changeGrantors);
-    }
+    node.every(40, this::changeGrantors);
   }
 
   @Override
@@ -118,9 +115,8 @@ final class SystemReplica implements RaftMember.Listener {
     authority.leadershipLost();
   }
 
-  /// Registers an incarnation. `reply` gets the other members as of its entry, or empty if it is
-  /// refused.
-  void register(Incarnation newcomer, Consumer<Optional<Set<Incarnation>>> reply) {
+  /// Registers an incarnation. `reply` gets false if it is refused.
+  void register(Incarnation newcomer, Consumer<Boolean> reply) {
     if (!ready) {
       return;
     }
@@ -130,7 +126,7 @@ final class SystemReplica implements RaftMember.Listener {
             && (known.incarnation().number() > newcomer.number()
                 || (known.incarnation().equals(newcomer) && known.status() == Status.DOWN));
     if (older) {
-      reply.accept(Optional.empty());
+      reply.accept(false);
       return;
     }
     authority.renewed(newcomer, now());
@@ -138,7 +134,7 @@ final class SystemReplica implements RaftMember.Listener {
         new Effect.Register(newcomer),
         () -> {
           if (standing(newcomer)) {
-            reply.accept(Optional.of(others(newcomer)));
+            reply.accept(true);
           }
         });
   }
@@ -198,11 +194,8 @@ final class SystemReplica implements RaftMember.Listener {
             .map(member -> member.incarnation().node())
             .toList();
     if (grantors.joint()) {
-      if (change.mayComplete(grantors, live)
-          || cluster.hasMutation(
-              grantors.needsMemberFloor()
-                  ? ProtocolMutation.UPGRADE_NOT_ACKNOWLEDGED
-                  : ProtocolMutation.CHANGE_NOT_ACKNOWLEDGED)) {
+      if (change.mayComplete(grantors)
+          || cluster.hasMutation(ProtocolMutation.CHANGE_NOT_ACKNOWLEDGED)) {
         propose(new Effect.SetGrantors(grantors.completed(node.hlc().tick())), () -> {});
       }
     } else if (cluster.faultsActive() && cluster.scheduler().chance(0.12)) {
@@ -219,7 +212,7 @@ final class SystemReplica implements RaftMember.Listener {
   }
 
   private void declare() {
-    if (!ready || cluster.hasMutation(ProtocolMutation.NEVER_DECLARED_DOWN)) {
+    if (!ready) {
       return;
     }
     Set<Incarnation> standing = new HashSet<>();
@@ -264,15 +257,6 @@ final class SystemReplica implements RaftMember.Listener {
   private boolean standing(Incarnation member) {
     Member known = members.get(member.node());
     return known != null && known.incarnation().equals(member) && known.status() != Status.DOWN;
-  }
-
-  private Set<Incarnation> others(Incarnation newcomer) {
-    Set<Incarnation> others = new HashSet<>();
-    members.values().stream()
-        .filter(member -> member.status() != Status.DOWN)
-        .filter(member -> !member.incarnation().equals(newcomer))
-        .forEach(member -> others.add(member.incarnation()));
-    return others;
   }
 
   private void register(Incarnation newcomer) {

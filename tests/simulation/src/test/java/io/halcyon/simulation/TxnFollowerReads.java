@@ -42,7 +42,7 @@ final class TxnFollowerReads {
   private void awaitFloor() {
     if (replica.leads()) {
       long wanted = node.hlc().tick();
-      node.show(wanted, node.lease().session(), () -> close(wanted));
+      node.show(wanted, () -> close(wanted));
     }
   }
 

@@ -17,12 +17,6 @@ public record Build(String release, String commit, ClusterVersions versions) {
   public static final Build CURRENT =
       new Build(Release.name(), Release.commit(), ClusterVersions.BUILD);
 
-  static final Build RELEASE_0_1 = new Build("0.1.0", "746411f9", new ClusterVersions(1, 10));
-  static final Build RELEASE_0_2 = new Build("0.2.0", "2bc8f801", new ClusterVersions(1, 15));
-
-  /// The version that both of those releases report.
-  private static final String NAME_BEFORE_0_3 = "0.1.0-SNAPSHOT";
-
   private static final Pattern VERSION =
       Pattern.compile("(\\d{1,9})\\.(\\d{1,9})\\.(\\d{1,9})(-.*)?");
 
@@ -37,12 +31,6 @@ public record Build(String release, String commit, ClusterVersions versions) {
   /// Returns the build of a process that reports this [#label] and these cluster versions.
   public static Build reported(String label, int oldest, int newest) {
     ClusterVersions versions = ClusterVersions.reported(oldest, newest);
-    if (label.equals(NAME_BEFORE_0_3) && versions.equals(RELEASE_0_1.versions)) {
-      return RELEASE_0_1;
-    }
-    if (label.equals(NAME_BEFORE_0_3) && versions.equals(RELEASE_0_2.versions)) {
-      return RELEASE_0_2;
-    }
     int plus = label.indexOf('+');
     return plus < 0
         ? new Build(label, "", versions)

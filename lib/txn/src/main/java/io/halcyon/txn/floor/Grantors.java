@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// configurations circulate, so a node adopts any with a greater epoch.
 ///
 /// @param epoch grows with every change
-/// @param current empty while the member floor of cluster versions below 12 applies ({@link Floor})
+/// @param current empty only in {@link #NONE}, which a process has until it learns the grantors
 /// @param next the new set during a change, otherwise empty
 /// @param minHlc at or above everything shown without a majority of `current`
 public record Grantors(long epoch, List<NodeId> current, List<NodeId> next, long minHlc) {
@@ -25,14 +25,9 @@ public record Grantors(long epoch, List<NodeId> current, List<NodeId> next, long
     next = next.stream().sorted().toList();
   }
 
-  /// Returns whether leaders need a timestamp lease.
+  /// Returns whether the grantors are known.
   public boolean enabled() {
     return epoch > 0;
-  }
-
-  /// Returns whether the member floor and the liveness lease still guard responses.
-  public boolean needsMemberFloor() {
-    return current.isEmpty();
   }
 
   public boolean joint() {

@@ -32,6 +32,10 @@ public final class QuorumFloor {
     this.self = self;
   }
 
+  public NodeId self() {
+    return self;
+  }
+
   public Grantors grantors() {
     return grantors;
   }
@@ -44,6 +48,11 @@ public final class QuorumFloor {
   /// Records that a node's clock has reached `hlc`.
   public synchronized void recordClock(NodeId node, long hlc) {
     clocks.merge(node, hlc, Math::max);
+  }
+
+  /// Returns whether a node's clock is known to have reached `hlc`.
+  public synchronized boolean hasReached(NodeId node, long hlc) {
+    return clocks.getOrDefault(node, 0L) >= hlc;
   }
 
   /// Records another grantor's report. Its configuration must already be adopted.

@@ -1,5 +1,4 @@
-/// Rule C3: liveness leases, on the holder's side and the system shard's side, and the join
-/// handshake.
+/// Rule C3: liveness leases, on the holder's side and the system shard's side.
 ///
 /// This package does not depend on Raft, networks or threads. Start with {@link
 /// io.halcyon.txn.liveness.LeaseHolder}.

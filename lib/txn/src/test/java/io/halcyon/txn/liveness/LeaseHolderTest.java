@@ -13,7 +13,6 @@ class LeaseHolderTest {
   void nothingIsServedBeforeTheFirstGrant() {
     holder.requestSent(10);
     assertThat(holder.valid(10)).isFalse();
-    assertThat(holder.holds(holder.session(), 10)).isFalse();
   }
 
   @Test
@@ -33,20 +32,10 @@ class LeaseHolderTest {
   }
 
   @Test
-  void aRenewalInTimeKeepsTheSession() {
+  void aRenewalExtendsTheLease() {
     holder.granted(holder.requestSent(10), LEASE);
-    long session = holder.session();
     holder.granted(holder.requestSent(60), LEASE);
-    assertThat(holder.holds(session, 150)).isTrue();
-  }
-
-  @Test
-  void anInterruptionChangesTheSession() {
-    holder.granted(holder.requestSent(10), LEASE);
-    long session = holder.session();
-    holder.granted(holder.requestSent(111), LEASE);
     assertThat(holder.valid(150)).isTrue();
-    assertThat(holder.holds(session, 150)).isFalse();
   }
 
   @Test
@@ -59,9 +48,8 @@ class LeaseHolderTest {
   }
 
   @Test
-  void declaredDownEndsTheSessionAndGrantsOfEarlierRequestsDoNotCount() {
+  void declaredDownEndsTheLeaseAndGrantsOfEarlierRequestsDoNotCount() {
     holder.granted(holder.requestSent(10), LEASE);
-    long session = holder.session();
     long outstanding = holder.requestSent(20);
     holder.lost();
     assertThat(holder.valid(21)).isFalse();
@@ -69,7 +57,6 @@ class LeaseHolderTest {
     assertThat(holder.valid(21)).isFalse();
     holder.granted(holder.requestSent(22), LEASE);
     assertThat(holder.valid(23)).isTrue();
-    assertThat(holder.holds(session, 23)).isFalse();
   }
 
   @Test

@@ -2,8 +2,8 @@ package io.halcyon.node.replica.state;
 
 import io.halcyon.core.failure.Failure;
 
-/// The node's right to serve. A leader needs the timestamp lease (C4) or, below cluster version 12,
-/// the liveness lease (C3). A follower needs the liveness lease. Thread-safe.
+/// The node's right to serve. A leader needs the timestamp lease (C4), and a follower the liveness
+/// lease (C3). Thread-safe.
 public interface Lease {
   /// Returns whether a leader may begin an operation now. It takes its timestamp afterwards.
   boolean valid();

@@ -16,6 +16,7 @@ import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.TestShard;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,14 +79,14 @@ class AnswerC2C3Test {
   }
 
   @Test
-  void aMemberThatLeavesHoldsNothingBack() throws IOException {
+  void aNodeThatReleasesItsLeaseHoldsNothingBack() throws IOException {
     try (TestShard shard = TestShard.led(directory, 3)) {
       shard.node(3).silent(true);
       shard.pass(10);
       Answer write = shard.write(1, put("a", "1"));
       assertThat(write.answered()).isFalse();
-      shard.node(1).floorSet().leave(shard.node(3).incarnation());
-      shard.node(1).floor().membersChanged();
+      shard.node(1).quorum().ownHolders(List.of(shard.node(1).id(), shard.node(2).id()));
+      shard.gossip();
       assertThat(write.timestamp()).isPositive();
     }
   }

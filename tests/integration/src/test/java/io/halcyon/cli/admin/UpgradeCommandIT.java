@@ -3,23 +3,20 @@ package io.halcyon.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.halcyon.cli.Run;
 import io.halcyon.core.testing.Eventually;
-import io.halcyon.proto.internal.v1.MembershipGrpc;
 import io.halcyon.proto.internal.v1.RelayedAnswer;
-import io.halcyon.proto.internal.v1.RelayedQuestion;
 import io.halcyon.proto.internal.v1.RouterName;
 import io.halcyon.proto.internal.v1.RoutersGrpc;
-import io.halcyon.proto.internal.v1.WatchClusterRequest;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.version.Build;
+import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.time.Duration;
@@ -40,73 +37,43 @@ class UpgradeCommandIT {
       String address = cluster.admin().cluster().getState().getNodes(0).getRpcAddress();
       ManagedChannel node = Channels.open(address, loops);
       try {
-        attend(node, 1, "first:7400", false);
-        attend(node, 2, "second:7400", true);
-        watchWithoutDeltas(node);
-        // The first watcher is the attending router of 0.1.0; this is one that has refused the
-        // cluster version.
-        watchWithoutDeltas(node);
-
-        assertThat(
-                await(
-                    cluster,
-                    "admin upgrade status",
-                    out ->
-                        out.contains("router 127.0.0.1, router first:7400")
-                            && out.contains("0.2.0")))
+        attend(node, 1, "first:7400", new Build("0.3.0", "b520e310", new ClusterVersions(1, 17)));
+        assertThat(await(cluster, "admin upgrade status", out -> out.contains("first:7400")))
             .containsPattern("n1 +active +" + Build.CURRENT.release())
             .containsPattern(cluster.routerAddress() + " +active +" + Build.CURRENT.release())
-            .containsPattern("first:7400 +cannot serve +0.1.0 +746411f9 +1 to 10")
-            .containsPattern("second:7400 +cannot serve +0.2.0 +2bc8f801 +1 to 15");
+            .containsPattern("first:7400 +cannot serve +0.3.0 +b520e310 +1 to 17");
         Run doctor = run(cluster, "doctor");
         assertThat(doctor.code()).isEqualTo(1);
         assertThat(doctor.out()).contains("router first:7400: cannot serve cluster version");
         Run refused = run(cluster, "admin upgrade finalize");
         assertThat(refused.code()).isEqualTo(1);
-        assertThat(refused.err()).contains("router first:7400 runs 0.1.0");
+        assertThat(refused.err()).contains("router first:7400 runs 0.3.0");
         assertThatThrownBy(() ->
                 cluster
                     .admin()
                     .finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance(), PATIENCE))
             .as("a request that no new command has checked")
-            .hasMessageContaining("router first:7400 runs 0.1.0");
+            .hasMessageContaining("router first:7400 runs 0.3.0");
       } finally {
         node.shutdownNow();
       }
 
-      var _ =
-          await(
-              cluster,
-              "admin upgrade status",
-              out -> !out.contains("0.1.0") && !out.contains("0.2.0"));
+      var _ = await(cluster, "admin upgrade status", out -> !out.contains("first:7400"));
       assertThat(run(cluster, "admin upgrade finalize").code()).isZero();
     }
   }
 
-  /// Attends a node without reporting a release.
-  ///
-  /// @param answers whether it knows the questions of 0.2.0
-  private static void attend(ManagedChannel node, long id, String address, boolean answers) {
+  private static void attend(ManagedChannel node, long id, String address, Build build) {
     var call = node.newCall(RoutersGrpc.getAttendMethod(), CallOptions.DEFAULT);
-    RouterName name = RouterName.newBuilder().setId(id).setAddress(address).build();
-    call.start(
-        new ClientCall.Listener<>() {
-          @Override
-          public void onMessage(RelayedQuestion question) {
-            var answer = RelayedAnswer.newBuilder().setNumber(question.getNumber()).setRouter(name);
-            call.sendMessage((answers ? answer.setAnswer(ByteString.EMPTY) : answer).build());
-          }
-        },
-        new Metadata());
+    var name =
+        RouterName.newBuilder()
+            .setId(id)
+            .setAddress(address)
+            .setRelease(build.label())
+            .setOldestLevel(build.versions().oldest())
+            .setNewestLevel(build.versions().newest());
+    call.start(new ClientCall.Listener<>() {}, new Metadata());
     call.sendMessage(RelayedAnswer.newBuilder().setRouter(name).build());
-    call.request(Integer.MAX_VALUE);
-  }
-
-  private static void watchWithoutDeltas(ManagedChannel node) {
-    var _ =
-        MembershipGrpc.newBlockingStub(node)
-            .watchCluster(WatchClusterRequest.getDefaultInstance())
-            .next();
   }
 
   private static Run run(EmbeddedCluster cluster, String command) {

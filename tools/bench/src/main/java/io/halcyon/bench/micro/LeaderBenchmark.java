@@ -9,7 +9,6 @@ import io.halcyon.core.hlc.ClockConfig;
 import io.halcyon.core.hlc.HlcBound;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.SystemClock;
-import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
@@ -38,7 +37,8 @@ import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.log.LogListener;
 import io.halcyon.raftstorage.log.StoreDirectory;
-import io.halcyon.txn.floor.Floor;
+import io.halcyon.txn.floor.Grantors;
+import io.halcyon.txn.floor.QuorumFloor;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Key;
@@ -100,7 +100,9 @@ public class LeaderBenchmark {
     ShardStore opened = ShardStore.open(SHARD, directory, environment);
     store = opened;
     HlcClock clock = new HlcClock(SystemClock.INSTANCE, ClockConfig.DEFAULT, HlcBound.NONE);
-    Floor alone = new Floor(new Incarnation(new NodeId(1), 1));
+    QuorumFloor alone = new QuorumFloor(new NodeId(1));
+    alone.adopt(new Grantors(1, List.of(alone.self()), List.of(), 0));
+    alone.ownHolders(List.of(alone.self()));
     Replica leader =
         new Replica(
             SHARD,

@@ -54,6 +54,10 @@ final class UpgradeCommand implements Runnable {
           new Failure.Unavailable(
               "the router has reached no node, or cannot serve the cluster version"));
     }
+    if (!cluster.hasRouters()) {
+      throw new HalcyonException(
+          new Failure.Unsupported("the router runs an old release; use that release's command"));
+    }
     return cluster;
   }
 
@@ -98,7 +102,6 @@ final class UpgradeCommand implements Runnable {
     public Integer call() {
       try (var admin = options.connect()) {
         GetClusterResponse cluster = cluster(admin);
-        // The system leader checks this again, unless its release is older than 0.3.0.
         Upgrade upgrade = new Upgrade(cluster.getState(), cluster.getRouters());
         Optional<String> refusal = upgrade.oldServersRefusal().or(upgrade::silentNodesRefusal);
         if (refusal.isPresent()) {

@@ -37,21 +37,14 @@ final class UpgradeReport {
               .with("possible", ClusterVersions.newestSupported(state))
               .with("nodes", nodes)
               .with("routers", routers)
-              .with("routersComplete", cluster.hasRouters() && upgrade.silentNodes().isEmpty())
+              .with("routersComplete", upgrade.silentNodes().isEmpty())
               .with("old", old),
           "");
       return;
     }
     printer.rows(nodes);
     terminal.out().println();
-    if (cluster.hasRouters()) {
-      new Printer(terminal, format).rows(routers);
-    } else {
-      terminal
-          .out()
-          .println(
-              "routers are not listed: this one is older than 0.3.0; name an upgraded one with --router");
-    }
+    new Printer(terminal, format).rows(routers);
     if (!upgrade.silentNodes().isEmpty()) {
       terminal.out().println("routers may be missing: no answer from " + upgrade.silentNodes());
     }
@@ -67,10 +60,8 @@ final class UpgradeReport {
     if (!upgrade.raisesClusterVersion()) {
       return ", the newest that all nodes support";
     }
-    return "; all nodes support %d%s: halcyon admin upgrade finalize"
-        .formatted(
-            ClusterVersions.newestSupported(state),
-            cluster.hasRouters() ? "" : ". Upgrade the routers, then");
+    return "; all nodes support %d: halcyon admin upgrade finalize"
+        .formatted(ClusterVersions.newestSupported(state));
   }
 
   private static Row node(NodeRecord node) {
@@ -86,7 +77,7 @@ final class UpgradeReport {
     boolean known = !build.release().isEmpty();
     String status =
         build.versions().supports(ClusterVersions.of(state)) ? "active" : "cannot serve";
-    Row row = Row.of("router", router.getAddress()).with("state", known ? status : "no answer");
+    Row row = Row.of("router", router.getAddress()).with("state", known ? status : "too old");
     return withRelease(row, build).with("levels", known ? build.versions() : null);
   }
 

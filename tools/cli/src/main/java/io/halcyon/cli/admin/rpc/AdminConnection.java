@@ -13,7 +13,6 @@ import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.proto.v1.GetClusterRequest;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.RecommissionNodeRequest;
-import io.halcyon.proto.v1.RouterList;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.TransferLeaderRequest;
 import io.halcyon.proto.v1.UndrainNodeRequest;
@@ -42,20 +41,9 @@ public final class AdminConnection implements AutoCloseable {
   }
 
   /// Returns the same as [#cluster] with the routers, unless they cannot be found.
-  ///
-  /// A router before 0.3.0 does not list routers. The nodes are then queried directly, which needs
-  /// a route to them and a cluster without TLS: with TLS they accept only nodes and routers.
   public GetClusterResponse clusterWithRouters() {
     var request = GetClusterRequest.newBuilder().setWithRouters(true).build();
-    GetClusterResponse cluster = call(stub -> stub.getCluster(request));
-    if (cluster.hasRouters() || calls.usesTls()) {
-      return cluster;
-    }
-    RouterList routers = calls.routersFromNodes(cluster.getState());
-    // An empty list lacks even the router that has just responded.
-    return routers.getRoutersCount() == 0
-        ? cluster
-        : cluster.toBuilder().setRouters(routers).build();
+    return call(stub -> stub.getCluster(request));
   }
 
   /// Moves leadership away from a node and keeps it away.

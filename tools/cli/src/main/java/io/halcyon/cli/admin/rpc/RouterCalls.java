@@ -6,17 +6,12 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractBlockingStub;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.proto.v1.RouterList;
 import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.Endpoints;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
-import io.halcyon.rpc.version.RouterDiscovery;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -25,12 +20,10 @@ final class RouterCalls implements AutoCloseable {
   private final EventLoops loops;
   private final List<ManagedChannel> channels;
   private final Duration timeout;
-  private final boolean usesTls;
 
   /// @throws IllegalArgumentException if an address is not `host:port`
   RouterCalls(Endpoints routers, Duration timeout) {
     this.timeout = timeout;
-    this.usesTls = routers.tls() != null;
     this.loops = EventLoops.start(1, routers.tls());
     this.channels =
         routers.addresses().stream().map(router -> Channels.open(router, loops)).toList();
@@ -53,21 +46,6 @@ final class RouterCalls implements AutoCloseable {
       }
     }
     throw new HalcyonException(last);
-  }
-
-  boolean usesTls() {
-    return usesTls;
-  }
-
-  /// Discovers the routers by querying the cluster's nodes directly.
-  RouterList routersFromNodes(ClusterState state) {
-    Map<String, ManagedChannel> nodes = new HashMap<>();
-    try {
-      return RouterDiscovery.discover(
-          state, address -> nodes.computeIfAbsent(address, _ -> Channels.open(address, loops)));
-    } finally {
-      nodes.values().forEach(ManagedChannel::shutdownNow);
-    }
   }
 
   @Override
