@@ -3,6 +3,7 @@
 {{- fail (printf "node.count (%d) is less than cluster.replication (%d): a shard needs a node for each of its replicas" (int .Values.node.count) (int .Values.cluster.replication)) -}}
 {{- end -}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-node" $full) -}}
+{{- include "halcyon.checkRelease" (dict "root" $ "running" .) -}}
 {{- include "halcyon.checkStorage" (dict "root" $ "running" .) -}}
 {{- if int (include "halcyon.quorumWaitSeconds" $) -}}
 {{- include "halcyon.checkUnguardedRestart" (dict "root" $ "running" .) -}}

@@ -74,6 +74,28 @@ class ChartUpgradeTest {
             .formatted(join, running));
   }
 
+  private static String overRelease(String label, String tag, int pods) {
+    return over(
+        """
+        shop-halcyon-node: {status: {replicas: %d, readyReplicas: %<d},
+          spec: {replicas: %<d, template: {spec: {containers: [{name: node, image: 'halcyon:%s'}]}},
+          volumeClaimTemplates: [{spec: {resources: {requests: {storage: 20Gi}}}}]},
+          metadata: {name: shop-halcyon-node, labels: {app.kubernetes.io/version: %s}}}\
+        """
+            .formatted(pods, tag, label),
+        "");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.1.0-SNAPSHOT, own-build", "0.3.0, 0.3.0", "0.4.0, 0.3.0"})
+  void aReleaseBeforeThePreviousOneMustBeStoppedFirst(String label, String tag) {
+    assertThatThrownBy(() -> overRelease(label, tag, 3))
+        .hasMessageContaining(
+            "scale --replicas=0 deployment/shop-halcyon-router statefulset/shop-halcyon-node");
+    assertThat(overRelease(label, tag, 0)).contains("kind: StatefulSet");
+    assertThat(overRelease(label, "0.4.0", 3)).contains("kind: StatefulSet");
+  }
+
   @ParameterizedTest
   @CsvSource({"0, 3, 3", "1, 3, 0", "0, 0, 0"})
   void aReleaseThatHasHadAClusterCreatesNoOther(int ready, String before, String after) {
