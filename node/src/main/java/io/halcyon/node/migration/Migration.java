@@ -1,5 +1,6 @@
 package io.halcyon.node.migration;
 
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.version.Finalization;
@@ -141,7 +142,10 @@ public final class Migration {
       view.offer(after);
       return true;
     } catch (HalcyonException e) {
-      waitFor("the migration is not committed yet: " + e.failure().message());
+      // A new leader refuses changes until its first entry is applied.
+      if (!(e.failure() instanceof Failure.NotLeader)) {
+        waitFor("the migration is not committed yet: " + e.failure().message());
+      }
       return false;
     }
   }
