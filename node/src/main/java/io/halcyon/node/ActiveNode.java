@@ -18,7 +18,7 @@ import io.halcyon.node.liveness.NodeLatencySampler;
 import io.halcyon.node.liveness.ServingLease;
 import io.halcyon.node.membership.JoinDriver;
 import io.halcyon.node.membership.LeaveNotifier;
-import io.halcyon.node.membership.Members;
+import io.halcyon.node.migration.Migration;
 import io.halcyon.node.rebalance.TokenSteps;
 import io.halcyon.node.repair.ReplicaComparisons;
 import io.halcyon.node.repair.Scrubber;
@@ -42,8 +42,7 @@ import io.halcyon.raftstorage.transport.PeerIdentity;
 import io.halcyon.raftstorage.transport.PeerListener;
 import io.halcyon.raftstorage.transport.PeerMessage;
 import io.halcyon.raftstorage.transport.PeerTransport;
-import io.halcyon.txn.floor.Floor;
-import io.halcyon.txn.member.MemberTable;
+import io.halcyon.txn.floor.QuorumFloor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -52,6 +51,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +70,6 @@ final class ActiveNode implements AutoCloseable {
   private final HlcClock clock;
   private final FloorKeeper floor;
   private final TimestampLeases timestampLeases;
-  private final Members members;
   private final PeerTransport peers;
   private final RatisHost raft;
   private final ReplicaSet replicas = new ReplicaSet();
@@ -89,6 +88,7 @@ final class ActiveNode implements AutoCloseable {
   private final TokenSteps tokenSteps;
   private final ReplicaComparisons comparisons;
   private final Scrubber scrubber;
+  private final AtomicBoolean isServing = new AtomicBoolean();
   private volatile boolean isClosed;
   private volatile boolean isActive;
 
@@ -97,8 +97,7 @@ final class ActiveNode implements AutoCloseable {
     this.resources = resources;
     this.clock = resources.clock();
     Incarnation self = identity.self();
-    Floor floorSet = new Floor(self);
-    this.floor = new FloorKeeper(floorSet, clock, new PeerClockExchange());
+    this.floor = new FloorKeeper(new QuorumFloor(self.node()), clock, new PeerClockExchange());
     this.timestampLeases =
         new TimestampLeases(
             self.node(),
@@ -117,11 +116,14 @@ final class ActiveNode implements AutoCloseable {
             view,
             this::latencyReading,
             this::onDeclaredDown);
-    this.members = new Members(self, clock, floor, new MemberTable(self, floorSet), lease::lost);
     this.peers =
         PeerTransport.start(
             resources.config().peer(),
-            new PeerIdentity(identity.clusterId(), self, resources.peerSecurity()),
+            new PeerIdentity(
+                identity.clusterId(),
+                self,
+                resources.peerSecurity(),
+                () -> Migration.admitsEarlierRelease(view.current())),
             resources.peerBind(),
             node -> view.dialAddresses(node, resources.book()),
             clock::tick,
@@ -132,7 +134,7 @@ final class ActiveNode implements AutoCloseable {
         new NodeLatencySampler(peers, resources.metrics()::logSyncs, clock.physical());
     this.machine = new MachineSampler(resources.addresses().rpc(), clock.physical());
     this.relay = new ClockRelay(peers, clock, floor);
-    AggregationService.start(peers, floor, view::current, resources.timer());
+    AggregationService.start(peers, floor, resources.timer());
     this.raft =
         RatisHost.start(
             resources.config().raft(),
@@ -169,20 +171,35 @@ final class ActiveNode implements AutoCloseable {
     this.unsubscribe = view.listen(this::onClusterState);
   }
 
-  /// Opens the node's replicas and starts joining the cluster in the background.
+  /// Calls {@link #serve} or, if the data awaits its {@link Migration}, opens only the system
+  /// shard.
   static ActiveNode start(NodeIdentity identity, NodeResources resources) throws IOException {
     ActiveNode node = new ActiveNode(identity, resources);
-
-    node.reconciler.open(resources.view().current());
-    node.periodicTasks.start();
-    node.scrubber.start();
+    ClusterState state = resources.view().current();
+    if (Migration.isDue(state)) {
+      node.reconciler.open(state);
+    } else {
+      node.serve();
+    }
     node.feed.start();
-    resources.background().execute(node::join);
     return node;
   }
 
+  /// Opens the replicas and starts joining the cluster in the background, once.
+  void serve() {
+    if (!isServing.getAndSet(true)) {
+      reconciler.open(resources.view().current());
+      periodicTasks.start();
+      scrubber.start();
+      resources.background().execute(this::join);
+    }
+  }
+
   private void onClusterState(ClusterState state) {
-    members.learn(state);
+    Incarnation self = identity.self();
+    if (JoinDriver.hasEnded(state, self)) {
+      lease.lost(self);
+    }
     timestampLeases.adopt(state.getGrantors());
     resources.background().execute(() -> reconcile(state));
     state.getNodesList().stream()
@@ -193,7 +210,7 @@ final class ActiveNode implements AutoCloseable {
   }
 
   private void reconcile(ClusterState state) {
-    if (!isClosed) {
+    if (!isClosed && !Migration.isDue(state)) {
       periodicTasks.onClusterStateChanged();
       reconciler.reconcile(state, this::isClosed);
     }
@@ -210,12 +227,8 @@ final class ActiveNode implements AutoCloseable {
               lease.registered(self);
             },
             clock,
-            floor,
-            members,
             resources.view(),
-            resources.peers(),
-            systemLeaderCalls,
-            resources.background());
+            systemLeaderCalls);
     try {
       inviteOthers();
       if (joining.run()) {
@@ -246,12 +259,7 @@ final class ActiveNode implements AutoCloseable {
       if (!resources.diskWriteRetry().retryUntilWritten(this::isClosed, count)) {
         return;
       }
-      Incarnation self = identity.self();
-      Floor floorSet = new Floor(self);
-      floor.begin(floorSet);
-      members.begin(self, new MemberTable(self, floorSet));
     }
-    members.learn(resources.view().current());
     join();
   }
 
@@ -316,10 +324,6 @@ final class ActiveNode implements AutoCloseable {
         .anyMatch(replica -> replica.leaderTerm() != 0 && !replica.shard().equals(ShardId.SYSTEM));
   }
 
-  Members members() {
-    return members;
-  }
-
   LeaseKeeper lease() {
     return lease;
   }
@@ -376,7 +380,7 @@ final class ActiveNode implements AutoCloseable {
   /// nodes.
   SystemLeader systemLeader() {
     SystemLeader current = systemLeader;
-    if (current == null) {
+    if (current == null || Migration.isDue(resources.view().current())) {
       throw new HalcyonException(new Failure.NotLeader(ShardId.SYSTEM, null));
     }
     return current;
@@ -526,7 +530,7 @@ final class ActiveNode implements AutoCloseable {
     private void onLeadershipGained(ShardId shard) {
       try {
         if (shard.equals(ShardId.SYSTEM)) {
-          systemLeader().onLeadershipGained();
+          Optional.ofNullable(systemLeader).ifPresent(SystemLeader::onLeadershipGained);
           systemShard().orElseThrow().seed(resources.view().current());
         } else {
           timestampLeases.tick();

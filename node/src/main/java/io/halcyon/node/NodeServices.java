@@ -6,6 +6,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.cluster.ClusterView;
 import io.halcyon.node.identity.NodeDirectory;
+import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.membership.MembershipPort;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.host.Replica;
@@ -19,6 +20,7 @@ import io.halcyon.proto.internal.v1.ActivateResponse;
 import io.halcyon.proto.internal.v1.CreateSystemReplicaRequest;
 import io.halcyon.proto.internal.v1.HashReplicaRequest;
 import io.halcyon.proto.internal.v1.HashReplicaResponse;
+import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.internal.v1.IntroduceRequest;
 import io.halcyon.proto.internal.v1.IntroduceResponse;
@@ -30,6 +32,7 @@ import io.halcyon.proto.internal.v1.RegisterRequest;
 import io.halcyon.proto.internal.v1.RegisterResponse;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.internal.v1.RenewLeaseResponse;
+import io.halcyon.proto.v1.ClusterState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -73,9 +76,17 @@ final class NodeServices {
 
   private final class Membership implements MembershipPort {
     @Override
-    public HelloResponse hello() {
+    public HelloResponse hello(HelloRequest request) {
       try {
-        return node.hello(identityResolver.identity());
+        HelloResponse hello = node.hello(identityResolver.identity());
+        if (!request.getWantsState()) {
+          return hello;
+        }
+        ClusterState known = view().current();
+        return hello.toBuilder()
+            .setState(known.getVersion() > 0 ? known : directory.state().orElse(known))
+            .setHlc(node.clock().peek())
+            .build();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -91,9 +102,15 @@ final class NodeServices {
       return current().systemLeader().register(request);
     }
 
+    /// A node of release 0.4.0 activates only after every member has answered this.
     @Override
     public IntroduceResponse introduce(IntroduceRequest request) {
-      return current().members().introduced(request);
+      NodeIdentity own = current().identity();
+      return IntroduceResponse.newBuilder()
+          .setNodeId(own.node().value())
+          .setIncarnation(own.incarnation())
+          .setHlc(node.clock().tick())
+          .build();
     }
 
     @Override

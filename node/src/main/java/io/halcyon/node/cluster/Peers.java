@@ -8,8 +8,6 @@ import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.internal.v1.HistoryChange;
-import io.halcyon.proto.internal.v1.IntroduceRequest;
-import io.halcyon.proto.internal.v1.IntroduceResponse;
 import io.halcyon.proto.internal.v1.LeaveRequest;
 import io.halcyon.proto.internal.v1.LeaveResponse;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
@@ -21,6 +19,7 @@ import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.proto.internal.v1.ReplaceReplicaRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.RouterList;
 import java.util.function.Consumer;
 
 /// Sends requests to other nodes, by address. Calls block for a bounded time and throw
@@ -31,8 +30,6 @@ public interface Peers {
   void createSystemReplica(String address, CreateSystemReplicaRequest request);
 
   RegisterResponse register(String address, RegisterRequest request);
-
-  IntroduceResponse introduce(String address, IntroduceRequest request);
 
   ActivateResponse activate(String address, ActivateRequest request);
 
@@ -54,6 +51,12 @@ public interface Peers {
 
   /// Returns a node's report on its own replicas, without the cluster state.
   GetClusterResponse cluster(String address);
+
+  /// Returns a node's view of the cluster.
+  ClusterState state(String address);
+
+  /// Returns the routers that are connected to the active nodes of a state.
+  RouterList routers(ClusterState state);
 
   /// Streams another node's view of the cluster until the returned task is run or the stream
   /// breaks.

@@ -18,8 +18,6 @@ import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.internal.v1.HistoryChange;
-import io.halcyon.proto.internal.v1.IntroduceRequest;
-import io.halcyon.proto.internal.v1.IntroduceResponse;
 import io.halcyon.proto.internal.v1.LeaveRequest;
 import io.halcyon.proto.internal.v1.LeaveResponse;
 import io.halcyon.proto.internal.v1.MembershipGrpc;
@@ -70,7 +68,7 @@ public final class GrpcPeers implements Peers, AutoCloseable {
     return new ClockWatch(clock, host, this::channel, loops.next());
   }
 
-  /// Returns the routers of a cluster. Blocks for a few seconds at most.
+  @Override
   public RouterList routers(ClusterState state) {
     return RouterDiscovery.discover(state, this::channel);
   }
@@ -109,11 +107,6 @@ public final class GrpcPeers implements Peers, AutoCloseable {
   @Override
   public RegisterResponse register(String address, RegisterRequest request) {
     return call(() -> membership(address).register(request));
-  }
-
-  @Override
-  public IntroduceResponse introduce(String address, IntroduceRequest request) {
-    return call(() -> membership(address).introduce(request));
   }
 
   @Override
@@ -169,6 +162,15 @@ public final class GrpcPeers implements Peers, AutoCloseable {
         AdminGrpc.newBlockingStub(channel(address))
             .withDeadlineAfter(stretched(DEADLINE_MILLIS))
             .getCluster(GetClusterRequest.newBuilder().setOmitState(true).build()));
+  }
+
+  @Override
+  public ClusterState state(String address) {
+    return call(() ->
+        AdminGrpc.newBlockingStub(channel(address))
+            .withDeadlineAfter(stretched(DEADLINE_MILLIS))
+            .getCluster(GetClusterRequest.getDefaultInstance())
+            .getState());
   }
 
   @Override
