@@ -10,7 +10,7 @@ import io.halcyon.core.idempotency.StoredResponse;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.raftstorage.engine.read.Version;
-import io.halcyon.rpc.ProgramResults;
+import io.halcyon.rpc.program.ProgramResults;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.ShardState;
 import io.halcyon.txn.record.Key;

@@ -8,19 +8,16 @@ import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.v1.BatchRequest;
 import io.halcyon.proto.v1.BatchResponse;
-import io.halcyon.proto.v1.Compare;
 import io.halcyon.proto.v1.ConditionalRequest;
 import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.OneShotStep;
 import io.halcyon.proto.v1.Operation;
-import io.halcyon.proto.v1.TxnCondition;
-import io.halcyon.proto.v1.Write;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.kv.MultiShardWriter;
 import io.halcyon.router.kv.UserKeys;
-import io.halcyon.rpc.ProgramResults;
+import io.halcyon.rpc.program.ProgramResults;
+import io.halcyon.rpc.program.Programs;
 import io.halcyon.rpc.trace.TraceSpan;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Runs multi-shard batches and conditional operations as programs, under their request ids.
@@ -39,8 +36,7 @@ public final class KvPrograms implements MultiShardWriter {
       int shards,
       long deadlineNanos,
       Completion completion) {
-    List<OneShotStep> steps = new ArrayList<>(batch.getWritesCount());
-    batch.getWritesList().forEach(write -> steps.add(step(write)));
+    List<OneShotStep> steps = Programs.ofBatch(batch.getWritesList(), UserKeys::user);
     ByteString anchor = UserKeys.user(batch.getWrites(0).getKey());
     run(
         new Plan(steps, anchor, false, batch.getRequestId(), fingerprint),
@@ -61,12 +57,14 @@ public final class KvPrograms implements MultiShardWriter {
       RequestFingerprint fingerprint,
       long deadlineNanos,
       Completion completion) {
-    List<OneShotStep> then = conditional.getThenList().stream().map(KvPrograms::step).toList();
     boolean always = conditional.getComparesCount() == 0;
-    List<OneShotStep> steps = always ? then : List.of(branch(conditional, then));
     run(
         new Plan(
-            steps,
+            Programs.ofConditional(
+                conditional.getComparesList(),
+                conditional.getThenList(),
+                conditional.getOtherwiseList(),
+                UserKeys::user),
             UserKeys.user(anchor(conditional)),
             true,
             conditional.getRequestId(),
@@ -95,29 +93,6 @@ public final class KvPrograms implements MultiShardWriter {
     return conditional.getThenCount() > 0
         ? conditional.getThen(0).getGet()
         : conditional.getOtherwise(0).getGet();
-  }
-
-  private static OneShotStep branch(ConditionalRequest conditional, List<OneShotStep> then) {
-    OneShotStep.Branch.Builder branch = OneShotStep.Branch.newBuilder().addAllThen(then);
-    for (Compare compare : conditional.getComparesList()) {
-      branch.addConditions(
-          TxnCondition.newBuilder()
-              .setCompare(compare.toBuilder().setKey(UserKeys.user(compare.getKey()))));
-    }
-    conditional.getOtherwiseList().forEach(operation -> branch.addOtherwise(step(operation)));
-    return OneShotStep.newBuilder().setBranch(branch).build();
-  }
-
-  private static OneShotStep step(Operation operation) {
-    return operation.hasWrite()
-        ? step(operation.getWrite())
-        : OneShotStep.newBuilder().setGet(UserKeys.user(operation.getGet())).build();
-  }
-
-  private static OneShotStep step(Write write) {
-    return OneShotStep.newBuilder()
-        .setWrite(write.toBuilder().setKey(UserKeys.user(write.getKey())))
-        .build();
   }
 
   private record Plan(

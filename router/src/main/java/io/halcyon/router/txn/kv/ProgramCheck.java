@@ -7,6 +7,7 @@ import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.proto.v1.OneShotStep;
 import io.halcyon.proto.v1.TxnCondition;
 import io.halcyon.proto.v1.Write;
+import io.halcyon.rpc.program.Conditions;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -8,6 +8,7 @@ import io.halcyon.proto.v1.TxnRequest;
 import io.halcyon.proto.v1.TxnScan;
 import io.halcyon.router.kv.KeyAccessCollector;
 import io.halcyon.router.kv.UserKeys;
+import io.halcyon.rpc.program.Conditions;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.txn.record.Span;
 import java.util.List;

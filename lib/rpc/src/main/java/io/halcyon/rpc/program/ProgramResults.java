@@ -1,5 +1,6 @@
-package io.halcyon.rpc;
+package io.halcyon.rpc.program;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
@@ -11,6 +12,7 @@ import io.halcyon.proto.v1.KeyValue;
 import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.OperationResult;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// Decodes the stored results of batches and conditional operations that ran as router programs
 /// because their keys were on several shards. Keys move, so a retry may take the other route than
@@ -40,13 +42,25 @@ public final class ProgramResults {
     if (!response.getSucceeded() || (!always && response.getResultsCount() == 0)) {
       return ofShard(response);
     }
+    return conditional(
+        response,
+        always,
+        at,
+        key -> UnsafeByteOperations.unsafeWrap(StoredKey.kv(key.toByteArray())));
+  }
+
+  /// Returns the result of a conditional operation that ran as [Programs#ofConditional].
+  ///
+  /// @param keys maps the program's keys to stored keys
+  public static CallResult conditional(
+      OneShotResponse response, boolean always, long at, UnaryOperator<ByteString> keys) {
     ConditionalResponse.Builder conditional =
         ConditionalResponse.newBuilder()
             .setSucceeded(always || response.getResults(0).getHeld())
             .setTimestamp(at);
-    response.getResultsList().stream()
-        .skip(always ? 0 : 1)
-        .forEach(result -> conditional.addResults(stored(result.getOperation(), at)));
+    for (int i = always ? 0 : 1; i < response.getResultsCount(); i++) {
+      conditional.addResults(stored(response.getResults(i).getOperation(), at, keys));
+    }
     return CallResult.newBuilder().setConditional(conditional).build();
   }
 
@@ -63,7 +77,8 @@ public final class ProgramResults {
     }
   }
 
-  private static OperationResult stored(OperationResult result, long at) {
+  private static OperationResult stored(
+      OperationResult result, long at, UnaryOperator<ByteString> keys) {
     if (!result.hasFound()) {
       return result;
     }
@@ -71,7 +86,7 @@ public final class ProgramResults {
     return result.toBuilder()
         .setFound(
             found.toBuilder()
-                .setKey(UnsafeByteOperations.unsafeWrap(StoredKey.kv(found.getKey().toByteArray())))
+                .setKey(keys.apply(found.getKey()))
                 // A value that the program itself wrote had no timestamp yet.
                 .setTimestamp(found.getTimestamp() == 0 ? at : found.getTimestamp()))
         .build();

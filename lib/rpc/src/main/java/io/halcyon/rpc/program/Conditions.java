@@ -1,4 +1,4 @@
-package io.halcyon.router.txn.kv;
+package io.halcyon.rpc.program;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
@@ -8,15 +8,14 @@ import io.halcyon.proto.v1.TxnCondition;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates the conditions of programs, in the same way as a shard evaluates those of conditional
-/// operations. Stateless.
-final class Conditions {
+/// Evaluates the conditions of programs. Stateless.
+public final class Conditions {
   private Conditions() {}
 
-  /// Returns the user key that a condition tests.
+  /// Returns the key that a condition tests.
   ///
   /// @throws HalcyonException with `Invalid` if the condition has no kind
-  static ByteString key(TxnCondition condition) {
+  public static ByteString key(TxnCondition condition) {
     return switch (condition.getKindCase()) {
       case COMPARE -> condition.getCompare().getKey();
       case NUMBER_AT_LEAST -> condition.getNumberAtLeast().getKey();
