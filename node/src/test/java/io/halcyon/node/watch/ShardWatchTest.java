@@ -278,7 +278,11 @@ class ShardWatchTest extends WatchFixture {
       received.ready = true;
       tick(shard);
       assertThat(received.events).hasSize(12_000).doesNotHaveDuplicates();
-      assertThat(received.events.getLast()).endsWith("=v11999");
+      assertThat(received.events)
+          .filteredOn(event -> event.contains(" k499="))
+          .last()
+          .asString()
+          .endsWith("=v11999");
     }
   }
 

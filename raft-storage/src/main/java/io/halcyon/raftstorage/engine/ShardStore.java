@@ -317,9 +317,10 @@ public final class ShardStore implements SstWriter, AutoCloseable {
     return gate.call(() -> {
       horizon.check(ts);
       boolean unwritten =
-          key.length >= StoredKey.SQL_PREFIX_BYTES
-              && key[0] == StoredKey.SQL
-              && watermarks.lastWrite(key, Layout.successor(key)) <= ts;
+          watermarks.maxTimestamp() <= ts
+              || (key.length >= StoredKey.SQL_PREFIX_BYTES
+                  && key[0] == StoredKey.SQL
+                  && watermarks.lastWrite(key, Layout.successor(key)) <= ts);
       return unwritten ? 0 : points.lastWriteAfter(key, ts);
     });
   }

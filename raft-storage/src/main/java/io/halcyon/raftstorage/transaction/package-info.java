@@ -37,9 +37,9 @@
 /// io.halcyon.raftstorage.engine.batch} has the rest of its layout.
 ///
 /// The format byte of a request's outcome has its high bit set. This distinguishes it from the
-/// outcome of a single operation in plain mode (ADR-0012), which is `at (8) | response`, because a
-/// timestamp's high bit is zero. Such an outcome is read as that of coordinator 0. In both forms
-/// the response may begin with a request fingerprint: see {@link
+/// outcomes that releases up to 0.4.0 stored for single operations, which are `at (8) | response`,
+/// because a timestamp's high bit is zero. Such an outcome is read as that of coordinator 0. In
+/// both forms the response may begin with a request fingerprint: see {@link
 /// io.halcyon.core.idempotency.StoredResponse}.
 ///
 /// **Retention.** Versions are dropped below the GC horizon. Intents and the records of committed

@@ -125,8 +125,7 @@ public final class WarmUp implements AutoCloseable {
     } catch (SqlError | HalcyonException e) {
       log.atInfo().addKeyValue("why", e.getMessage()).log("SQL was not warmed up");
     } finally {
-      // Renewals of the catalog lease are transactions. They would keep the catalog's shard out of
-      // plain mode for a minute, even in a cluster that serves only key-value clients (ADR-0012).
+      // A cluster that serves only key-value clients needs no renewals of the catalog lease.
       services.engine().markIdle();
       over.complete(null);
     }

@@ -7,6 +7,7 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Owner;
 import io.halcyon.txn.record.Span;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +18,15 @@ final class MutatedReadCache implements ReadCache {
   private final TxnSimulationContext context;
   private final ReadCache cache;
   private final Supplier<@Nullable Request> evaluating;
+  private final BooleanSupplier admittingDirectly;
   private int noted;
 
   MutatedReadCache(
-      TxnSimulationContext context, ReadCache cache, Supplier<@Nullable Request> evaluating) {
+      TxnSimulationContext context,
+      ReadCache cache,
+      Supplier<@Nullable Request> evaluating,
+      BooleanSupplier admittingDirectly) {
+    this.admittingDirectly = admittingDirectly;
     this.context = context;
     this.cache = cache;
     this.evaluating = evaluating;
@@ -38,6 +44,8 @@ final class MutatedReadCache implements ReadCache {
     boolean range = !span.isPoint();
     boolean lost =
         context.hasMutation(TxnMutation.READS_NOT_NOTED)
+            || (admittingDirectly.getAsBoolean()
+                && context.hasMutation(TxnMutation.DIRECT_READ_NOT_NOTED))
             || (range && context.hasMutation(TxnMutation.RANGES_NOT_NOTED))
             || (context.hasMutation(TxnMutation.JOINED_ROWS_NOT_NOTED)
                 && evaluating.get() instanceof Request.Read read

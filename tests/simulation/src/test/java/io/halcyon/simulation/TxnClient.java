@@ -86,6 +86,8 @@ final class TxnClient {
                 : TxnProgram.inserting(nextRequest(), random));
       } else if (context.oneRoundReads() && random.nextBoolean()) {
         run(TxnIndexReads.program(nextRequest(), random));
+      } else if (context.oneRoundReads() && random.nextBoolean()) {
+        run(TxnProgram.singleOnHotKey(nextRequest()));
       } else if (context.locking() && random.nextInt(4) > 0) {
         run(TxnProgram.withLockModes(nextRequest(), random));
       } else {

@@ -8,6 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The protocol paths that a run can take. A test checks that the fixed seeds cover each.
 public enum TxnCoveragePoint {
+  /// A read was admitted without a step of the participant.
+  DIRECT_READ,
+  /// Several single operations shared a proposal.
+  OPERATIONS_GROUPED,
   /// A transaction committed on a single shard.
   ONE_PHASE_COMMIT,
   TWO_PHASE_COMMIT,
@@ -63,6 +67,7 @@ public enum TxnCoveragePoint {
   TxnScenario scenario() {
     return switch (this) {
       case LOCK_LOST -> TxnScenario.LOCK_MODES;
+      case DIRECT_READ, OPERATIONS_GROUPED -> TxnScenario.ONE_ROUND_READS;
       case REPLAY_COMMITTED, REPLAY_DIVERGED -> TxnScenario.REPLAYS;
       case DEADLOCK_AFTER_RESTART -> TxnScenario.STALLS;
       case MOVED, MOVE_UNDONE -> TxnScenario.MOVES;

@@ -122,17 +122,23 @@ public enum TxnMutation {
   /// T2: a coordinator keeps a provisional read result that is newer than the snapshot.
   NEWER_ANSWER_KEPT(TxnScenario.ONE_ROUND_READS, 3),
   /// T2: a query without a coordinator keeps such a result.
-  QUERY_KEEPS_NEWER_ANSWER(TxnScenario.ONE_ROUND_READS, 65),
+  QUERY_KEEPS_NEWER_ANSWER(TxnScenario.ONE_ROUND_READS, 5),
   /// T2: a query without a coordinator takes a shard's page for the whole of its ranges.
-  QUERY_IGNORES_UNREAD_RANGES(TxnScenario.ONE_ROUND_READS, 2),
+  QUERY_IGNORES_UNREAD_RANGES(TxnScenario.ONE_ROUND_READS, 3),
   /// T1: the snapshot is above the timestamp at which a shard recorded its provisional read.
   SNAPSHOT_ABOVE_LEAST_CLOCK(TxnScenario.ONE_ROUND_READS, 1),
   /// T5: the snapshot is taken from the versions that were read, not from the leaders' clocks.
   SNAPSHOT_AT_NEWEST_VERSION(TxnScenario.ONE_ROUND_READS, 1),
+  /// T1: a read that is admitted without a step is not recorded in the timestamp cache.
+  DIRECT_READ_NOT_NOTED(TxnScenario.ONE_ROUND_READS, 3),
+  /// T2: a read goes to the store despite intents and writes in flight.
+  DIRECT_READ_NOT_ADMITTED(TxnScenario.ONE_ROUND_READS, 2),
+  /// A single operation does not see the writes of those before it in its proposal.
+  OPERATION_MISSES_ITS_GROUP(TxnScenario.ONE_ROUND_READS, 15),
   /// T1: the rows of an index join are not recorded in the timestamp cache.
-  JOINED_ROWS_NOT_NOTED(TxnScenario.ONE_ROUND_READS, 7),
+  JOINED_ROWS_NOT_NOTED(TxnScenario.ONE_ROUND_READS, 2),
   /// R1: a shard follows index entries to rows that it does not own.
-  JOIN_IGNORES_OWNERSHIP(TxnScenario.ONE_ROUND_READS, 1),
+  JOIN_IGNORES_OWNERSHIP(TxnScenario.ONE_ROUND_READS, 2),
   /// An asynchronous read takes versions and intents from different states.
   READ_WITHOUT_SNAPSHOT(TxnScenario.SLOW_DISKS, 1),
   /// Prefetched versions are used although a later change has been applied.
@@ -260,7 +266,7 @@ public enum TxnMutation {
   /// T3: the target does not adopt the source's deduplication horizon.
   MOVE_WITHOUT_MARK(TxnScenario.MOVES, 1),
   /// The target accepts records from any move session, however stale.
-  MOVE_WITHOUT_SESSIONS(TxnScenario.MOVES, 45),
+  MOVE_WITHOUT_SESSIONS(TxnScenario.MOVES, 313),
   /// Ranges are read in parts although keys have moved between the parts.
   READ_ACROSS_MOVES(TxnScenario.MOVES, 23),
   /// A move takes only some keys of a colocation group.
@@ -268,7 +274,7 @@ public enum TxnMutation {
   /// A range that begins in a colocation group goes only to its owner, wherever it ends.
   RANGE_ROUTED_BY_ITS_START(TxnScenario.COLOCATION, 6),
   /// The former owner of a colocation group answers a router with a stale ring.
-  COLOCATED_RANGE_NOT_FENCED(TxnScenario.COLOCATION, 6);
+  COLOCATED_RANGE_NOT_FENCED(TxnScenario.COLOCATION, 11);
 
   private final TxnScenario scenario;
   private final long detectingSeed;

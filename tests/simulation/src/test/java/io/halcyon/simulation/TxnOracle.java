@@ -17,6 +17,7 @@ import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -105,11 +106,29 @@ final class TxnOracle {
       if (cluster.tracing()) {
         cluster.trace(new NodeId(1), shard + " applies " + entry.term() + " " + changes.changes());
       }
-      applied(changes.changes(), lowWater, state);
+      byRequest(changes.changes()).forEach(part -> applied(part, lowWater, state));
     }
     if (entry.payload().effect() instanceof LogEntry.Effect.Ruled ruled) {
       takesOver(ruled, state);
     }
+  }
+
+  /// Splits a group of single operations, each of which ends with its outcome.
+  private List<List<Change>> byRequest(List<Change> changes) {
+    List<List<Change>> parts = new ArrayList<>();
+    int from = 0;
+    for (int i = 0; i < changes.size(); i++) {
+      if (changes.get(i) instanceof Change.RememberRequest) {
+        parts.add(changes.subList(from, i + 1));
+        from = i + 1;
+      }
+    }
+    if (parts.size() < 2) {
+      return List.of(changes);
+    }
+    check(from == changes.size(), "a write in a group without an outcome", changes);
+    context.count(TxnCoveragePoint.OPERATIONS_GROUPED);
+    return parts;
   }
 
   /// Checks that a shard that gains a key refuses the late prepares that its former owners refused.

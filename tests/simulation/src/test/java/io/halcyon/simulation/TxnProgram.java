@@ -125,6 +125,11 @@ record TxnProgram(
     return new TxnProgram(request, keys.getFirst(), isolation, steps);
   }
 
+  static TxnProgram singleOnHotKey(RequestId request) {
+    Key key = TxnSimulationContext.KEYS.getFirst();
+    return new TxnProgram(request, key, Isolation.SERIALIZABLE, List.of(new Step.Apply(key)));
+  }
+
   /// Returns a program that writes or deletes most of the given keys, possibly after a scan or a
   /// lock.
   static TxnProgram large(RequestId request, List<Key> keys, RandomGenerator random) {

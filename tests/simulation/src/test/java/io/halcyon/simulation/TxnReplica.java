@@ -48,6 +48,7 @@ final class TxnReplica implements RaftMember.Listener {
     private final List<Runnable> deferred = new ArrayList<>();
     private @Nullable Participant participant;
     private @Nullable TxnDisk disk;
+    private @Nullable TxnShortcuts shortcuts;
     // The attempt whose one-phase commit has most recently had to move.
     private @Nullable TxnId moved;
     private long lastCall;
@@ -161,6 +162,12 @@ final class TxnReplica implements RaftMember.Listener {
             context.holding() ? TxnHeldRows.PATCHER : TxnProgram::patched,
             (mapping, entries) -> TxnIndexReads.ownedRows(context, state.owned(), mapping, entries),
             locks);
+    leader.shortcuts =
+        context.oneRoundReads() ? new TxnShortcuts(context, node, this, leader.participant) : null;
+  }
+
+  boolean runs(@Nullable Participant participant) {
+    return termState != null && termState.participant == participant;
   }
 
   /// Stops the participant for a planned leader change.
@@ -261,7 +268,11 @@ final class TxnReplica implements RaftMember.Listener {
         context.hasMutation(TxnMutation.PREPARE_BELOW_LOW_WATER)
             || context.hasMutation(TxnMutation.DECIDE_BELOW_LOW_WATER);
     long mark = blind ? 0 : Math.max(leader.raised, bound.lowWater(leader.term));
-    return new MutatedReadCache(context, new TimestampCache(64, 8, mark), () -> evaluating);
+    return new MutatedReadCache(
+        context,
+        new TimestampCache(64, 8, mark),
+        () -> evaluating,
+        () -> leader.shortcuts != null && leader.shortcuts.isAdmitting());
   }
 
   @Override
@@ -300,7 +311,9 @@ final class TxnReplica implements RaftMember.Listener {
     leader.calls.put(
         leader.lastCall,
         new PendingCall(request, node.lease().session(), state.owned(), known, reply));
-    step(new Input.RequestReceived(leader.lastCall, mutated(leader, request)), request);
+    if (leader.shortcuts == null || !leader.shortcuts.take(leader.lastCall, request)) {
+      step(new Input.RequestReceived(leader.lastCall, mutated(leader, request)), request);
+    }
   }
 
   /// A read passes a reservation if it counts as the holder's own. The holder has no intents here
@@ -322,6 +335,10 @@ final class TxnReplica implements RaftMember.Listener {
   }
 
   private void step(Input input, @Nullable Request request) {
+    step(List.of(input), request);
+  }
+
+  void step(List<? extends Input> inputs, @Nullable Request request) {
     TermState leader = termState;
     Participant participant = leader == null ? null : leader.participant;
     if (leader == null || participant == null || ownership.busy()) {
@@ -336,7 +353,7 @@ final class TxnReplica implements RaftMember.Listener {
             && context.hasMutation(TxnMutation.SEARCH_PASSES_INTENT));
     state.askForWriter(request != null && !TxnClaims.keysOf(request).isEmpty());
     participant.avoidBatches(ownership.avoidsBatches());
-    List<Effect> effects = participant.step(input, new StepTime(hlc, millis));
+    List<Effect> effects = participant.step(inputs, new StepTime(hlc, millis));
     state.hideIntents(false);
     state.askForWriter(false);
     if (request instanceof Request.NextValues next
@@ -349,7 +366,7 @@ final class TxnReplica implements RaftMember.Listener {
     Input lost = Objects.requireNonNull(leader.disk).reservationLost(effects);
     // A completed commit releases locks, which wakes their waiters.
     boolean losesWakeUps =
-        input instanceof Input.ProposalCompleted
+        inputs.getFirst() instanceof Input.ProposalCompleted
             && context.hasMutation(TxnMutation.LOCK_WAITER_NOT_WOKEN);
     for (Effect effect : effects) {
       if (!(losesWakeUps && effect instanceof Effect.Reply(_, Response.Locked _, _, _))) {
@@ -371,7 +388,7 @@ final class TxnReplica implements RaftMember.Listener {
   }
 
   private void readDone(@Nullable Participant asking, Input done) {
-    if (termState == null || termState.participant != asking) {
+    if (!runs(asking)) {
       return;
     }
     if (ownership.busy()) {
@@ -459,6 +476,10 @@ final class TxnReplica implements RaftMember.Listener {
     } else {
       step(new Input.ProposalCompleted(proposal, applied), null);
     }
+  }
+
+  void reply(Effect.Reply reply) {
+    reply(Objects.requireNonNull(termState), reply);
   }
 
   private void reply(TermState leader, Effect.Reply reply) {

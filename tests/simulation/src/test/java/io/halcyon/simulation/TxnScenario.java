@@ -25,7 +25,7 @@ enum TxnScenario {
   KEY_LOCKS(35),
   /// Locks are handed over at planned leader changes.
   HANDOVERS(15),
-  /// Provisional reads, index joins and queries without a coordinator.
+  /// Provisional reads, index joins, and queries and single operations without a coordinator.
   ONE_ROUND_READS(40),
   /// Shards read asynchronously and in pages.
   SLOW_DISKS(40),

@@ -4,16 +4,17 @@ import io.halcyon.txn.coordinator.TxnResult;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
-import io.halcyon.txn.participant.ShardState;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
+import io.halcyon.txn.record.Version;
 import io.halcyon.txn.record.Write;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A single operation at its router. It needs no coordinator, and is retried until it gets a
@@ -40,8 +41,8 @@ final class TxnSingle {
   /// deterministic.
   private record UnlessOdd(Key key, Value written) implements Request.Operation {
     @Override
-    public Request.Evaluated evaluate(ShardState state, long at) {
-      Value before = state.at(key, at).value();
+    public Request.Evaluated evaluate(Function<Key, Version> newest, long at) {
+      Value before = newest.apply(key).value();
       boolean writes = before == null || before.bytes().length % 2 == 0;
       return new Request.Evaluated(
           writes ? List.of(new Write(key, written, Write.BLIND)) : List.of(), report(before));

@@ -8,6 +8,7 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Version;
+import io.halcyon.txn.record.Write;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -44,8 +45,8 @@ final class InFlightProposals {
   /// A proposal in flight.
   ///
   /// @param at the timestamp of its new intents or commit; `Long.MAX_VALUE` if it has neither
-  record Proposal(
-      List<Key> keys, long at, @Nullable RequestId decision, CompletionCallback callback) {
+  /// @param decisions the requests that it decides
+  record Proposal(List<Key> keys, long at, List<RequestId> decisions, CompletionCallback callback) {
     Proposal {
       keys = List.copyOf(keys);
     }
@@ -87,7 +88,7 @@ final class InFlightProposals {
         new Proposal(
             new ArrayList<>(touched),
             addsWrites(changes) ? at : Long.MAX_VALUE,
-            decision,
+            decision == null ? List.of() : List.of(decision),
             callback),
         at);
     step.add(new Effect.Propose(proposals, changes, at));
@@ -104,14 +105,14 @@ final class InFlightProposals {
     IntentBatch first = batches.getFirst();
     long at = first.preparedAt();
     proposals++;
-    byNumber.put(proposals, new Proposal(sorted, at, null, callback));
+    byNumber.put(proposals, new Proposal(sorted, at, List.of(), callback));
     batched.put(proposals, new SortedKeys(first.txn(), at, sorted));
     step.add(new Effect.Propose(proposals, Lists.map(batches, Change.PutBatch::new), at));
   }
 
   /// Proposes a new version that belongs to no request.
   void proposeVersion(ParticipantStep step, Change.PutVersion version) {
-    add(new Proposal(List.of(version.key()), version.at(), null, (_, _) -> {}), version.at());
+    add(new Proposal(List.of(version.key()), version.at(), List.of(), (_, _) -> {}), version.at());
     step.add(new Effect.Propose(proposals, List.of(version), version.at()));
   }
 
@@ -120,17 +121,31 @@ final class InFlightProposals {
   ///
   /// @return the proposal number with which to complete the reservation
   long reserve(List<Key> written, long at, RequestId decision) {
-    add(new Proposal(written, at, decision, (_, _) -> {}), at);
+    add(new Proposal(written, at, List.of(decision), (_, _) -> {}), at);
     return proposals;
+  }
+
+  /// Treats an evaluated request as in flight. The same step must propose it with {@link
+  /// #proposeHeld}.
+  void hold(List<Write> writes, long at, RequestId decision) {
+    writes.forEach(write -> keys.putIfAbsent(write.key(), at));
+    decisions.add(decision);
+  }
+
+  /// Proposes the changes of requests that {@link #hold} has registered.
+  ///
+  /// @param latest the greatest of their timestamps
+  void proposeHeld(ParticipantStep step, Proposal proposal, List<Change> changes, long latest) {
+    proposals++;
+    byNumber.put(proposals, proposal);
+    step.add(new Effect.Propose(proposals, changes, latest));
   }
 
   private void add(Proposal proposal, long readsFrom) {
     proposals++;
     byNumber.put(proposals, proposal);
     proposal.keys().forEach(key -> keys.put(key, readsFrom));
-    if (proposal.decision() != null) {
-      decisions.add(proposal.decision());
-    }
+    decisions.addAll(proposal.decisions());
   }
 
   /// Removes a completed proposal and returns it; null if it is unknown (reported twice).
@@ -139,10 +154,7 @@ final class InFlightProposals {
     if (completed != null && batched.remove(proposal) == null) {
       completed.keys().forEach(keys::remove);
       completed.keys().forEach(resolving::remove);
-      RequestId decision = completed.decision();
-      if (decision != null) {
-        decisions.remove(decision);
-      }
+      completed.decisions().forEach(decisions::remove);
     }
     return completed;
   }

@@ -208,11 +208,21 @@ final class Locker {
     return found;
   }
 
-  WaitReason lockAll(ParticipantStep step, Call call, TxnRef txn, List<Write> writes) {
+  /// Acquires the locks of writes, whether or not their keys have changes in flight.
+  WaitReason acquireAll(ParticipantStep step, Call call, TxnRef txn, List<Write> writes) {
     for (Write write : writes) {
       if (!acquire(step, call, txn, write.key(), modeOf(write), true).isEmpty()) {
         return new WaitReason.ForLock(write.key());
       }
+    }
+    return ParticipantStep.SETTLED;
+  }
+
+  /// Acquires the locks of writes, and waits for the changes in flight on their keys.
+  WaitReason lockAll(ParticipantStep step, Call call, TxnRef txn, List<Write> writes) {
+    WaitReason wait = acquireAll(step, call, txn, writes);
+    if (!wait.isSettled()) {
+      return wait;
     }
     for (Write write : writes) {
       if (context.inFlight().isBusy(write.key())) {

@@ -78,6 +78,7 @@ public final class Participant {
   private final Reader reader;
   private final Locker locker;
   private final Writer writer;
+  private final SingleOperations singles;
   private final SequenceAllocator sequences;
   private final Resolver resolver;
   private final Validator validator;
@@ -127,6 +128,7 @@ public final class Participant {
     this.reader = new Reader(context, resolver, validator, locator);
     this.locker = new Locker(context, reader);
     this.writer = new Writer(context, txnRecords, reader, locker, validator, this::wakeLockWaiters);
+    this.singles = new SingleOperations(context, locker, writer);
     this.preparer = new Preparer(context, txnRecords, locker, writer, batchResolver);
     this.sequences =
         new SequenceAllocator(context, txnRecords, locker, writer, this::wakeLockWaiters);
@@ -134,23 +136,44 @@ public final class Participant {
 
   /// Processes one input and returns the effects that the host must execute.
   public List<Effect> step(Input input, StepTime now) {
+    return step(List.of(input), now);
+  }
+
+  /// Processes inputs in one step, so that their single operations can share a proposal.
+  public List<Effect> step(List<? extends Input> inputs, StepTime now) {
     ParticipantStep step = new ParticipantStep(now);
     loader.begin(step);
-    Input next = input;
-    while (next != null) {
-      switch (next) {
-        case Input.RequestReceived received ->
-            onRequest(step, new Call(received, now.monotonicMillis()));
-        case Input.ProposalCompleted completed -> onProposalCompleted(step, completed);
-        case Input.ReadDone done -> done.read().complete(step);
-        case Input.BoundMoved _ -> evaluate(step, waitQueue.takeBoundWaiters());
-        case Input.Tick _ -> tick(step);
+    for (Input input : inputs) {
+      for (Input next = input; next != null; next = step.nextFollowUp()) {
+        process(step, next);
       }
-      batchResolver.advance(step);
-      next = step.nextFollowUp();
     }
+    singles.proposeGroup(step);
     loader.advance(step);
     return step.effects();
+  }
+
+  private void process(ParticipantStep step, Input input) {
+    switch (input) {
+      case Input.RequestReceived received -> onRequest(step, new Call(received, step.millis()));
+      case Input.ProposalCompleted completed -> onProposalCompleted(step, completed);
+      case Input.ReadDone done -> done.read().complete(step);
+      case Input.BoundMoved _ -> evaluate(step, waitQueue.takeBoundWaiters());
+      case Input.Tick _ -> tick(step);
+    }
+    batchResolver.advance(step);
+    for (Set<Key> keys = singles.takeUnlocked(); !keys.isEmpty(); keys = singles.takeUnlocked()) {
+      wakeLockWaiters(step, keys);
+    }
+  }
+
+  /// Admits a read outside a transaction, unless it would have to wait or might meet an intent. The
+  /// caller then reads the versions at `readAt` from the store, on any thread and at any later
+  /// time. A read that is not admitted is submitted as a `Request.Read`.
+  ///
+  /// Several threads may call this at once, but not while any other method runs.
+  public boolean tryAdmitRead(List<Span> spans, long readAt) {
+    return reader.tryAdmit(spans, readAt);
   }
 
   /// Returns the index of the shard's intents. The first step starts loading it.
@@ -197,11 +220,6 @@ public final class Participant {
   /// proposals.
   public boolean awaitsProposal() {
     return waitQueue.awaitsProposal(key -> inFlight.isBusy(key) && inFlight.resolving(key) == null);
-  }
-
-  /// Returns whether a sequence would skip values if the participant ended now.
-  public boolean hasSequenceValues() {
-    return sequences.hasValuesAhead();
   }
 
   /// Returns the approximate heap usage of the locks.
@@ -304,7 +322,7 @@ public final class Participant {
       case Request.Lock lock -> locker.lock(step, call, lock);
       case Request.Prepare prepare -> preparer.prepare(step, call, prepare);
       case Request.CommitOnePhase commit -> writer.commitOnePhase(step, call, commit);
-      case Request.Apply apply -> writer.apply(step, call, apply);
+      case Request.Apply apply -> singles.apply(step, call, apply);
       case Request.NextValues next -> sequences.next(step, call, next);
       case Request.Push push -> txnRecords.push(step, call, push);
       case Request.Commit commit -> writer.commitTwoPhase(step, call, commit);
@@ -391,9 +409,7 @@ public final class Participant {
     proposal.callback().onCompleted(step, completed.applied());
     List<Call> next = new ArrayList<>();
     proposal.keys().forEach(key -> next.addAll(waitQueue.takeKeyWaiters(key)));
-    if (proposal.decision() != null) {
-      next.addAll(waitQueue.takeDecisionWaiters(proposal.decision()));
-    }
+    proposal.decisions().forEach(request -> next.addAll(waitQueue.takeDecisionWaiters(request)));
     evaluate(step, next);
     wakeLockWaiters(step, proposal.keys());
   }

@@ -61,7 +61,7 @@ final class Prefetched {
       for (Key key : proposal.keys()) {
         byKey.getOrDefault(key, Set.of()).forEach(stale -> stale.invalidate(key));
       }
-      invalidateDecision(proposal.decision());
+      proposal.decisions().forEach(this::invalidateDecision);
     }
 
     void invalidateDecision(@Nullable RequestId request) {

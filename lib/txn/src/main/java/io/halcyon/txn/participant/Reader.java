@@ -191,6 +191,22 @@ final class Reader {
         : new WaitReason.ForBound(readAt);
   }
 
+  /// See {@link Participant#tryAdmitRead}. Without reservations, recording a read changes only the
+  /// timestamp cache.
+  boolean tryAdmit(List<Span> spans, long readAt) {
+    if (!context.reservations().isEmpty() || !context.bound().covers(readAt)) {
+      return false;
+    }
+    for (Span span : spans) {
+      if (context.inFlight().firstBusyKey(span, readAt) != null
+          || context.intents().narrow(span, readAt, null) != null) {
+        return false;
+      }
+    }
+    recordRead(spans, readAt, null);
+    return true;
+  }
+
   /// Like {@link #admit}, for the spans that a transaction has read or locked.
   WaitReason admitChecks(Call call, List<Check> checks, long upTo, Owner by) {
     List<Span> spans = new ArrayList<>(checks.size());

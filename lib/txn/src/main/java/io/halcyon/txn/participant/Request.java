@@ -8,8 +8,10 @@ import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
+import io.halcyon.txn.record.Version;
 import io.halcyon.txn.record.Write;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A request from a coordinator to a shard's leader. Any request may be lost, duplicated, delayed
@@ -256,12 +258,19 @@ public sealed interface Request {
   interface Operation {
     /// Evaluates the operation at `at`, which is above every version of the keys. It must have no
     /// side effects, because it may be called again.
-    Evaluated evaluate(ShardState state, long at);
+    ///
+    /// @param newest returns the newest version of one of the keys, even if it has expired
+    Evaluated evaluate(Function<Key, Version> newest, long at);
 
-    /// Returns whether the evaluation may read the keys' values, so that they are worth
-    /// prefetching.
+    /// Returns whether the evaluation may read the keys' values. They are then prefetched, and
+    /// recorded as read.
     default boolean readsValues() {
       return true;
+    }
+
+    /// Returns whether no other operation may share its proposal, as for a bulk load.
+    default boolean needsOwnProposal() {
+      return false;
     }
   }
 

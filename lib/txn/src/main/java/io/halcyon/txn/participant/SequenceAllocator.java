@@ -2,7 +2,6 @@ package io.halcyon.txn.participant;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.RequestId;
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
 import io.halcyon.txn.record.Change;
@@ -86,10 +85,6 @@ final class SequenceAllocator {
     this.locker = locker;
     this.writer = writer;
     this.unlockListener = unlockListener;
-  }
-
-  boolean hasValuesAhead() {
-    return Lists.any(counters.values(), counter -> counter.ahead > 0);
   }
 
   WaitReason next(ParticipantStep step, Call call, Request.NextValues next) {

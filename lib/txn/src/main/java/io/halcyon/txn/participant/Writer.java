@@ -19,8 +19,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates the requests that write keys: commits and single operations. {@link Preparer} shares
-/// its checks.
+/// Evaluates commits. {@link Preparer} and {@link SingleOperations} share its checks.
 ///
 /// A write gets the lowest timestamp that is above the term's low-water mark (C1), the closed
 /// timestamp, every other transaction's read of its keys (T1), and every version of its keys.
@@ -381,37 +380,6 @@ final class Writer {
         materialized.responseOr(commit.answer()),
         at,
         List.of(new Change.PutRecord(txn, committed)));
-    return ParticipantStep.SETTLED;
-  }
-
-  WaitReason apply(ParticipantStep step, Call call, Request.Apply apply) {
-    TxnRef txn = apply.txn();
-    WaitReason known = respondIfDecided(step, call, txn);
-    if (known != null) {
-      return known;
-    }
-    List<Write> touched =
-        apply.keys().stream().map(key -> new Write(key, null, Write.BLIND)).toList();
-    WaitReason wait = locker.lockAll(step, call, txn, touched);
-    if (!wait.isSettled()) {
-      return wait;
-    }
-    long at = timestamp(step, txn.id().owner(), touched, 0);
-    if (at == Long.MAX_VALUE) {
-      return step.drop(call);
-    }
-    // The values read at `at` must stay valid, including those of keys that are not written.
-    apply.keys().forEach(key -> context.cache().recordRead(key, at, txn.id().owner()));
-    Request.Evaluated evaluated = apply.operation().evaluate(context.state(), at);
-    Value load = evaluated.load();
-    propose(
-        step,
-        call,
-        txn,
-        evaluated.writes(),
-        evaluated.answer(),
-        at,
-        load == null ? List.of() : List.of(new Change.Load(at, load)));
     return ParticipantStep.SETTLED;
   }
 

@@ -28,18 +28,17 @@
 /// - **Reply**: send nothing before the floor has passed `shown` and the lease has then been
 ///   checked. The reply to a proposal is emitted only after `ProposalCompleted`. If the lease is
 ///   lost, drop the reply; the caller retries, and every request is idempotent.
-/// - **Single operations** outside transactions must follow the protocol too. A read is recorded in
-///   the same {@link io.halcyon.txn.cache.ReadCache} and does not skip an intent at or below its
-///   timestamp. A write is an `Apply` with an operation that the host creates, so that it respects
-///   locks, intents and the cache. A router that receives `Waiting` for one pushes the blockers
-///   (above 0) and retries, as a coordinator does.
+/// - **Single operations** outside transactions follow the protocol too. A read is admitted by
+///   `tryAdmitRead`, or else is a `Read` without a transaction. A write is an `Apply` with an
+///   operation that the host creates, so that it respects locks, intents and the cache. A router
+///   that receives `Waiting` for one pushes the blockers (above 0) and retries, as a coordinator
+///   does.
 /// - **Storage**: a change is one effect of an entry. Versions, intents and transaction records
 ///   have their own column families. Records are stored under `anchor | id`, so that they move with
 ///   the anchor's token. Outcomes are stored under the request id and resolution markers under `id
 ///   | key`, both in buckets by the request's creation time, which `ForgetBefore` drops. An intent
 ///   batch is one record, whose resolution each replica expands into versions. No two proposals in
-///   flight touch the same key, so an entry never has two order-dependent changes of a key, except
-///   an intent's removal after its version.
+///   flight touch the same key, so the host may reorder them. Within a proposal the order matters.
 /// - **Closed timestamps**: call `closable`, put the result into the entry, and call `closed`. A
 ///   follower that encounters an intent at or below its read timestamp redirects to the leader. A
 ///   watch must not advance past an unresolved intent.

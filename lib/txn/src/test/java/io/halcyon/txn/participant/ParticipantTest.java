@@ -18,8 +18,10 @@ import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnOutcome.Cause;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
+import io.halcyon.txn.record.Version;
 import io.halcyon.txn.record.Write;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -452,8 +454,8 @@ class ParticipantTest {
     return new Request.Apply(
         txn,
         List.of(KEY),
-        (state, at) -> {
-          boolean absent = !state.at(KEY, at).exists();
+        (newest, _) -> {
+          boolean absent = !newest.apply(KEY).exists();
           return new Request.Evaluated(
               absent ? List.of(new Write(KEY, VALUE, Write.BLIND)) : List.of(),
               new Value(new byte[] {(byte) (absent ? 1 : 0)}, 0));
@@ -482,7 +484,7 @@ class ParticipantTest {
     var putAll =
         new Request.Operation() {
           @Override
-          public Request.Evaluated evaluate(ShardState state, long at) {
+          public Request.Evaluated evaluate(Function<Key, Version> newest, long at) {
             return new Request.Evaluated(
                 keys.stream().map(key -> new Write(key, VALUE, Write.BLIND)).toList(), Value.EMPTY);
           }

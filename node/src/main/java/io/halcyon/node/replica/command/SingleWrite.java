@@ -9,67 +9,63 @@ import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.idempotency.StoredResponse;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.proto.internal.v1.CallResult;
-import io.halcyon.raftstorage.engine.read.Version;
 import io.halcyon.rpc.program.ProgramResults;
 import io.halcyon.txn.participant.Request;
-import io.halcyon.txn.participant.ShardState;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
-import io.halcyon.txn.record.Write;
-import java.util.ArrayList;
+import io.halcyon.txn.record.Version;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Adapts a write outside a transaction to the participant. The write runs as one `Apply`, which
 /// waits for locks and intents and commits above earlier reads of its keys.
 ///
-/// Immutable. The keys are locked during the evaluation, so it sees the store's newest versions.
-public record SingleWrite(Command command, @Nullable RequestFingerprint fingerprint)
+/// Immutable.
+public record SingleWrite(
+    Command command, @Nullable RequestFingerprint fingerprint, boolean needsOwnProposal)
     implements Request.Operation {
   /// The coordinator id in the transaction ids of single writes. It is the same on all nodes,
   /// because whichever replica leads decides their outcomes.
   private static final long COORDINATOR = 0;
 
+  /// With others before it, a larger write could exceed the size of a log entry.
+  private static final int SHARED_BYTES_MAX = 128 << 10;
+
   /// Returns the request for one attempt.
   public static Request.Apply request(PendingWrite write, RequestId request, int attempt) {
     Command command = write.command();
-    List<Key> keys = command.keys().stream().map(Key::new).distinct().toList();
+    Key anchor = new Key(command.anchor());
+    List<Key> keys =
+        command.keys().size() == 1
+            ? List.of(anchor)
+            : command.keys().stream().map(Key::new).distinct().toList();
     TxnId id = new TxnId(request, COORDINATOR, attempt);
     return new Request.Apply(
-        new TxnRef(id, new Key(command.anchor())),
+        new TxnRef(id, anchor),
         keys,
-        new SingleWrite(command, write.fingerprint()));
+        new SingleWrite(
+            command,
+            write.fingerprint(),
+            command instanceof Command.Load || write.bytes() > SHARED_BYTES_MAX));
   }
 
   @Override
-  public Request.Evaluated evaluate(ShardState state, long at) {
-    Sink sink = new Sink();
-    Evaluator.Result result =
-        new Evaluator(sink, new Overlay(key -> newest(state, key))).evaluate(command, at);
+  public Request.Evaluated evaluate(Function<Key, Version> newest, long at) {
+    var evaluator = new Evaluator(newest, at);
+    byte[] response = new StoredWriteOutcome(at, evaluator.evaluate(command)).encodeResponse();
     return new Request.Evaluated(
-        new ArrayList<>(sink.writes.values()),
-        new Value(
-            StoredResponse.encode(fingerprint, new StoredWriteOutcome(at, result).encodeResponse()),
-            0),
-        sink.load);
+        evaluator.writes(),
+        new Value(StoredResponse.encode(fingerprint, response), 0),
+        evaluator.loaded());
   }
 
   @Override
   public boolean readsValues() {
     return command.reads();
-  }
-
-  private static @Nullable Version newest(ShardState state, byte[] key) {
-    var version = state.newest(new Key(key));
-    Value value = version.value();
-    return value == null
-        ? null
-        : new Version(version.timestamp(), value.expiresAtMillis(), value.bytes());
   }
 
   /// Decodes the response that is stored under a write's request id. The result is a failure if the
@@ -137,32 +133,5 @@ public record SingleWrite(Command command, @Nullable RequestFingerprint fingerpr
 
   private static Evaluator.Result requestIdReused() {
     return new Evaluator.Result(new byte[0], RequestFingerprint.usedForAnotherRequest());
-  }
-
-  /// Collects the effects as participant writes. The last write of each key wins.
-  private static final class Sink implements WriteSink {
-    private final Map<Key, Write> writes = new LinkedHashMap<>();
-    private @Nullable Value load;
-
-    @Override
-    public void put(
-        byte[] key, long timestamp, long expiresAtMillis, byte[] buffer, int offset, int length) {
-      Value value = new Value(Arrays.copyOfRange(buffer, offset, offset + length), expiresAtMillis);
-      set(new Key(key), new Write(new Key(key), value, Write.BLIND));
-    }
-
-    @Override
-    public void delete(byte[] key, long timestamp) {
-      set(new Key(key), new Write(new Key(key), null, Write.BLIND));
-    }
-
-    @Override
-    public void load(byte[] pairs, long timestamp) {
-      load = new Value(pairs, 0);
-    }
-
-    private void set(Key key, Write write) {
-      writes.put(key, write);
-    }
   }
 }

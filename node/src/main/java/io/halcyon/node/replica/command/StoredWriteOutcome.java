@@ -3,7 +3,6 @@ package io.halcyon.node.replica.command;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.InvariantViolation;
-import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.idempotency.StoredResponse;
 import io.halcyon.proto.v1.FailureDetail;
 import io.halcyon.rpc.Failures;
@@ -11,20 +10,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The outcome of a request, as it is replicated and stored under its id for the retry window (T3).
+/// The result of a single operation, which is stored under its request id for the retry window
+/// (T3), with the request's fingerprint if it has one ({@link StoredResponse}).
 ///
-/// Layout: `commit timestamp (8) | response`. A response is `failed (1) | body`, and the body of a
-/// failure is a `FailureDetail`. An outcome that the participant evaluated has the layout of the
-/// participant's records ({@link io.halcyon.raftstorage.transaction}), with the same response in
-/// it. In both cases the response is stored with the request's fingerprint, if it has one ({@link
-/// StoredResponse}).
+/// Layout: `failed (1) | body`. The body of a failure is a `FailureDetail`.
 public record StoredWriteOutcome(long timestamp, Evaluator.Result result) {
   private static final int FAILED = 1;
-
-  public byte[] encode(@Nullable RequestFingerprint fingerprint) {
-    byte[] answer = StoredResponse.encode(fingerprint, encodeResponse());
-    return ByteBuffer.allocate(Long.BYTES + answer.length).putLong(timestamp).put(answer).array();
-  }
 
   /// Returns the encoded response, without the timestamp.
   public byte[] encodeResponse() {

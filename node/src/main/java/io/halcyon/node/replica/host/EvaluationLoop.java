@@ -4,23 +4,26 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.node.replica.command.PendingWrite;
-import io.halcyon.node.replica.mode.LeaderModes;
+import io.halcyon.node.replica.evaluation.CurrentParticipant;
 import io.halcyon.node.replica.ownership.LockHandoverDriver;
 import io.halcyon.node.replica.ownership.OwnershipChanges;
+import io.halcyon.node.replica.state.InFlightEntry;
 import io.halcyon.node.replica.state.LeaderState;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.node.replica.state.ShardExecutor;
 import io.halcyon.node.replica.txn.ParticipantCallQueue;
+import io.halcyon.node.replica.write.EntryProposer;
 import io.halcyon.node.replica.write.WriteQueue;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The loop that a shard's executor runs. Each step does the most urgent work of the leader:
-///
-/// 1. a handover of locks ({@link LockHandoverDriver}), which excludes all other evaluation;
-/// 2. an ownership change ({@link OwnershipChanges}), which needs an entry of its own;
-/// 3. the queued requests, in the current mode ({@link LeaderModes}).
+/// 1. the term's first entry, which everything else waits for (C1);
+/// 2. a handover of locks ({@link LockHandoverDriver}), which excludes all other evaluation;
+/// 3. an ownership change ({@link OwnershipChanges}), which needs an entry of its own;
+/// 4. the queued requests, which the participant evaluates ({@link CurrentParticipant}).
 ///
 /// On a replica that does not lead, it fails the queued requests.
 ///
@@ -32,7 +35,8 @@ final class EvaluationLoop {
   private final ShardExecutor executor;
   private final WriteQueue writeQueue;
   private final ParticipantCallQueue callQueue;
-  private final LeaderModes modes;
+  private final EntryProposer entries;
+  private final CurrentParticipant participant;
   private final OwnershipChanges ownershipChanges;
   private final LockHandoverDriver handovers;
 
@@ -41,14 +45,16 @@ final class EvaluationLoop {
       ShardExecutor executor,
       WriteQueue writeQueue,
       ParticipantCallQueue callQueue,
-      LeaderModes modes,
+      EntryProposer entries,
+      CurrentParticipant participant,
       OwnershipChanges ownershipChanges,
       LockHandoverDriver handovers) {
     this.role = role;
     this.executor = executor;
     this.writeQueue = writeQueue;
     this.callQueue = callQueue;
-    this.modes = modes;
+    this.entries = entries;
+    this.participant = participant;
     this.ownershipChanges = ownershipChanges;
     this.handovers = handovers;
   }
@@ -81,7 +87,7 @@ final class EvaluationLoop {
 
   private boolean evaluateSome() {
     LeaderState leader = role.leader();
-    modes.switchTerm(leader);
+    participant.switchTerm(leader);
     handovers.switchTerm(leader);
     if (leader == null) {
       failAll(null, role.notLeader());
@@ -89,13 +95,17 @@ final class EvaluationLoop {
     }
     // Read first: only an entry in flight can make the term ready or change the ownership.
     boolean noneInFlight = leader.inFlightCount() == 0;
+    if (!role.isBoundReady()) {
+      if (noneInFlight) {
+        proposeFirstEntry(leader);
+      }
+      return false;
+    }
     if (handovers.isPending()) {
-      if (!noneInFlight || !modes.drain()) {
+      if (!noneInFlight || !participant.drain()) {
         return false;
       }
-      if (!role.isBoundReady()) {
-        return modes.evaluatePlain(leader);
-      }
+
       return !executor.ensureOnPool() || handovers.step(leader);
     }
     if (ownershipChanges.proposeNext(leader)) {
@@ -104,22 +114,33 @@ final class EvaluationLoop {
     if (handovers.isPending()) {
       return true; // an ownership change has just been applied
     }
-    return modes.evaluate(leader);
+    return participant.evaluate(leader);
+  }
+
+  private void proposeFirstEntry(LeaderState leader) {
+    List<PendingWrite> confirmations = writeQueue.takeConfirmations();
+    if (!confirmations.isEmpty()) {
+      InFlightEntry entry = entries.beginEntry(leader);
+      confirmations.forEach(entry::add);
+      var _ = entries.beginEffects(leader);
+      entries.propose(leader, entry, participant);
+    }
   }
 
   /// @param seen the leader state at the time of the failure
   private void failAll(@Nullable LeaderState seen, Failure failure) {
-    modes.failAll(failure);
+    participant.stop(failure);
     ownershipChanges.failAll(failure);
     handovers.failAll(failure);
     callQueue.failAll(failure);
     PendingWrite write;
-    while ((write = writeQueue.poll()) != null) {
+    while ((write = writeQueue.peek()) != null) {
       if (role.leader() != seen) {
         // This may be the first write of a term that has just begun; a run for it follows.
-        writeQueue.pushBack(write);
+
         return;
       }
+      writeQueue.remove();
       write.fail(failure);
     }
   }

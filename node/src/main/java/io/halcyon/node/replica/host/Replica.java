@@ -10,13 +10,12 @@ import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.command.Command;
 import io.halcyon.node.replica.command.PendingWrite;
 import io.halcyon.node.replica.command.Reply;
+import io.halcyon.node.replica.evaluation.CurrentParticipant;
+import io.halcyon.node.replica.evaluation.ResolvedTimestamps;
 import io.halcyon.node.replica.maintenance.Expirer;
 import io.halcyon.node.replica.maintenance.IntentSweeper;
 import io.halcyon.node.replica.maintenance.ReplicaErasure;
 import io.halcyon.node.replica.maintenance.ReplicaHashes;
-import io.halcyon.node.replica.mode.LeaderModes;
-import io.halcyon.node.replica.mode.ParticipantMode;
-import io.halcyon.node.replica.mode.ResolvedTimestamps;
 import io.halcyon.node.replica.ownership.TokenOwnership;
 import io.halcyon.node.replica.state.EvaluationExecutors;
 import io.halcyon.node.replica.state.IntentStats;
@@ -153,8 +152,8 @@ public final class Replica implements ReplicaMetrics.Source {
     return parts.data;
   }
 
-  LeaderModes modes() {
-    return parts.modes;
+  CurrentParticipant participant() {
+    return parts.participant;
   }
 
   public ShardId shard() {
@@ -274,19 +273,19 @@ public final class Replica implements ReplicaMetrics.Source {
     return parts.data.ownedEpoch();
   }
 
-  /// Returns whether the participant currently evaluates; false in plain mode (ADR-0012).
+  /// Returns whether a participant runs.
   public boolean hostsTransactions() {
-    return parts.modes.current() instanceof ParticipantMode;
+    return parts.participant.host() != null;
   }
 
   /// Returns whether a transfer of leadership would now cost a transaction its locks.
   public boolean wouldLoseLocks() {
-    return parts.modes.current().hasLocks() && !parts.handovers.isEnabled();
+    return parts.participant.hasLocks() && !parts.handovers.isEnabled();
   }
 
   @Override
   public IntentStats intentStats() {
-    return IntentStats.of(parts.modes.current().intentHolders(), parts.clock.physical().millis());
+    return IntentStats.of(parts.participant.intentHolders(), parts.clock.physical().millis());
   }
 
   @Override
@@ -312,7 +311,7 @@ public final class Replica implements ReplicaMetrics.Source {
   /// Returns a timestamp at or below which no transaction will write any more, as far as the
   /// participant knows.
   public long completeUpTo(List<Span> spans) {
-    return parts.modes.current().completeUpTo(spans);
+    return parts.participant.completeUpTo(spans);
   }
 
   public void close() {

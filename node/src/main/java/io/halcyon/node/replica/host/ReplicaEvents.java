@@ -95,7 +95,7 @@ final class ReplicaEvents implements LogListener {
       } else if (entry.kind() == EffectKind.SPLIT) {
         listener.storeReached(role.shard(), Objects.requireNonNull(store), data.ownedEpoch());
       } else if (entry.kind() == EffectKind.INTENT_PUT || entry.kind() == EffectKind.BATCH_PUT) {
-        data.recordIntentArrival();
+        data.setMayHoldIntents(true);
       }
     }
     entry.rewind();
@@ -111,15 +111,10 @@ final class ReplicaEvents implements LogListener {
     hashes.applied(index, name, value, current);
   }
 
-  /// Installs a new ownership. New tokens bring versions and intents whose writes this replica has
-  /// not tracked.
+  /// Installs a new ownership. New tokens may bring intents.
   private void installOwnership(Ownership owned) {
-    LeaderState leader = role.leader();
-    if (leader != null) {
-      leader.pending.recordUntrackedWrites(clock.now());
-    }
     if (holdsIntents(Objects.requireNonNull(store))) {
-      data.recordIntentArrival();
+      data.setMayHoldIntents(true);
     }
     data.setOwnership(owned);
   }
@@ -138,8 +133,7 @@ final class ReplicaEvents implements LogListener {
     handovers.onStoreRestored(opened);
     hashes.restored(opened);
     data.setOwnership(data.parseOwnership(opened.meta(Ownership.META)));
-    data.recordIntentArrival();
-    data.recheckIntents(() -> holdsIntents(opened));
+    data.setMayHoldIntents(holdsIntents(opened));
     data.markRestored(opened);
     listener.storeReached(role.shard(), opened, data.ownedEpoch());
   }
@@ -153,8 +147,7 @@ final class ReplicaEvents implements LogListener {
   @Override
   public void leaderReady(long term) {
     bound.elected(term);
-    // Writes from before this term may not have been exposed yet. This timestamp bounds them.
-    LeaderState state = new LeaderState(term, Objects.requireNonNull(store).maxTimestamp());
+    LeaderState state = new LeaderState(term);
     role.setLeaderState(state);
     log.atInfo().addKeyValue("shard", role.shard()).addKeyValue("term", term).log("leader elected");
     // A single-replica group may elect its leader before the replica has received its log.

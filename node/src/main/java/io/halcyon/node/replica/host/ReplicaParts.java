@@ -8,17 +8,14 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.command.Command;
+import io.halcyon.node.replica.evaluation.CurrentParticipant;
+import io.halcyon.node.replica.evaluation.ParticipantDriver;
+import io.halcyon.node.replica.evaluation.ResolvedTimestamps;
+import io.halcyon.node.replica.evaluation.TickTimer;
 import io.halcyon.node.replica.maintenance.Expirer;
 import io.halcyon.node.replica.maintenance.IntentSweeper;
 import io.halcyon.node.replica.maintenance.ReplicaErasure;
 import io.halcyon.node.replica.maintenance.ReplicaHashes;
-import io.halcyon.node.replica.mode.LeaderModes;
-import io.halcyon.node.replica.mode.ParticipantMode;
-import io.halcyon.node.replica.mode.PlainMode;
-import io.halcyon.node.replica.mode.PlainModeBatch;
-import io.halcyon.node.replica.mode.ResolvedTimestamps;
-import io.halcyon.node.replica.mode.TickTimer;
-import io.halcyon.node.replica.mode.WritePrefetches;
 import io.halcyon.node.replica.ownership.LockHandoverDriver;
 import io.halcyon.node.replica.ownership.OwnershipChanges;
 import io.halcyon.node.replica.ownership.Purge;
@@ -29,7 +26,6 @@ import io.halcyon.node.replica.read.Fragments;
 import io.halcyon.node.replica.read.ReadDispatcher;
 import io.halcyon.node.replica.read.Reads;
 import io.halcyon.node.replica.state.EvaluationExecutors;
-import io.halcyon.node.replica.state.InFlightEntry;
 import io.halcyon.node.replica.state.LeaderState;
 import io.halcyon.node.replica.state.Lease;
 import io.halcyon.node.replica.state.LoadSampler;
@@ -54,7 +50,6 @@ import io.halcyon.node.replica.write.WriteQueue;
 import io.halcyon.node.replica.write.WriteResponder;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.TokenMove;
-import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.log.LogListener;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import io.halcyon.rpc.version.ClusterVersions;
@@ -99,7 +94,8 @@ final class ReplicaParts {
   private final WriteResponder writeResponder;
   final GroupCommitPacer pacer;
   private final EntryProposer entries;
-  final LeaderModes modes;
+  private final TickTimer ticks;
+  final CurrentParticipant participant;
   final LockHandoverDriver handovers;
   final TokenOwnership tokenOwnership;
   private final EvaluationLoop evaluationLoop;
@@ -156,10 +152,11 @@ final class ReplicaParts {
     pacer =
         new GroupCommitPacer(
             config, physical, executors.scheduler(), backlog, writeQueue::startEvaluation);
-    var outcomes = new EntryOutcomes(role, replicationSpans, executor, writeQueue, writeResponder);
+    var outcomes = new EntryOutcomes(role, replicationSpans, executor, writeQueue);
     entries =
         new EntryProposer(role, logHandle, bound, clock, floor, lease, metrics, pacer, outcomes);
-    modes = newLeaderModes();
+    ticks = new TickTimer(physical, executors.scheduler(), writeQueue::startEvaluation);
+    participant = new CurrentParticipant(role, this::newParticipant);
 
     OwnershipChanges ownershipChanges = newOwnershipChanges();
     var purge = new Purge(data, internalWrites, ownershipChanges);
@@ -172,15 +169,23 @@ final class ReplicaParts {
             clusterVersion,
             executor,
             entries,
-            modes,
+            participant,
             executors,
             newOwnershipChanges());
     tokenOwnership = new TokenOwnership(role, data, clock, ownershipChanges, handovers, purge);
     evaluationLoop =
         new EvaluationLoop(
-            role, executor, writeQueue, callQueue, modes, ownershipChanges, handovers);
+            role,
+            executor,
+            writeQueue,
+            callQueue,
+            entries,
+            participant,
+            ownershipChanges,
+            handovers);
 
-    resolvedTimestamps = new ResolvedTimestamps(role, bound, clock, floor, internalWrites, modes);
+    resolvedTimestamps =
+        new ResolvedTimestamps(role, bound, clock, floor, executor, internalWrites, participant);
     reads = newReadDispatcher(purge);
     followerReads =
         new FollowerReads(
@@ -200,50 +205,23 @@ final class ReplicaParts {
         new ReplicaErasure(
             role, data, internalWrites, ownershipChanges, purge, this::protectedRequestsFrom);
     expirer = new Expirer(data, internalWrites, physical);
-    intentSweeper = new IntentSweeper(shard, modes);
+    intentSweeper = new IntentSweeper(shard, participant);
   }
 
-  private LeaderModes newLeaderModes() {
-    var prefetches = new WritePrefetches(data, executors.reads(), writeQueue::startEvaluation);
-    var plain =
-        new PlainMode(
-            role,
-            data,
-            floor,
-            clusterVersion,
-            config,
-            executor,
-            writeQueue,
-            pacer,
-            entries,
-            prefetches,
-            this::newPlainModeBatch);
-    var ticks = new TickTimer(clock.physical(), executors.scheduler(), writeQueue::startEvaluation);
-    return new LeaderModes(
+  private ParticipantDriver newParticipant(LeaderState leader, LockTable locks) {
+    return new ParticipantDriver(
         role,
-        data,
-        clock,
+        lease,
+        config,
+        executor,
+        writeQueue,
         callQueue,
-        plain,
-        (leader, locks) ->
-            new ParticipantMode(
-                role,
-                lease,
-                executor,
-                writeQueue,
-                callQueue,
-                preconditions,
-                pacer,
-                entries,
-                ticks,
-                leader,
-                newParticipantHost(leader, locks)));
-  }
-
-  private PlainModeBatch newPlainModeBatch(
-      WritePrefetches prefetches, EntryWriter writer, LeaderState leader, InFlightEntry entry) {
-    return new PlainModeBatch(
-        role, data, bound, clock, preconditions, writeResponder, prefetches, writer, leader, entry);
+        preconditions,
+        pacer,
+        entries,
+        ticks,
+        leader,
+        newParticipantHost(leader, locks));
   }
 
   private ParticipantHost newParticipantHost(LeaderState leader, LockTable locks) {
@@ -277,7 +255,8 @@ final class ReplicaParts {
   }
 
   private OwnershipChanges newOwnershipChanges() {
-    return new OwnershipChanges(role, executor, internalWrites, preconditions, entries, modes);
+    return new OwnershipChanges(
+        role, executor, internalWrites, preconditions, entries, participant);
   }
 
   private ReadDispatcher newReadDispatcher(Purge purge) {
@@ -293,12 +272,11 @@ final class ReplicaParts {
             lease,
             metrics,
             callQueue,
-            internalWrites,
-            modes,
+            participant,
             executors,
             config.queuedOpsMax()),
-        new Exports(role, data, clock, lease, modes, resolvedTimestamps),
-        new Fragments(role, data, clock, floor, lease, metrics, internalWrites, modes));
+        new Exports(role, data, clock, lease, participant, resolvedTimestamps),
+        new Fragments(role, data, clock, floor, lease, metrics, internalWrites, participant));
   }
 
   // The executor and the write checks are created before the parts that these two methods call.

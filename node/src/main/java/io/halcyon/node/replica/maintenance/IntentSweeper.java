@@ -3,7 +3,7 @@ package io.halcyon.node.replica.maintenance;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.node.replica.mode.LeaderModes;
+import io.halcyon.node.replica.evaluation.CurrentParticipant;
 import io.halcyon.txn.participant.IntentHolder;
 import io.halcyon.txn.participant.IntentIndex;
 import io.halcyon.txn.participant.ParticipantConfig;
@@ -48,11 +48,11 @@ public final class IntentSweeper {
   }
 
   private final ShardId shard;
-  private final LeaderModes modes;
+  private final CurrentParticipant participant;
 
-  public IntentSweeper(ShardId shard, LeaderModes modes) {
+  public IntentSweeper(ShardId shard, CurrentParticipant participant) {
     this.shard = shard;
-    this.modes = modes;
+    this.participant = participant;
   }
 
   /// Returns whether the replica leads and has intents of a silent coordinator; cheap.
@@ -62,7 +62,7 @@ public final class IntentSweeper {
 
   private List<IntentHolder> silent(long nowNanos) {
     return Lists.filter(
-        modes.current().intentHolders(),
+        participant.intentHolders(),
         holder -> nowNanos / 1_000_000 - holder.heartbeatMillis() >= SILENCE.toMillis());
   }
 
@@ -102,7 +102,7 @@ public final class IntentSweeper {
 
   /// Resolves a transaction's intents. If it has batches, the participant needs only the outcome.
   private void resolve(Leaders leaders, IntentHolder holder, TxnOutcome outcome) {
-    IntentIndex index = modes.current().intentIndex();
+    IntentIndex index = participant.intentIndex();
     if (index == null) {
       return;
     }

@@ -7,8 +7,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.replica.command.OwnershipChange;
-import io.halcyon.node.replica.mode.LeaderModes;
-import io.halcyon.node.replica.mode.ParticipantMode;
+import io.halcyon.node.replica.evaluation.CurrentParticipant;
 import io.halcyon.node.replica.state.EvaluationExecutors;
 import io.halcyon.node.replica.state.InFlightEntry;
 import io.halcyon.node.replica.state.LeaderState;
@@ -17,6 +16,7 @@ import io.halcyon.node.replica.state.Ownership;
 import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.node.replica.state.ShardExecutor;
+import io.halcyon.node.replica.txn.ParticipantHost;
 import io.halcyon.node.replica.write.EntryProposer;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryWriter;
@@ -59,7 +59,7 @@ public final class LockHandoverDriver {
   private final IntSupplier clusterVersion;
   private final ShardExecutor executor;
   private final EntryProposer entries;
-  private final LeaderModes modes;
+  private final CurrentParticipant participant;
   private final EvaluationExecutors executors;
   // The changes that are evaluated while all locks are saved.
   private final OwnershipChanges suspendedChanges;
@@ -78,7 +78,7 @@ public final class LockHandoverDriver {
       IntSupplier clusterVersion,
       ShardExecutor executor,
       EntryProposer entries,
-      LeaderModes modes,
+      CurrentParticipant participant,
       EvaluationExecutors executors,
       OwnershipChanges suspendedChanges) {
     this.role = role;
@@ -88,7 +88,7 @@ public final class LockHandoverDriver {
     this.clusterVersion = clusterVersion;
     this.executor = executor;
     this.entries = entries;
-    this.modes = modes;
+    this.participant = participant;
     this.executors = executors;
     this.suspendedChanges = suspendedChanges;
   }
@@ -174,12 +174,11 @@ public final class LockHandoverDriver {
 
   /// Returns whether {@link #step} must run before any evaluation.
   public boolean isPending() {
+    ParticipantHost host = participant.host();
     return running != null
         || hasSavedLocks
         || suspensions.get() > 0
-        || (modes.current() instanceof ParticipantMode participant
-            ? !participant.isCurrent(term)
-            : isDeposed());
+        || (host == null ? isDeposed() : !host.isCurrent(term));
   }
 
   /// Returns whether a successor may have taken the saved locks (rule H4). Call this after checking
@@ -195,7 +194,7 @@ public final class LockHandoverDriver {
     if (handover == null) {
       handover =
           new LockHandover(
-              modes.beginHandover(),
+              participant.stopForHandover(),
               page -> data.store().meta(pageName(page)),
               Randomness::identity,
               PAGE_BYTES);
@@ -223,7 +222,7 @@ public final class LockHandoverDriver {
           return false;
         }
         running = null;
-        modes.endHandover(leader, locks);
+        participant.start(leader, locks);
       }
     }
     return true;
@@ -241,7 +240,7 @@ public final class LockHandoverDriver {
         }
       }
     }
-    entries.propose(leader, entry, modes.current());
+    entries.propose(leader, entry, participant);
   }
 
   private void reportSaved() {
@@ -255,13 +254,12 @@ public final class LockHandoverDriver {
   /// being evaluated; empty if there are none. Locks that do not fit are lost, those of the largest
   /// owners first.
   ByteString exportLocks(Ownership next) {
-    if (!(modes.current() instanceof ParticipantMode participant) || !isEnabled()) {
+    ParticipantHost host = participant.host();
+    if (host == null || !isEnabled()) {
       return ByteString.EMPTY;
     }
     Iterator<SavedLock> locks =
-        participant
-            .locks()
-            .save(key -> data.owns(key.bytes()) && !next.owns(key.bytes()), millis());
+        host.locks().save(key -> data.owns(key.bytes()) && !next.owns(key.bytes()), millis());
     return locks.hasNext()
         ? ByteString.copyFrom(LockPages.encode(locks, MOVING_BYTES_MAX))
         : ByteString.EMPTY;

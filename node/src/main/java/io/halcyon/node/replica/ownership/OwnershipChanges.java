@@ -2,10 +2,9 @@ package io.halcyon.node.replica.ownership;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.node.replica.command.Command;
-import io.halcyon.node.replica.command.Evaluator;
 import io.halcyon.node.replica.command.OwnershipChange;
 import io.halcyon.node.replica.command.PendingWrite;
-import io.halcyon.node.replica.mode.LeaderModes;
+import io.halcyon.node.replica.evaluation.CurrentParticipant;
 import io.halcyon.node.replica.state.InFlightEntry;
 import io.halcyon.node.replica.state.LeaderState;
 import io.halcyon.node.replica.state.ReplicaRole;
@@ -29,7 +28,7 @@ public final class OwnershipChanges {
   private final InternalWrites internalWrites;
   private final WritePreconditions preconditions;
   private final EntryProposer entries;
-  private final LeaderModes modes;
+  private final CurrentParticipant participant;
 
   private final ConcurrentLinkedQueue<PendingWrite> queue = new ConcurrentLinkedQueue<>();
   private @Nullable InFlightEntry proposed;
@@ -40,13 +39,13 @@ public final class OwnershipChanges {
       InternalWrites internalWrites,
       WritePreconditions preconditions,
       EntryProposer entries,
-      LeaderModes modes) {
+      CurrentParticipant participant) {
     this.role = role;
     this.executor = executor;
     this.internalWrites = internalWrites;
     this.preconditions = preconditions;
     this.entries = entries;
-    this.modes = modes;
+    this.participant = participant;
   }
 
   /// Queues a change of the shard's ownership or its import session. Callable from any thread.
@@ -76,7 +75,7 @@ public final class OwnershipChanges {
     proposed = null;
     PendingWrite write;
     while ((write = queue.peek()) != null && role.isBoundReady()) {
-      if (leader.inFlightCount() > 0) {
+      if (leader.inFlightCount() > 0 || !participant.drain()) {
         return true;
       }
       queue.remove();
@@ -87,11 +86,11 @@ public final class OwnershipChanges {
       }
       if (refused == null) {
         InFlightEntry entry = entries.newEntry();
-        write.setResult(0, Evaluator.NOTHING);
+
         entry.add(write);
         proposed = entry;
         leader.begin(entry);
-        entries.propose(leader, entry, modes.current());
+        entries.propose(leader, entry, participant);
         return true;
       }
       write.fail(refused);

@@ -8,8 +8,8 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.node.replica.command.Reply;
-import io.halcyon.node.replica.mode.LeaderModes;
-import io.halcyon.node.replica.mode.ResolvedTimestamps;
+import io.halcyon.node.replica.evaluation.CurrentParticipant;
+import io.halcyon.node.replica.evaluation.ResolvedTimestamps;
 import io.halcyon.node.replica.state.Lease;
 import io.halcyon.node.replica.state.Ownership;
 import io.halcyon.node.replica.state.ReplicaData;
@@ -45,7 +45,7 @@ public final class Exports {
   private final ReplicaData data;
   private final HlcClock clock;
   private final Lease lease;
-  private final LeaderModes modes;
+  private final CurrentParticipant participant;
   private final ResolvedTimestamps resolvedTimestamps;
 
   public Exports(
@@ -53,13 +53,13 @@ public final class Exports {
       ReplicaData data,
       HlcClock clock,
       Lease lease,
-      LeaderModes modes,
+      CurrentParticipant participant,
       ResolvedTimestamps resolvedTimestamps) {
     this.role = role;
     this.data = data;
     this.clock = clock;
     this.lease = lease;
-    this.modes = modes;
+    this.participant = participant;
     this.resolvedTimestamps = resolvedTimestamps;
   }
 
@@ -109,7 +109,7 @@ public final class Exports {
     List<ByteString> blocking =
         blocking(
             data,
-            modes.current().intentIndex(),
+            participant.intentIndex(),
             new byte[] {StoredKey.KV},
             new byte[] {StoredKey.SQL + 1},
             readAt);

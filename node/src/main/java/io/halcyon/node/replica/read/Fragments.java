@@ -12,7 +12,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.node.cluster.RingCodec;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.command.Reply;
-import io.halcyon.node.replica.mode.LeaderModes;
+import io.halcyon.node.replica.evaluation.CurrentParticipant;
 import io.halcyon.node.replica.state.InFlightEntry;
 import io.halcyon.node.replica.state.LeaderState;
 import io.halcyon.node.replica.state.Lease;
@@ -81,7 +81,7 @@ public final class Fragments {
   private final Lease lease;
   private final ReplicaMetrics metrics;
   private final InternalWrites internalWrites;
-  private final LeaderModes modes;
+  private final CurrentParticipant participant;
   private final RunningPages running;
 
   public Fragments(
@@ -92,7 +92,7 @@ public final class Fragments {
       Lease lease,
       ReplicaMetrics metrics,
       InternalWrites internalWrites,
-      LeaderModes modes) {
+      CurrentParticipant participant) {
     this.role = role;
     this.data = data;
     this.clock = clock;
@@ -100,7 +100,7 @@ public final class Fragments {
     this.lease = lease;
     this.metrics = metrics;
     this.internalWrites = internalWrites;
-    this.modes = modes;
+    this.participant = participant;
     this.running = new RunningPages(clock.physical());
   }
 
@@ -325,7 +325,7 @@ public final class Fragments {
     byte[] from = request.getStart().toByteArray();
     byte[] to = request.getEnd().toByteArray();
     List<ByteString> blocking =
-        Exports.blocking(data, modes.current().intentIndex(), from, to, request.getReadTimestamp());
+        Exports.blocking(data, participant.intentIndex(), from, to, request.getReadTimestamp());
     if (!blocking.isEmpty()) {
       return blocked(blocking);
     }
@@ -371,9 +371,9 @@ public final class Fragments {
 
   private Walk walk(byte[] start, byte[] end, long readAt) {
     List<ByteString> blocking =
-        Exports.blocking(data, modes.current().intentIndex(), start, end, readAt);
+        Exports.blocking(data, participant.intentIndex(), start, end, readAt);
     Span span = new Span(new Key(start), new Key(end));
-    IntentIndex index = modes.current().intentIndex();
+    IntentIndex index = participant.intentIndex();
     if (blocking.isEmpty() || index == null || !index.isResolving(span)) {
       return new Walk(blocking, false, (ranges, rows) -> walk(ranges, readAt, rows));
     }

@@ -12,7 +12,6 @@ import io.halcyon.node.replica.command.Expiry;
 import io.halcyon.node.replica.ownership.Purge;
 import io.halcyon.node.replica.state.LoadSampler;
 import io.halcyon.node.replica.state.Ownership;
-import io.halcyon.node.replica.state.PendingKeys;
 import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.proto.internal.v1.CallResult;
@@ -24,13 +23,12 @@ import io.halcyon.proto.v1.GetResponse;
 import io.halcyon.proto.v1.KeyValue;
 import io.halcyon.proto.v1.MultiGetResponse;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.engine.read.KeyState;
 import io.halcyon.raftstorage.engine.read.ScanPage;
 import io.halcyon.raftstorage.engine.read.ScanRange;
 import io.halcyon.raftstorage.engine.read.Version;
-import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
-import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
@@ -57,57 +55,38 @@ final class Queries {
   /// A single key: the fast path.
   static final class Get implements Query {
     private final OpRequest request;
-    private final int keyOffset;
-    private final int keyLength;
+    private final byte[] key;
 
     Get(OpRequest request) {
       this.request = request;
-      this.keyOffset = request.keyOffset();
-      this.keyLength = request.keyLength();
-    }
-
-    private int stripe() {
-      return PendingKeys.stripe(request.buffer(), keyOffset, keyLength);
+      this.key = request.key();
     }
 
     @Override
-    public boolean hasPendingWrite(PendingKeys keys) {
-      return keys.isInFlight(stripe());
+    public List<Span> spans() {
+      return List.of(Span.point(new Key(key)));
     }
 
     @Override
-    public ReadResult read(ShardStore store, long readAt, @Nullable PendingKeys keys) {
-      Version version;
-      if (request.readAt() == 0 && keys != null) {
-        version = store.newest(request.buffer(), keyOffset, keyLength);
-        if (version == null && keys.writtenAfter(stripe(), readAt)) {
-          // A deletion above r may have been applied meanwhile, and must not be visible at r.
-          version = store.read(request.key(), readAt);
-        }
-      } else {
-        version = store.read(request.key(), readAt);
-      }
-      // If a version newer than r was applied meanwhile, its entry's bound covers it: read at its
-      // timestamp.
-      long at = version == null ? readAt : Math.max(readAt, version.timestamp());
-      if (version == null || Expiry.expired(version.expiresAtMillis(), at)) {
-        long depends = version == null ? lastWrite(keys, stripe(), readAt) : version.timestamp();
-        return new ReadResult(OpBodyCodec.getResult(at, 0, 0, NO_VALUE), depends);
-      }
+    public ReadResult read(ShardStore store, long readAt) {
+      KeyState state = store.state(key, readAt, KeyState.NEVER_EXACT);
+      Version version = state.version();
       return new ReadResult(
-          OpBodyCodec.getResult(
-              at, version.timestamp(), version.expiresAtMillis(), version.value()),
-          version.timestamp());
+          version == null
+              ? OpBodyCodec.getResult(readAt, 0, 0, NO_VALUE)
+              : OpBodyCodec.getResult(
+                  readAt, version.timestamp(), version.expiresAtMillis(), version.value()),
+          state.timestamp());
     }
 
     @Override
     public @Nullable Failure checkOwnership(Ownership ownership) {
-      return ownership.check(request.buffer(), keyOffset, keyLength);
+      return ownership.check(key);
     }
 
     @Override
     public void record(LoadSampler load) {
-      load.recordKey(request.buffer(), keyOffset, keyLength);
+      load.recordKey(key);
     }
 
     @Override
@@ -122,7 +101,7 @@ final class Queries {
 
     @Override
     public Request.Read toParticipantRead(long readAt) {
-      return points(readAt, List.of(request.key()));
+      return points(readAt, spans());
     }
 
     @Override
@@ -134,32 +113,10 @@ final class Queries {
           : OpBodyCodec.getResult(
               rows.readAt(), version.timestamp(), value.expiresAtMillis(), value.bytes());
     }
-
-    @Override
-    public boolean hasIntents(StoredShardState state, long readAt) {
-      return onPoint(state, request.key(), readAt);
-    }
   }
 
-  private static Request.Read points(long readAt, List<byte[]> keys) {
-    return new Request.Read(
-        null,
-        readAt,
-        keys.stream().map(key -> Span.point(new Key(key))).toList(),
-        0,
-        false,
-        List.of());
-  }
-
-  private static boolean onPoint(StoredShardState state, byte[] key, long readAt) {
-    Intent intent = state.intent(new Key(key));
-    return intent != null && intent.preparedAt() <= readAt;
-  }
-
-  /// Returns the timestamp on which a key's absence depends. A deletion returns no version, so this
-  /// uses the stripe's last write.
-  private static long lastWrite(@Nullable PendingKeys keys, int stripe, long readAt) {
-    return keys == null ? readAt : Math.min(readAt, keys.lastApplied(stripe));
+  private static Request.Read points(long readAt, List<Span> spans) {
+    return new Request.Read(null, readAt, spans, 0, false, List.of());
   }
 
   static Query multiGet(ShardMultiGetRequest request) {
@@ -180,12 +137,12 @@ final class Queries {
   private record MultiGet(List<byte[]> keys, long readAt, long maxStalenessMillis)
       implements Query {
     @Override
-    public boolean hasPendingWrite(PendingKeys pending) {
-      return keys.stream().anyMatch(key -> pending.isInFlight(PendingKeys.stripe(key)));
+    public List<Span> spans() {
+      return keys.stream().map(key -> Span.point(new Key(key))).toList();
     }
 
     @Override
-    public ReadResult read(ShardStore store, long at, @Nullable PendingKeys pending) {
+    public ReadResult read(ShardStore store, long at) {
       MultiGetResponse.Builder response = MultiGetResponse.newBuilder().setReadTimestamp(at);
       int bytes = 0;
       for (byte[] key : keys) {
@@ -221,7 +178,7 @@ final class Queries {
 
     @Override
     public Request.Read toParticipantRead(long readAt) {
-      return points(readAt, keys);
+      return points(readAt, spans());
     }
 
     @Override
@@ -239,11 +196,6 @@ final class Queries {
         response.addResults(one);
       }
       return CallResult.newBuilder().setMultiGet(response).build().toByteArray();
-    }
-
-    @Override
-    public boolean hasIntents(StoredShardState state, long readAt) {
-      return keys.stream().anyMatch(key -> onPoint(state, key, readAt));
     }
   }
 
@@ -306,13 +258,12 @@ final class Queries {
       ShardScanRequest request, byte[] start, byte @Nullable [] end, long epoch, ReplicaData data)
       implements Query {
     @Override
-    public boolean hasPendingWrite(PendingKeys pending) {
-      // Any write in flight may fall into the range; waiting for the newest entry covers them all.
-      return true;
+    public List<Span> spans() {
+      return List.of(new Span(new Key(start), end == null ? null : new Key(end)));
     }
 
     @Override
-    public ReadResult read(ShardStore store, long at, @Nullable PendingKeys pending) {
+    public ReadResult read(ShardStore store, long at) {
       Ownership ownership = data.ownership();
       ScanPage page =
           store.scan(
@@ -366,14 +317,9 @@ final class Queries {
           : Math.min(request.getLimitBytes(), SCAN_BYTES_MAX);
     }
 
-    private Span span() {
-      return new Span(new Key(start), end == null ? null : new Key(end));
-    }
-
     @Override
     public Request.Read toParticipantRead(long readAt) {
-      return new Request.Read(
-          null, readAt, List.of(span()), limit(), request.getReverse(), List.of());
+      return new Request.Read(null, readAt, spans(), limit(), request.getReverse(), List.of());
     }
 
     @Override
@@ -411,11 +357,6 @@ final class Queries {
         response.setMore(true).setResume(ByteString.copyFrom(resume));
       }
       return CallResult.newBuilder().setShardScan(response).build().toByteArray();
-    }
-
-    @Override
-    public boolean hasIntents(StoredShardState state, long readAt) {
-      return state.intents(span(), false).anyMatch(intent -> intent.preparedAt() <= readAt);
     }
   }
 

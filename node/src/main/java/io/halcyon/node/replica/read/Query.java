@@ -3,11 +3,11 @@ package io.halcyon.node.replica.read;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.node.replica.state.LoadSampler;
 import io.halcyon.node.replica.state.Ownership;
-import io.halcyon.node.replica.state.PendingKeys;
 import io.halcyon.raftstorage.engine.ShardStore;
-import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Span;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A read that can be executed once its timestamp is chosen.
@@ -15,11 +15,11 @@ interface Query {
   /// A response and the greatest timestamp that it depends on.
   record ReadResult(byte[] body, long timestamp) {}
 
-  /// Returns whether a write on these keys is pending.
-  boolean hasPendingWrite(PendingKeys keys);
+  /// Returns the keys that it reads.
+  List<Span> spans();
 
-  /// Reads at `readAt`, or a little later if that is the newest state and nothing forbids it.
-  ReadResult read(ShardStore store, long readAt, @Nullable PendingKeys keys);
+  /// Reads the versions at `readAt`. The keys must have no intent at or below it.
+  ReadResult read(ShardStore store, long readAt);
 
   /// Returns why the shard must not serve this read, or null.
   @Nullable Failure checkOwnership(Ownership ownership);
@@ -37,8 +37,4 @@ interface Query {
 
   /// Encodes the participant's rows as the response body.
   byte[] encodeResponse(Response.Rows rows);
-
-  /// Returns whether the keys have an intent at or below `readAt`. Only the leader can then serve
-  /// the read.
-  boolean hasIntents(StoredShardState state, long readAt);
 }

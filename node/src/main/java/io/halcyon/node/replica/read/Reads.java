@@ -5,12 +5,12 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.Staleness;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.command.Reply;
-import io.halcyon.node.replica.mode.LeaderModes;
+import io.halcyon.node.replica.evaluation.CurrentParticipant;
 import io.halcyon.node.replica.read.Query.ReadResult;
 import io.halcyon.node.replica.state.EvaluationExecutors;
-import io.halcyon.node.replica.state.InFlightEntry;
 import io.halcyon.node.replica.state.LeaderState;
 import io.halcyon.node.replica.state.Lease;
 import io.halcyon.node.replica.state.Ownership;
@@ -18,33 +18,26 @@ import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaMetrics;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.node.replica.txn.ParticipantCallQueue;
-import io.halcyon.node.replica.write.InternalWrites;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.rocks.ReadScope;
+import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.rpc.Bugs;
 import io.halcyon.txn.participant.WouldBlockException;
+import io.halcyon.txn.record.Intent;
+import io.halcyon.txn.record.Span;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Serves reads under C1, C2 and C4, normally without a log write.
-///
-/// In plain mode the leader takes these steps in order:
-///
-/// 1. It checks its lease (C4), and takes the timestamp r. That advances the clock, so later writes
-///    are above r.
-/// 2. It checks that an applied bound of this or an earlier term covers r, or else commits a no-op
-///    entry (C1).
-/// 3. It waits for in-flight writes of the keys at or below r.
-/// 4. It reads the store.
-/// 5. It waits until the floor has passed the timestamps that the response exposes (C2).
-/// 6. It responds. A read that began under the liveness lease, below cluster version 12, first
-///    checks that this lease has not lapsed (C3).
-///
-/// In participant mode it continues after step 1 with a {@link ParticipantRead}.
+/// Serves reads under C1, C2 and C4, normally without a log write. The leader checks its lease
+/// (C4), takes the timestamp, and asks the participant to admit the read (C1, T1). It then reads
+/// the store without a run of the shard's executor, and responds once the floor has passed the
+/// timestamps that the response exposes (C2). A read that is not admitted at once continues as a
+/// {@link ParticipantRead}.
 ///
 /// A follower checks its liveness lease, and reads at a closed timestamp that is recent enough.
 ///
@@ -58,8 +51,8 @@ public final class Reads {
   private final Lease lease;
   private final ReplicaMetrics metrics;
   private final ParticipantCallQueue callQueue;
-  private final InternalWrites internalWrites;
-  private final LeaderModes modes;
+
+  private final CurrentParticipant participant;
   private final EvaluationExecutors executors;
   private final Semaphore diskQueue;
 
@@ -72,8 +65,7 @@ public final class Reads {
       Lease lease,
       ReplicaMetrics metrics,
       ParticipantCallQueue callQueue,
-      InternalWrites internalWrites,
-      LeaderModes modes,
+      CurrentParticipant participant,
       EvaluationExecutors executors,
       int queuedMax) {
     this.role = role;
@@ -83,8 +75,8 @@ public final class Reads {
     this.lease = lease;
     this.metrics = metrics;
     this.callQueue = callQueue;
-    this.internalWrites = internalWrites;
-    this.modes = modes;
+
+    this.participant = participant;
     this.executors = executors;
     this.diskQueue = new Semaphore(queuedMax);
   }
@@ -165,10 +157,19 @@ public final class Reads {
 
     private ReadResult readClosed(ShardStore store) {
       // Check intents first: an intent that is resolved in between has left its version.
-      if (data.mayHoldIntents() && query.hasIntents(data.shardState(), readAt)) {
+      if (data.mayHoldIntents() && Lists.any(query.spans(), this::hasIntent)) {
         throw new HalcyonException(role.notLeader());
       }
-      return query.read(store, readAt, null);
+      return query.read(store, readAt);
+    }
+
+    private boolean hasIntent(Span span) {
+      StoredShardState state = data.shardState();
+      Stream<Intent> intents =
+          span.isPoint()
+              ? Stream.ofNullable(state.intent(span.start()))
+              : state.intents(span, false);
+      return intents.anyMatch(intent -> intent.preparedAt() <= readAt);
     }
 
     private void fromStore(Supplier<ReadResult> read, Consumer<ReadResult> then) {
@@ -230,17 +231,12 @@ public final class Reads {
         }
         readAt = wanted;
       }
-      // Checked only after the timestamp was taken.
-      if (modes.allowsPlainRead(leader)) {
-        awaitBoundAndWrites(leader);
+      Ownership ownership = Objects.requireNonNull(checked);
+      if (participant.tryAdmitRead(leader, ownership, query.spans(), readAt)) {
+        fromStore(() -> query.read(data.store(), readAt), result -> serve(leader, result));
       } else {
-        readThroughParticipant();
+        new ParticipantRead(callQueue, query, reply, session, ownership, readAt).submit();
       }
-    }
-
-    private void readThroughParticipant() {
-      new ParticipantRead(callQueue, query, reply, session, Objects.requireNonNull(checked), readAt)
-          .submit();
     }
 
     private static Failure tooFar(long timestamp) {
@@ -250,68 +246,12 @@ public final class Reads {
               + " is too far in the future to be read at");
     }
 
-    private void awaitBoundAndWrites(LeaderState leader) {
-      if (role.boundCovers(leader.term, readAt)) {
-        // Pending writes are looked up after the timestamp was taken: see PendingKeys.
-        InFlightEntry newest = query.hasPendingWrite(leader.pending) ? leader.newest() : null;
-        if (newest == null) {
-          serve(leader);
-        } else {
-          newest.whenDone(() -> continueOnPool(leader, this::serve));
-        }
-        return;
-      }
-      if (clock.physical().monotonicNanos() - deadlineNanos > 0) {
-        reply.fail(new Failure.DeadlineExceeded("the read waited past its deadline"));
-        return;
-      }
-      metrics.boundRenewal();
-      var _ =
-          internalWrites
-              .renewBound()
-              .thenAccept(renewed -> {
-                if (renewed) {
-                  continueOnPool(leader, this::awaitBoundAndWrites);
-                } else {
-                  reply.fail(role.notLeader());
-                }
-              });
-    }
-
-    /// Continues on the pool, because the current thread belongs to the log.
-    private void continueOnPool(LeaderState leader, Consumer<LeaderState> step) {
-      executors
-          .pool()
-          .execute(() -> {
-            try {
-              if (role.leader() == leader) {
-                step.accept(leader);
-              } else {
-                // A read that began in another term must be retried (rule C1).
-                reply.fail(role.notLeader());
-              }
-            } catch (HalcyonException e) {
-              failed(e);
-            }
-          });
-    }
-
-    private void serve(LeaderState leader) {
-      fromStore(
-          () -> query.read(data.store(), readAt, leader.pending), result -> serve(leader, result));
-    }
-
     private void serve(LeaderState leader, ReadResult result) {
       if (role.leader() != leader) {
         reply.fail(role.notLeader());
         return;
       }
 
-      if (!modes.allowsPlainRead(leader)) {
-        // The read may have seen the participant's writes, which the pending keys do not track.
-        readThroughParticipant();
-        return;
-      }
       if (!recheckOwnership() || !reply.reserve(result.body().length)) {
         return;
       }

@@ -3,13 +3,14 @@ package io.halcyon.node.replica.state;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.concurrent.TimeUnit;
 
-/// Decides how far the closed timestamp lags behind the clock of a leader that serves transactions
+/// Decides how far the closed timestamp lags behind the clock of a leader
 /// (docs/internals/two-phase-commit.md#contention).
 ///
 /// A transaction that began below the closed timestamp must commit above its read timestamp, and
 /// gets a serialization failure if anything that it read has changed. So closing is *prompt*, with
 /// a short lag, only while a watch, a backup or key-value follower reads need it. SQL follower
-/// reads specify the lag that they allow.
+/// reads specify the lag that they allow. Single operations need no lag, so prompt closing has none
+/// on a shard where no transaction has written lately.
 ///
 /// Thread-safe.
 public final class ClosedTimestampPolicy {
@@ -36,6 +37,14 @@ public final class ClosedTimestampPolicy {
 
   private volatile long promptRequestedNanos;
   private volatile boolean promptEverRequested;
+  private volatile long transactionNanos;
+  private volatile boolean hadTransaction;
+
+  /// Records a transaction's request other than a read.
+  public void onWritingTransaction(long nowNanos) {
+    transactionNanos = nowNanos;
+    hadTransaction = true;
+  }
 
   /// Requests prompt closing for the next few seconds.
   public void requestPrompt(long nowNanos) {
@@ -47,8 +56,13 @@ public final class ClosedTimestampPolicy {
     return promptEverRequested && nowNanos - promptRequestedNanos < REQUEST_LIFETIME_NANOS;
   }
 
-  /// Returns the lag to use when closing is not prompt, as a packed timestamp.
-  public long lag() {
+  /// Returns the lag, as a packed timestamp.
+  public long lag(long nowNanos) {
+    if (isPrompt(nowNanos)) {
+      return hadTransaction && nowNanos - transactionNanos < REQUEST_LIFETIME_NANOS
+          ? PROMPT_LAG
+          : 0;
+    }
     int age = ageMillis;
     return age == 0
         ? LAG

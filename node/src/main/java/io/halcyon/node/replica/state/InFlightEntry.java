@@ -8,7 +8,7 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /// One log entry from the start of its evaluation until it is applied or known to be lost, with its
-/// writes and the reads that wait for it.
+/// keyless writes and the reads that wait for it.
 ///
 /// The list of writes is owned by the evaluating thread, and later by the completing thread. The
 /// list of waiters is guarded by this object's lock.
@@ -18,37 +18,26 @@ public final class InFlightEntry {
   /// The ids of the participant's proposals in this entry.
   public final List<Long> proposals = new ArrayList<>(0);
 
-  /// The number of those proposals that a caller waits for.
+  /// The number of callers that wait for those proposals.
   public int awaitedCount;
 
   /// The queue in which the participant that made the proposals receives this entry once it has
-  /// completed; null in plain mode.
+  /// completed; null if the entry is not a participant's.
   public @Nullable Queue<InFlightEntry> completionQueue;
 
   public final long session;
 
-  /// Every timestamp in the entry is greater.
-  final long after;
-
-  public long firstTimestamp;
-  public long lastTimestamp;
   public long proposedNanos;
   public long replicationNanos;
   public ReplicatedLog.@Nullable Outcome outcome;
   private @Nullable List<Runnable> waiters = new ArrayList<>();
 
   /// @param session the lease session under which the entry was evaluated
-  /// @param after the clock before the evaluation begins
-  public InFlightEntry(long session, long after) {
+  public InFlightEntry(long session) {
     this.session = session;
-    this.after = after;
   }
 
   public void add(PendingWrite write) {
-    if (firstTimestamp == 0) {
-      firstTimestamp = write.commitTimestamp();
-    }
-    lastTimestamp = Math.max(lastTimestamp, write.commitTimestamp());
     writes.add(write);
   }
 

@@ -4,7 +4,6 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.transaction.StoredShardState;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The data that a replica has applied: its store, the keys in it that the shard owns (R1), and
@@ -15,8 +14,9 @@ public final class ReplicaData {
   private final ShardId shard;
   private final LogHandle logHandle;
   private final LoadSampler loadSampler;
-  private final IntentPresence intents = new IntentPresence();
+
   private volatile Ownership ownership;
+  private volatile boolean mayHoldIntents;
   private volatile @Nullable ShardStore restored;
 
   public ReplicaData(ShardId shard, LogHandle logHandle, LoadSampler loadSampler) {
@@ -80,17 +80,13 @@ public final class ReplicaData {
     ownership = owned;
   }
 
+  /// Returns false if the store has had no intent since it was opened. A reader without the
+  /// participant's index then need not look for one.
   public boolean mayHoldIntents() {
-    return intents.mayHoldIntents();
+    return mayHoldIntents;
   }
 
-  /// See {@link IntentPresence#recordArrival}.
-  public void recordIntentArrival() {
-    intents.recordArrival();
-  }
-
-  /// See {@link IntentPresence#recheck}.
-  public void recheckIntents(BooleanSupplier held) {
-    intents.recheck(held);
+  public void setMayHoldIntents(boolean may) {
+    mayHoldIntents = may;
   }
 }

@@ -31,23 +31,21 @@ import io.halcyon.txn.participant.TermBound;
 import io.halcyon.txn.record.Span;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the participant state machine (`io.halcyon.txn.participant`) at a shard's leader: feeds it
-/// inputs and performs its effects. A host exists from the first transactional request in a term
-/// until the shard has had none for a while (ADR-0012).
+/// inputs and performs its effects. A host serves one term and one ownership.
 ///
-/// While it exists, single operations also go through the participant: writes as `Apply`, and reads
-/// as reads without a transaction.
+/// Single operations go through the participant too (ADR-0012): writes as `Apply`, and reads by
+/// {@link #tryAdmitRead} or as reads without a transaction.
 ///
 /// Owned by the shard's executor, unless a member states otherwise.
 public final class ParticipantHost {
@@ -66,12 +64,7 @@ public final class ParticipantHost {
     boolean isMoveSource();
   }
 
-  private static final long IDLE_NANOS = 10_000_000_000L;
   private static final long IDLE_TICK_MILLIS = 1_000;
-
-  /// If {@link #completeUpTo} lags the clock by more than this, the shard is idle and needs a run
-  /// to advance its closed timestamp.
-  public static final long CLOSING_LAG_MAX = 2 * ClosedTimestampPolicy.PROMPT_LAG;
 
   private final ReplicaRole role;
   private final ReplicaData data;
@@ -81,6 +74,7 @@ public final class ParticipantHost {
   private final ReplicaConfig config;
   private final ParticipantConfig participantConfig;
   private final Participant participant;
+  private final ParticipantLock lock = new ParticipantLock();
   private final LockTable locks;
   private final LockMemoryLimiter lockMemory;
   private final MemoryReservation lockReservation;
@@ -91,27 +85,28 @@ public final class ParticipantHost {
   private final Ownership ownership;
   private final Map<Long, ParticipantCall> calls = new HashMap<>();
   private final StoredShardState state;
-  private final Set<Long> inFlight = new HashSet<>();
+
   // Filled by the read pool.
   private final Queue<Input.ReadDone> readsDone = new ConcurrentLinkedQueue<>();
-  private final Deque<Input> pendingInputs = new ArrayDeque<>();
+  private final Deque<List<? extends Input>> pendingInputs = new ArrayDeque<>();
   private final IntentIndex intents;
   // The entry whose completion is being processed. Calls that get their response meanwhile have
   // waited for it.
   private @Nullable InFlightEntry completing;
   private long lastCall;
   private int proposalsInLog;
-  private long lastUsedNanos;
+
   // Updated at each tick. A stall that could matter has made one due.
   private long graceMillis;
+
+  // Guarded by the lock.
   private long closedTimestamp;
   // Read by any thread.
   private volatile long closedForWatches;
   private volatile boolean locked;
 
-  /// Creates a host. No entry may be in flight, and the leader must have announced the participant
-  /// to readers: the timestamp cache's low-water mark is taken here, so a plain-mode read that
-  /// missed the announcement took its timestamp earlier.
+  /// Creates a host. No entry may be in flight, and the previous host must have stopped: the
+  /// timestamp cache's low-water mark is taken here, above every read that it admitted.
   public ParticipantHost(
       ReplicaRole role,
       ReplicaData data,
@@ -156,7 +151,6 @@ public final class ParticipantHost {
             new OwnedRows(ownership),
             locks);
     this.intents = participant.intents();
-    lastUsedNanos = clock.physical().monotonicNanos();
   }
 
   private static ParticipantConfig participantConfig(
@@ -195,33 +189,66 @@ public final class ParticipantHost {
     };
   }
 
-  /// Submits a call to the participant. The checks of its keys stay valid, because this host ends
-  /// when the ownership changes.
-  public void submit(ParticipantCall call) {
-    if (calls.size() >= config.queuedOpsMax()) {
-      ParticipantResponder.fail(
-          call,
-          new Failure.Overloaded(
-              "shard " + role.shard() + " has too many calls waiting", Duration.ofMillis(20)));
-      return;
-    }
-    switch (call) {
-      case ParticipantCall.Remote remote -> {
-        lastUsedNanos = clock.physical().monotonicNanos();
-
-        Failure full = lockMemory.check(remote.request());
-        if (full == null) {
-          submit(call, remote.request(), Long.MAX_VALUE);
-        } else {
-          ParticipantResponder.fail(call, full);
-        }
+  /// Submits calls to the participant, in one step. The checks of their keys stay valid, because
+  /// this host ends when the ownership changes.
+  public void submit(List<? extends ParticipantCall> arrived) {
+    List<Input> inputs = new ArrayList<>(arrived.size());
+    for (ParticipantCall call : arrived) {
+      Failure refused = checkRoom(call);
+      if (refused == null) {
+        inputs.add(register(call));
+      } else {
+        ParticipantResponder.fail(call, refused);
       }
-      case ParticipantCall.Read read -> submit(call, read.request(), Long.MAX_VALUE);
+    }
+    if (!inputs.isEmpty()) {
+      step(inputs);
+    }
+  }
+
+  private @Nullable Failure checkRoom(ParticipantCall call) {
+    if (calls.size() >= config.queuedOpsMax()) {
+      return new Failure.Overloaded(
+          "shard " + role.shard() + " has too many calls waiting", Duration.ofMillis(20));
+    }
+    return call instanceof ParticipantCall.Remote remote
+        ? lockMemory.check(remote.request())
+        : null;
+  }
+
+  private Input register(ParticipantCall call) {
+    lastCall++;
+    calls.put(lastCall, call);
+    proposals.registerLoad(lastCall, call);
+    return switch (call) {
+      case ParticipantCall.Remote remote -> {
+        if (!(remote.request() instanceof Request.Read)) {
+          leader.closedTimestampPolicy.onWritingTransaction(clock.physical().monotonicNanos());
+        }
+        yield new Input.RequestReceived(lastCall, remote.request());
+      }
+      case ParticipantCall.Read read -> new Input.RequestReceived(lastCall, read.request());
       case ParticipantCall.Write write ->
-          submit(
-              call,
+          new Input.RequestReceived(
+              lastCall,
               SingleWrite.request(write.write(), idOf(write), write.attempt()),
               write.write().deadlineNanos() / 1_000_000);
+    };
+  }
+
+  /// Admits a read without a run of the executor; see {@link Participant#tryAdmitRead}. Also
+  /// returns false while the participant is in a step. Callable from any thread.
+  ///
+  /// @param checked the ownership against which the read's keys were checked
+  public boolean tryAdmitRead(LeaderState term, Ownership checked, List<Span> spans, long readAt) {
+    long stamp = term == leader && checked == ownership ? lock.tryLock(false) : 0;
+    if (stamp == 0) {
+      return false;
+    }
+    try {
+      return participant.tryAdmitRead(spans, readAt);
+    } finally {
+      lock.unlock(stamp);
     }
   }
 
@@ -234,15 +261,6 @@ public final class ParticipantHost {
         : new RequestId(-leader.term, clock.now(), clock.physical().millis());
   }
 
-  private void submit(ParticipantCall call, Request request, long untilMillis) {
-    lastCall++;
-    calls.put(lastCall, call);
-    if (proposals.registerLoad(lastCall, call)) {
-      lastUsedNanos = clock.physical().monotonicNanos();
-    }
-    step(new Input.RequestReceived(lastCall, request, untilMillis));
-  }
-
   /// Queues a write whose command is keyless.
   public void submitKeyless(PendingWrite write) {
     proposals.addKeyless(write);
@@ -250,7 +268,9 @@ public final class ParticipantHost {
 
   /// Retries a write whose attempt was aborted by another transaction.
   private void retry(ParticipantCall.Write aborted) {
-    submit(new ParticipantCall.Write(aborted.write(), aborted.attempt() + 1, aborted.session()));
+    submit(
+        List.of(
+            new ParticipantCall.Write(aborted.write(), aborted.attempt() + 1, aborted.session())));
   }
 
   /// Reports the outcome of an entry to the participant.
@@ -258,7 +278,7 @@ public final class ParticipantHost {
     completing = entry;
     proposalsInLog -= entry.proposals.size();
     for (long proposal : entry.proposals) {
-      completeProposal(proposal, applied);
+      step(new Input.ProposalCompleted(proposal, applied));
     }
     if (applied) {
       step(new Input.BoundMoved());
@@ -269,11 +289,6 @@ public final class ParticipantHost {
   /// Returns whether a proposal is in an entry whose outcome the participant has not received yet.
   public boolean awaitsLog() {
     return proposalsInLog > 0;
-  }
-
-  private void completeProposal(long proposal, boolean applied) {
-    inFlight.remove(proposal);
-    step(new Input.ProposalCompleted(proposal, applied));
   }
 
   /// Makes the participant index the stored intents, even if no request arrives.
@@ -298,18 +313,27 @@ public final class ParticipantHost {
     step(new Input.Tick());
   }
 
+  private void step(Input input) {
+    step(List.of(input));
+  }
+
   /// Steps the participant. Inputs that a step causes are queued and processed afterwards, never
   /// reentrantly.
-  private void step(Input input) {
-    pendingInputs.add(input);
+  private void step(List<? extends Input> inputs) {
+    pendingInputs.add(inputs);
     if (pendingInputs.size() > 1) {
       return;
     }
     while (!pendingInputs.isEmpty()) {
       long millis = clock.physical().monotonicNanos() / 1_000_000;
-      StepTime now = new StepTime(clock.now(), millis, graceMillis);
-      List<Effect> effects =
-          ReadScope.cacheOnly(() -> participant.step(pendingInputs.element(), now));
+      List<Effect> effects;
+      long stamp = lock.lock();
+      try {
+        StepTime now = new StepTime(clock.now(), millis, graceMillis);
+        effects = ReadScope.cacheOnly(() -> participant.step(pendingInputs.element(), now));
+      } finally {
+        lock.unlock(stamp);
+      }
       effects.forEach(this::perform);
       pendingInputs.remove();
     }
@@ -353,10 +377,10 @@ public final class ParticipantHost {
 
   private void propose(Effect.Propose propose) {
     if (!clock.merge(propose.latest())) {
-      pendingInputs.add(new Input.ProposalCompleted(propose.proposal(), false));
+      pendingInputs.add(List.of(new Input.ProposalCompleted(propose.proposal(), false)));
       return;
     }
-    inFlight.add(propose.proposal());
+
     proposals.add(propose);
   }
 
@@ -368,7 +392,7 @@ public final class ParticipantHost {
             && (proposals.deferrableNanosLeft() <= 0 || participant.awaitsProposal()));
   }
 
-  /// Returns the number of proposals that a caller waits for.
+  /// Returns the number of callers that wait for a proposal.
   public int readyCount() {
     return proposals.readyCount();
   }
@@ -390,20 +414,40 @@ public final class ParticipantHost {
   /// Advances the closed timestamp, at or below which nothing more is written, and returns it. It
   /// lags behind the clock, because closing pushes the transactions in progress.
   public long advanceClosedTimestamp() {
-    boolean prompt = leader.closedTimestampPolicy.isPrompt(clock.physical().monotonicNanos());
-    long lag = prompt ? ClosedTimestampPolicy.PROMPT_LAG : leader.closedTimestampPolicy.lag();
-    long wanted = Math.min(clock.tick() - lag, floor.floor());
-    long closable = participant.maxClosableTimestamp(wanted);
-    if (closable > closedTimestamp) {
-      participant.closeTimestamp(closable);
-      closedTimestamp = closable;
+    return closeAndUnlock(lock.lock());
+  }
+
+  /// Like {@link #advanceClosedTimestamp}, but callable from any thread. Returns false if the
+  /// participant is busy.
+  public boolean tryAdvanceClosedTimestamp() {
+    long stamp = lock.tryLock(true);
+    if (stamp != 0) {
+      closeAndUnlock(stamp);
     }
-    closedForWatches = prompt ? closedTimestamp : 0;
-    return closedTimestamp;
+    return stamp != 0;
+  }
+
+  private long closeAndUnlock(long stamp) {
+    try {
+      ClosedTimestampPolicy policy = leader.closedTimestampPolicy;
+      long nowNanos = clock.physical().monotonicNanos();
+      long lag = policy.lag(nowNanos);
+      // A lagging floor limits what can be used, so closing more would push transactions in vain.
+      long wanted = lag == 0 ? clock.tick() : Math.min(clock.tick() - lag, floor.floor());
+      long closable = participant.maxClosableTimestamp(wanted);
+      if (closable > closedTimestamp) {
+        participant.closeTimestamp(closable);
+        closedTimestamp = closable;
+      }
+      closedForWatches = policy.isPrompt(nowNanos) ? closedTimestamp : 0;
+      return closedTimestamp;
+    } finally {
+      lock.unlock(stamp);
+    }
   }
 
   /// Returns, for watches, a timestamp up to which all writes in the spans are applied and no more
-  /// can occur. Returns 0 until a run has seen a request for prompt closing ({@link
+  /// can occur. Returns 0 until closing has seen a request for prompt closing ({@link
   /// ClosedTimestampPolicy#requestPrompt}). Callable from any thread.
   public long completeUpTo(List<Span> spans) {
     // Read in this order: every intent at or below the closed timestamp has been indexed.
@@ -435,21 +479,10 @@ public final class ParticipantHost {
     return current == leader && ownership == data.ownership();
   }
 
-  /// Returns whether the shard has no transactional state, and has had no transactional request for
-  /// a while.
-  public boolean isIdle() {
-    return clock.physical().monotonicNanos() - lastUsedNanos > IDLE_NANOS
-        && calls.isEmpty()
-        && inFlight.isEmpty()
-        && !proposals.hasKeyless()
-        && intents.isEmpty()
-        && !participant.hasSequenceValues()
-        && participant.lockHolders().isEmpty();
-  }
-
   /// Stops the host and fails all pending calls. Proposals that are in the log may still take
   /// effect.
   public void stop(Failure failure) {
+    lock.close();
     List<ParticipantCall> left = List.copyOf(calls.values());
     calls.clear();
     boolean withoutEffect = isCurrent(role.leader()) && !awaitsLog();

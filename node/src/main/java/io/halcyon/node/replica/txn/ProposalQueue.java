@@ -39,6 +39,9 @@ public final class ProposalQueue {
   private final Deque<Effect.Propose> deferrable = new ArrayDeque<>();
   // Large proposals. An entry takes only one, so that small proposals do not queue behind them all.
   private final Deque<Effect.Propose> large = new ArrayDeque<>();
+  // The callers of the ready and large proposals, beyond one for each.
+  private int furtherCallers;
+
   private boolean tookLarge;
   private long deferrableDeadlineNanos;
 
@@ -59,8 +62,8 @@ public final class ProposalQueue {
   }
 
   /// See {@link StagedLoads#register}.
-  boolean registerLoad(long number, ParticipantCall call) {
-    return loads.register(number, call);
+  void registerLoad(long number, ParticipantCall call) {
+    var _ = loads.register(number, call);
   }
 
   void unregisterLoad(long number) {
@@ -75,6 +78,7 @@ public final class ProposalQueue {
     if (loads.tryStage(propose)) {
       return;
     }
+    furtherCallers += callers(propose) - 1;
     if (isLarge(propose)) {
       large.add(propose);
       return;
@@ -101,7 +105,17 @@ public final class ProposalQueue {
             default -> 1;
           };
     }
+    count /= callers(propose);
     return count >= LARGE_CHANGES || (count >= LARGE_CHANGES / 4 && clock.physical().lacksCpu());
+  }
+
+  /// Returns the number of requests in a proposal. Only single operations share one.
+  private static int callers(Effect.Propose propose) {
+    int count = 0;
+    for (Change change : propose.changes()) {
+      count += change instanceof Change.RememberRequest ? 1 : 0;
+    }
+    return Math.max(1, count);
   }
 
   /// Returns the size of the batches that replicas read in order to apply a proposal.
@@ -151,9 +165,9 @@ public final class ProposalQueue {
     return deferrableDeadlineNanos - clock.physical().monotonicNanos();
   }
 
-  /// Returns the number of proposals that a caller waits for.
+  /// Returns the number of callers that wait for a proposal.
   int readyCount() {
-    return ready.size() + large.size() + loads.readyCount();
+    return ready.size() + large.size() + furtherCallers + loads.readyCount();
   }
 
   /// Returns whether the next entry is large enough without waiting for more.
@@ -181,7 +195,9 @@ public final class ProposalQueue {
         && (writer.count() == 0 || writer.bytes() + resolvedBytes < entryBytesMax)) {
       boolean awaited = !ready.isEmpty();
       Effect.Propose propose = awaited ? ready.remove() : deferrable.remove();
-      entry.awaitedCount += awaited ? 1 : 0;
+      int callers = callers(propose);
+      furtherCallers -= callers - 1;
+      entry.awaitedCount += awaited ? callers : 0;
       resolvedBytes += resolvedBytes(propose);
       latest = Math.max(latest, write(propose, writer, entry));
     }
@@ -205,6 +221,7 @@ public final class ProposalQueue {
   /// Fails the keyless writes and discards the proposals.
   void failAll(Failure failure) {
     keylessWrites.failAll(failure);
+    furtherCallers = 0;
     ready.clear();
     large.clear();
     deferrable.clear();

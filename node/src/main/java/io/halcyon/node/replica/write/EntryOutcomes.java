@@ -9,8 +9,8 @@ import io.halcyon.node.replica.state.ShardExecutor;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import java.util.Queue;
 
-/// Completes a leader's entries once they are applied or lost: clears their in-flight keys,
-/// notifies the participant of the outcome, and responds to the writes.
+/// Completes a leader's entries once they are applied or lost: notifies the participant of the
+/// outcome, and responds to the keyless writes.
 ///
 /// Thread-safe.
 public final class EntryOutcomes {
@@ -18,19 +18,16 @@ public final class EntryOutcomes {
   private final ReplicationSpans replicationSpans;
   private final ShardExecutor executor;
   private final WriteQueue writeQueue;
-  private final WriteResponder writeResponder;
 
   public EntryOutcomes(
       ReplicaRole role,
       ReplicationSpans replicationSpans,
       ShardExecutor executor,
-      WriteQueue writeQueue,
-      WriteResponder writeResponder) {
+      WriteQueue writeQueue) {
     this.role = role;
     this.replicationSpans = replicationSpans;
     this.executor = executor;
     this.writeQueue = writeQueue;
-    this.writeResponder = writeResponder;
   }
 
   /// Processes the completed entries, in log order.
@@ -40,19 +37,19 @@ public final class EntryOutcomes {
       switch (entry.outcome) {
         case Outcome.Applied _ -> {
           applied = true;
-          releaseWrites(state, entry, true);
+          recordSpans(entry);
           entry.markDone();
           notifyParticipant(entry);
-          respondToEntry(entry);
+          entry.writes.forEach(PendingWrite::respond);
         }
         case Outcome.Rejected(Failure failure) -> {
-          releaseWrites(state, entry, false);
+          recordSpans(entry);
           entry.markDone();
           notifyParticipant(entry);
           entry.writes.forEach(write -> write.fail(failure));
         }
         case Outcome.Unknown(String detail) -> {
-          // The entry may still be applied, so its keys stay pending. Only a new term settles its
+          // The entry may still be applied, so its keys stay in flight. Only a new term settles its
           // outcome.
           role.abandonTerm(state);
           entry.markDone();
@@ -69,7 +66,7 @@ public final class EntryOutcomes {
     }
   }
 
-  /// Notifies the participant, unless the entry was evaluated in plain mode.
+  /// Notifies the participant, if the entry is one of its own.
   private void notifyParticipant(InFlightEntry entry) {
     Queue<InFlightEntry> completions = entry.completionQueue;
     if (completions != null) {
@@ -77,23 +74,7 @@ public final class EntryOutcomes {
     }
   }
 
-  private void releaseWrites(LeaderState state, InFlightEntry entry, boolean applied) {
-    for (PendingWrite write : entry.writes) {
-      replicationSpans.record(write.span(), entry);
-      for (int stripe : write.stripes()) {
-        state.pending.end(stripe, applied ? write.commitTimestamp() : 0);
-      }
-      if (write.command().isClientRequest()) {
-        state.writesById.remove(write.command().id(), write);
-      }
-    }
-  }
-
-  private void respondToEntry(InFlightEntry entry) {
-    if (entry.lastTimestamp == 0 || role.isSystem()) {
-      entry.writes.forEach(PendingWrite::respond);
-    } else {
-      writeResponder.respondAfterFloor(entry.lastTimestamp, entry.session, entry.writes);
-    }
+  private void recordSpans(InFlightEntry entry) {
+    entry.writes.forEach(write -> replicationSpans.record(write.span(), entry));
   }
 }

@@ -19,10 +19,11 @@ import io.halcyon.txn.bound.LogBound;
 public final class EntryProposer {
   /// Chooses the closed timestamps of entries.
   public interface ClosedTimestampSource {
-    /// Returns a timestamp at or below which this leader writes nothing after `entry`.
+    /// Returns a timestamp at or below which this leader writes nothing after the entry that is
+    /// being proposed.
     ///
     /// @param latest the clock after the entry's evaluation
-    long closedTimestampFor(InFlightEntry entry, long latest);
+    long closedTimestamp(long latest);
   }
 
   private final ReplicaRole role;
@@ -57,7 +58,7 @@ public final class EntryProposer {
     this.outcomes = outcomes;
   }
 
-  /// Registers a new entry as in flight. Reads wait for it from now on.
+  /// Registers a new entry as in flight.
   public InFlightEntry beginEntry(LeaderState leader) {
     InFlightEntry entry = newEntry();
     leader.begin(entry);
@@ -66,7 +67,7 @@ public final class EntryProposer {
 
   /// Returns a new entry, which the caller registers with {@link LeaderState#begin}.
   public InFlightEntry newEntry() {
-    return new InFlightEntry(lease.session(), clock.peek());
+    return new InFlightEntry(lease.session());
   }
 
   /// Returns the writer for the next entry's effects, emptied. All entries share it.
@@ -80,12 +81,10 @@ public final class EntryProposer {
     long nextBound = bound.next(latest, clock.physical().millis());
     byte[] bytes = writer.finish(nextBound, closedTimestamp(leader, entry, source, latest));
     writer.clear();
-    metrics.proposed(entry.writes.size() + entry.proposals.size(), bytes.length);
+    metrics.proposed(
+        entry.writes.size() + Math.max(entry.proposals.size(), entry.awaitedCount), bytes.length);
     long proposedNanos = clock.physical().monotonicNanos();
     pacer.onProposed(entry.writes.size() + entry.awaitedCount, proposedNanos);
-    if (entry.lastTimestamp > 0) {
-      floor.onTimestampAssigned(role.shard(), entry.lastTimestamp);
-    }
     var _ =
         logHandle
             .get()
@@ -108,7 +107,7 @@ public final class EntryProposer {
   /// Returns the entry's closed timestamp; 0 if this leader may not close one.
   private long closedTimestamp(
       LeaderState leader, InFlightEntry entry, ClosedTimestampSource source, long latest) {
-    long closed = source.closedTimestampFor(entry, latest);
+    long closed = Math.min(source.closedTimestamp(latest), floor.floor());
     return bound.covers(leader.term, closed)
             && lease.holds(entry.session)
             && role.leader() == leader

@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The checks that a single write must pass before it is evaluated, in plain mode or by the
-/// participant: deadline, lease (C4), ownership (R1) and the age of its request id. Immutable.
+/// The checks that a single write must pass before it is evaluated: deadline, lease (C4), ownership
+/// (R1) and the age of its request id. Immutable.
 public final class WritePreconditions {
   private final ReplicaRole role;
   private final ReplicaData data;
@@ -60,7 +60,7 @@ public final class WritePreconditions {
   ///
   /// @param forgottenBeforeMillis see {@link
   ///   io.halcyon.raftstorage.engine.ShardStore#forgottenBeforeMillis}
-  public @Nullable Failure checkCommand(Command command, long forgottenBeforeMillis) {
+  private @Nullable Failure checkCommand(Command command, long forgottenBeforeMillis) {
     if (command instanceof Command.Records records) {
       return recordsCheck.check(records);
     }

@@ -7,12 +7,13 @@ import io.halcyon.node.replica.command.PendingWrite;
 import io.halcyon.node.replica.state.ReplicaMetrics;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.node.replica.state.ShardExecutor;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /// The writes that wait for evaluation at a shard, in arrival order, under the limits of {@link
-/// Backlog}. Plain mode can defer a write, which then stays ahead of all newer writes.
+/// Backlog}.
 ///
 /// Owned by the shard's executor, unless a method states otherwise.
 public final class WriteQueue {
@@ -25,9 +26,6 @@ public final class WriteQueue {
   private final ShardExecutor executor;
   private final Backlog backlog;
   private final ConcurrentLinkedQueue<PendingWrite> queue = new ConcurrentLinkedQueue<>();
-  private final ArrayDeque<PendingWrite> deferred = new ArrayDeque<>();
-  // The number of writes at the head of `deferred` that the current pass has not examined.
-  private int unexamined;
 
   public WriteQueue(
       ReplicaRole role,
@@ -83,60 +81,28 @@ public final class WriteQueue {
   }
 
   public boolean isEmpty() {
-    return queue.isEmpty() && deferred.isEmpty();
+    return queue.isEmpty();
   }
 
-  /// Returns the number of waiting writes, including the deferred ones.
   public int size() {
-    return backlog.ops() + deferred.size();
+    return backlog.ops();
   }
 
-  /// Removes and returns the oldest write; null if there is none.
-  public @Nullable PendingWrite poll() {
-    PendingWrite write = deferred.poll();
-    if (write == null) {
-      write = queue.poll();
-      if (write != null) {
-        backlog.release(write.bytes());
-      }
-    }
-    return write;
+  /// Returns the oldest write; null if there is none.
+  public @Nullable PendingWrite peek() {
+    return queue.peek();
   }
 
-  /// Puts back the write that {@link #poll} has just returned.
-  public void pushBack(PendingWrite write) {
-    deferred.addFirst(write);
+  /// Removes the write that {@link #peek} has returned.
+  public void remove() {
+    backlog.release(queue.remove().bytes());
   }
 
-  /// Begins a pass, which examines each waiting write at most once, oldest first.
-  public void beginPass() {
-    unexamined = deferred.size();
-  }
-
-  /// Returns the next write of the pass; null if there is none.
-  public @Nullable PendingWrite peekNext() {
-    return unexamined > 0 ? deferred.peek() : queue.peek();
-  }
-
-  /// Removes the write that {@link #peekNext} has returned.
-  public void removeNext() {
-    if (unexamined > 0) {
-      unexamined--;
-      deferred.remove();
-    } else {
-      backlog.release(queue.remove().bytes());
-    }
-  }
-
-  /// Keeps a removed write for the next pass.
-  public void defer(PendingWrite write) {
-    deferred.add(write);
-  }
-
-  /// Restores the order: the writes just deferred are older than those that were not examined.
-  public void endPass() {
-    for (; unexamined > 0; unexamined--) {
-      deferred.add(deferred.remove());
-    }
+  /// Removes and returns the no-ops, which need no participant.
+  public List<PendingWrite> takeConfirmations() {
+    List<PendingWrite> taken = new ArrayList<>();
+    queue.removeIf(write -> write.command() instanceof Command.Confirm && taken.add(write));
+    taken.forEach(write -> backlog.release(write.bytes()));
+    return taken;
   }
 }

@@ -23,10 +23,15 @@ public final class WriteResponder {
   /// lease, as they do below cluster version 12, fail as ambiguous if that lease has lapsed
   /// meanwhile (C3). The timestamp lease (C4) needs no second check.
   public void respondAfterFloor(long timestamp, long session, List<PendingWrite> writes) {
+    if (role.isSystem()) {
+      // The floor depends on the system shard's writes, so these must not wait for it.
+      writes.forEach(PendingWrite::respond);
+      return;
+    }
     floor.whenPassed(
         timestamp,
         () -> {
-          if (role.isSystem() || lease.holds(session)) {
+          if (lease.holds(session)) {
             writes.forEach(PendingWrite::respond);
           } else {
             Failure failure =

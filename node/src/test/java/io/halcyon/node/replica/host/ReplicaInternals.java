@@ -1,6 +1,6 @@
 package io.halcyon.node.replica.host;
 
-import io.halcyon.node.replica.mode.LeaderModes;
+import io.halcyon.node.replica.evaluation.CurrentParticipant;
 import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaRole;
 
@@ -16,7 +16,7 @@ public final class ReplicaInternals {
     return replica.data();
   }
 
-  public static LeaderModes modes(Replica replica) {
-    return replica.modes();
+  public static CurrentParticipant participant(Replica replica) {
+    return replica.participant();
   }
 }

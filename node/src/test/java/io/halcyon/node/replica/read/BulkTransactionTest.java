@@ -149,7 +149,7 @@ class BulkTransactionTest {
   void aPushedDownScanSeesEachRowOnceWhileTheIntentsAreResolved() {
     beginResolution();
     IntentIndex index =
-        Objects.requireNonNull(ReplicaInternals.modes(shard.replica(1)).current().intentIndex());
+        Objects.requireNonNull(ReplicaInternals.participant(shard.replica(1)).intentIndex());
     assertThat(index.isResolving(TABLE)).isTrue();
     KeyCollector seen = new KeyCollector(new ArrayList<>());
 
@@ -210,7 +210,8 @@ class BulkTransactionTest {
   @Test
   void theSweeperResolvesTheBatchesOfASilentCoordinatorWithOnePush() {
     List<Request> sent = new ArrayList<>();
-    var sweeper = new IntentSweeper(TestShard.SHARD, ReplicaInternals.modes(shard.replica(1)));
+    var sweeper =
+        new IntentSweeper(TestShard.SHARD, ReplicaInternals.participant(shard.replica(1)));
 
     sweeper.sweep(
         (_, request) -> {

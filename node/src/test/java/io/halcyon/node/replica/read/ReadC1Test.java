@@ -13,7 +13,6 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.node.replica.host.ReplicaInternals;
-import io.halcyon.node.replica.state.PendingKeys;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
@@ -21,7 +20,6 @@ import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,7 +97,8 @@ class ReadC1Test {
     try (TestShard shard = TestShard.led(directory, 3)) {
       shard.write(1, put("a", "old"));
       shard.partition(1);
-      shard.lead(2);
+      assertThat(shard.log().elect(shard.node(2).id())).isTrue();
+      shard.settle();
       // Under the old bound it is still right: the successor writes above it.
       Answer early = shard.begin(1, get("a"));
       assertThat(early.value()).isEqualTo("old");
@@ -221,10 +220,7 @@ class ReadC1Test {
       // The read has its timestamp and has seen nothing in flight.
       Answer deleted = shard.write(1, delete("a"));
       assertThat(deleted.timestamp()).isGreaterThan(readAt);
-      PendingKeys pending =
-          Objects.requireNonNull(ReplicaInternals.role(shard.replica(1)).leader()).pending;
-      Query.ReadResult result =
-          new Queries.Get(get("a")).read(shard.node(1).store(), readAt, pending);
+      Query.ReadResult result = new Queries.Get(get("a")).read(shard.node(1).store(), readAt);
       Answer answer = new Answer();
       answer.ok(result.body());
       assertThat(answer.value()).isEqualTo("1");

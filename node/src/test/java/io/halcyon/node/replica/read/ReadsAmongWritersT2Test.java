@@ -34,18 +34,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests T2 on a shard's replicas: every read, on any node and in either evaluation mode, returns
-/// the value committed at its timestamp.
+/// Tests T2 on a shard's replicas: every read, on any node, returns the value committed at its
+/// timestamp.
 ///
 /// The simulation checks the protocol, and this test checks the code around it. Nothing runs to
 /// completion on its own here. A read can occur between any two steps of the log and of the
-/// evaluation, while the leader, the ownership and the evaluation mode change.
+/// evaluation, while the leader and the ownership change.
 class ReadsAmongWritersT2Test {
   private static final String KEY = "a";
   private static final int NODES = 3;
   private static final int STEPS = 3_000;
 
-  /// The idle time after which a shard without transactions returns to plain mode.
+  /// The idle time after which timestamps are closed as if there were no transactions.
   private static final long IDLE_MILLIS = 11_000;
 
   @TempDir Path directory;
@@ -183,7 +183,6 @@ class ReadsAmongWritersT2Test {
         case 4, 5 -> read("multi-get", node, Requests.multiGet(at, KEY), Run::gotAll);
         case 6, 7 -> read("scan", node, Requests.scan(at), Run::scanned);
         default -> {
-          // Kept rare, because a transactional read starts the participant.
           if (random.nextInt(4) == 0) {
             TxnAnswer answer = shard.ask(node, Transactions.read(Transactions.txn(KEY), at, KEY));
             reads.add(new Read("transaction's read", () -> seen(answer.response())));

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.node.testing.TestShard;
+import io.halcyon.node.testing.Transactions;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.TxnRef;
@@ -58,9 +59,23 @@ class ClosedTimestampPolicyTest {
       long written = shard.write(1, put("a", "1")).timestamp();
       shard.elapse(200);
 
-      assertThat(shard.replica(1).resolvedTimestamp()).as("is about to find out").isZero();
-      shard.evaluate();
       assertThat(shard.replica(1).resolvedTimestamp()).isGreaterThanOrEqualTo(written);
+    }
+  }
+
+  @Test
+  void aWatchSeesASingleWriteAtOnceUnlessTransactionsWrite() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3)) {
+      shard.elapse(2_000);
+      shard.transact(1, read(txn("z"), 0, "z"));
+      long alone = shard.write(1, put("a", "1")).timestamp();
+      assertThat(shard.replica(1).resolvedTimestamp()).isGreaterThanOrEqualTo(alone);
+
+      shard.transact(1, Transactions.commitOnePhase(txn("b"), set("b", "1")));
+      long beside = shard.write(1, put("a", "2")).timestamp();
+      assertThat(shard.replica(1).resolvedTimestamp()).isLessThan(beside);
+      shard.elapse(100);
+      assertThat(shard.replica(1).resolvedTimestamp()).isGreaterThanOrEqualTo(beside);
     }
   }
 

@@ -105,6 +105,7 @@ class OwnershipR1Test {
       shard.submit(1, put(moved, "1"));
       shard.evaluate();
       Answer read = shard.begin(1, get(moved));
+      shard.evaluate();
       var installed = shard.replica(1).tokenOwnership().putOwnership(SHARED);
       shard.settle();
       assertThat(installed).isCompletedWithValue(true);

@@ -20,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.wire.OpRequest;
+import io.halcyon.node.replica.host.ReplicaInternals;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
@@ -38,12 +39,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Transactions and single operations at one shard's leader.
 class ParticipantHostTest {
-  private static final long IDLE_MILLIS = 12_000;
 
   @TempDir Path directory;
 
@@ -246,7 +248,7 @@ class ParticipantHostTest {
         shard.evaluate();
         shard.log().step();
       }
-      assertThat(shard.replica(2).hostsTransactions()).isFalse();
+      assertThat(ReplicaInternals.participant(shard.replica(2)).host()).isNull();
       List<Answer> reads =
           List.of(
               shard.begin(2, get("a")), shard.begin(2, multiGet(0, "a")), shard.begin(2, scan(0)));
@@ -290,24 +292,81 @@ class ParticipantHostTest {
   }
 
   @Test
-  void whenTransactionsAreOverTheShardGoesBackToThePlainWay() throws IOException {
+  void writesOfOneKeyThatWaitForAnEntryShareTheNext() throws IOException {
     try (TestShard shard = TestShard.led(directory, 3)) {
-      shard.transact(1, commitOnePhase(txn("a"), set("a", "1")));
-      assertThat(shard.replica(1).hostsTransactions()).isTrue();
-      shard.elapse(IDLE_MILLIS);
-      assertThat(shard.replica(1).hostsTransactions()).isFalse();
-      shard.write(1, put("a", "2"));
-      assertThat(shard.read(1, get("a")).value()).isEqualTo("2");
+      shard.elapse(2_000); // The first tick commits an entry of its own.
+      long before = shard.replica(1).store().appliedIndex();
+      List<Answer> answers = new ArrayList<>();
+      for (int i = 0; i < 100; i++) {
+        answers.add(shard.submit(1, Requests.increment("n", 1)));
+        shard.evaluate();
+      }
+      shard.elapse(100);
+
+      assertThat(answers.stream().map(answer -> answer.result().getIncrement().getValue()))
+          .containsExactlyElementsOf(LongStream.rangeClosed(1, 100).boxed().toList());
+      assertThat(shard.replica(1).store().appliedIndex() - before).isEqualTo(2);
     }
   }
 
   @Test
-  void aShardWithALockStaysAsItIs() throws IOException {
+  void writesThatQueuedForALockShareAnEntryAfterIt() throws IOException {
     try (TestShard shard = TestShard.led(directory, 3)) {
+      TxnRef holder = txn("n");
+      shard.transact(1, lock(holder, "n"));
+      List<OpRequest> requests =
+          Stream.generate(() -> Requests.increment("n", 1)).limit(100).toList();
+      // The queue of a lock is ordered by age, not by arrival.
+      List<Answer> answers =
+          requests.reversed().stream().map(each -> shard.write(1, each)).toList();
+      long before = shard.replica(1).store().appliedIndex();
+
+      shard.ask(1, commitOnePhase(holder, set("n", "1000")));
+      shard.elapse(100);
+
+      assertThat(answers.stream().map(answer -> answer.result().getIncrement().getValue()))
+          .containsExactlyInAnyOrderElementsOf(LongStream.rangeClosed(1001, 1100).boxed().toList());
+      assertThat(shard.replica(1).store().appliedIndex() - before).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void operationsWithLargeResultsAreEvaluatedAFewAtATime() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 1)) {
+      shard.write(1, put("a", "v".repeat(1 << 20)));
+      List<Answer> answers = new ArrayList<>();
+      for (int i = 0; i < 20; i++) {
+        var gets = List.of(Requests.reading("a"));
+        answers.add(
+            shard.submit(1, Requests.conditional(Requests.id(), List.of(), gets, List.of())));
+      }
+      shard.evaluate();
+      long evaluated = shard.node(1).clock().peek();
+      shard.pass(10);
+      shard.elapse(100);
+
+      assertThat(answers.stream().map(answer -> answer.result().getConditional().getTimestamp()))
+          .filteredOn(at -> at <= evaluated)
+          .hasSize(16);
+    }
+  }
+
+  @Test
+  void aGetBesideALockNeedsNoRunAndLaterWritesGoAboveIt() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3)) {
+      shard.write(1, put("a", "0"));
+      shard.elapse(2_000);
+      shard.write(1, put("b", "0"));
       TxnRef txn = txn("a");
-      shard.transact(1, prepare(txn, set("a", "1")));
-      shard.elapse(IDLE_MILLIS);
-      assertThat(shard.replica(1).hostsTransactions()).isTrue();
+      long snapshot = shard.transact(1, lock(txn, "a")).as(Response.Locked.class).at();
+      shard.pass(10);
+
+      Answer read = shard.begin(1, get("a"));
+
+      assertThat(read.value()).isEqualTo("0");
+      Request prepare = new Request.Prepare(txn, List.of(set("a", "1")), snapshot);
+      assertThat(shard.transact(1, prepare).as(Response.Prepared.class).at())
+          .isGreaterThan(read.readAt());
     }
   }
 

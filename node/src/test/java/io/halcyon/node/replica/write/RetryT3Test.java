@@ -240,11 +240,13 @@ class RetryT3Test {
       ReplicaInternals.role(shard.replica(1)).setLeaderState(term);
       Answer retry = shard.submit(1, request);
       shard.evaluate();
-      assertThat(retry.failure()).isInstanceOf(Failure.NotLeader.class);
+      assertThat(retry.answered()).isFalse();
 
       ReplicaInternals.role(shard.replica(1)).setLeaderState(null);
+      shard.replica(1).startEvaluation();
       shard.node(1).loseOutcomes(false);
       shard.settle();
+      assertThat(retry.failure()).isInstanceOf(Failure.NotLeader.class);
       shard.lead(1);
       assertThat(shard.write(1, request).result().getIncrement().getValue()).isEqualTo(5);
       assertThat(shard.read(1, get("n")).value()).isEqualTo("5");

@@ -7,8 +7,8 @@ import java.util.List;
 
 /// Defines which records a purge of some tokens removes. The replica checksum skips exactly these.
 public final class PurgedRecords {
-  /// The families in the order of a purge. Intents are first, because they keep a shard out of
-  /// plain mode. Intent batches span tokens, and stay until each half has resolved them.
+  /// The families in the order of a purge. Intents are first, because each new participant scans
+  /// them. Intent batches span tokens, and stay until each half has resolved them.
   static final List<ColumnFamily> FAMILIES =
       List.of(
           ColumnFamily.INTENTS,

@@ -57,8 +57,8 @@ public interface Storage extends ClusterVersionSource {
   /// timestamp.
   KeyWatch watch(List<byte[]> prefixes, long after);
 
-  /// Returns whether keys with a prefix and without a distribution part may exist. It uses no
-  /// transaction, so polling does not keep a shard out of plain mode.
+  /// Returns whether keys with a prefix and without a distribution part may exist. It costs one
+  /// request and no transaction, so it suits polling.
   boolean mayHave(byte[] prefix);
 
   /// Returns the approximate current size in bytes of the keys with the given prefixes and their

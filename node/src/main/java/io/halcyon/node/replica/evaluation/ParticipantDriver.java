@@ -1,6 +1,7 @@
-package io.halcyon.node.replica.mode;
+package io.halcyon.node.replica.evaluation;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.command.Command;
 import io.halcyon.node.replica.command.PendingWrite;
 import io.halcyon.node.replica.state.InFlightEntry;
@@ -18,25 +19,26 @@ import io.halcyon.node.replica.write.WritePreconditions;
 import io.halcyon.node.replica.write.WriteQueue;
 import io.halcyon.raftstorage.engine.rocks.ReadScope;
 import io.halcyon.raftstorage.log.ReplicatedLog;
-import io.halcyon.txn.lock.LockTable;
-import io.halcyon.txn.participant.IntentHolder;
-import io.halcyon.txn.participant.IntentIndex;
-import io.halcyon.txn.record.Span;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
-/// The leader's mode while transactions use the shard: all reads and writes go through the
-/// participant, which respects locks and intents. An instance serves one term and one ownership.
+/// Moves a shard's queued requests into its participant, and the participant's proposals into log
+/// entries. An instance serves one term and one ownership.
 ///
-/// Owned by the shard's executor, except for the methods that {@link LeaderMode} declares.
-public final class ParticipantMode implements LeaderMode {
+/// Single writes stay in their queue until an entry is due. They are then evaluated in one step, so
+/// that writes of one key share the entry, and until then they count against the queue's limits and
+/// delay no read.
+///
+/// Owned by the shard's executor.
+public final class ParticipantDriver {
   private static final int YIELDED_STEPS_MAX = 8;
 
   private final ReplicaRole role;
   private final Lease lease;
+  private final ReplicaConfig config;
   private final ShardExecutor executor;
   private final WriteQueue writeQueue;
   private final ParticipantCallQueue callQueue;
@@ -46,13 +48,14 @@ public final class ParticipantMode implements LeaderMode {
   private final TickTimer ticks;
   private final LeaderState leader;
   private final ParticipantHost host;
-  // Filled by the threads that complete this mode's entries.
+  // Filled by the threads that complete this participant's entries.
   private final Queue<InFlightEntry> completedEntries = new ConcurrentLinkedQueue<>();
   private int yieldedSteps;
 
-  public ParticipantMode(
+  public ParticipantDriver(
       ReplicaRole role,
       Lease lease,
+      ReplicaConfig config,
       ShardExecutor executor,
       WriteQueue writeQueue,
       ParticipantCallQueue callQueue,
@@ -64,6 +67,7 @@ public final class ParticipantMode implements LeaderMode {
       ParticipantHost host) {
     this.role = role;
     this.lease = lease;
+    this.config = config;
     this.executor = executor;
     this.writeQueue = writeQueue;
     this.callQueue = callQueue;
@@ -75,8 +79,8 @@ public final class ParticipantMode implements LeaderMode {
     this.host = host;
   }
 
-  void start() {
-    host.start();
+  ParticipantHost host() {
+    return host;
   }
 
   /// Lets the participant evaluate until the time slice ends. Returns whether there may be more
@@ -91,15 +95,12 @@ public final class ParticipantMode implements LeaderMode {
       readsLeft = host.completeRead();
     } while (readsLeft && !executor.isSliceOver());
     ReadScope.sharingIterator(this::deliverCalls);
-    deliverWrites();
+    deliverLoads();
     deliverLargeCall();
     host.advanceClosedTimestamp();
-    proposeEntries();
+    boolean writesLeft = proposeEntries();
     ticks.schedule(host.nextTickMillis() * 1_000_000);
-    return readsLeft
-        || !writeQueue.isEmpty()
-        || !callQueue.isEmpty()
-        || !completedEntries.isEmpty();
+    return readsLeft || writesLeft || !callQueue.isEmpty() || !completedEntries.isEmpty();
   }
 
   private void deliverCompletedEntries() {
@@ -137,53 +138,76 @@ public final class ParticipantMode implements LeaderMode {
 
   private void deliver(ParticipantCall call) {
     if (host.accepts(call)) {
-      host.submit(call);
+      host.submit(List.of(call));
     } else {
       ParticipantResponder.fail(call, role.notLeader());
     }
   }
 
-  /// Passes queued writes to the participant until the time slice ends.
-  private void deliverWrites() {
-    do {
-      PendingWrite write = writeQueue.poll();
-      if (write == null) {
-        return;
-      }
-      deliver(write);
-    } while (!executor.isSliceOver());
-  }
-
-  private void deliver(PendingWrite write) {
-    Failure refused = preconditions.check(write, leader.term);
-    if (refused != null) {
-      leader.failUnproposed(write, refused);
-    } else if (write.command() instanceof Command.Keyless) {
-      host.submitKeyless(write);
-    } else {
-      if (write.command().isClientRequest()) {
-        leader.writesById.remove(write.command().id(), write);
-      }
-      host.submit(new ParticipantCall.Write(write, 0, lease.session()));
+  /// Passes loads to the participant early, so that their files are staged while an entry is in
+  /// flight.
+  private void deliverLoads() {
+    while (!executor.isSliceOver() && isLoad(writeQueue.peek())) {
+      deliverWrites(1);
     }
   }
 
-  private void proposeEntries() {
+  private static boolean isLoad(@Nullable PendingWrite write) {
+    return write != null && write.command() instanceof Command.Load;
+  }
+
+  /// Passes queued writes to the participant in one step, at most as many as fill an entry.
+  private void deliverWrites(int countMax) {
+    List<ParticipantCall.Write> calls = new ArrayList<>();
+    long bytes = 0;
+    for (int taken = 0; taken < countMax; taken++) {
+      PendingWrite write = writeQueue.peek();
+      if (write == null || (taken > 0 && bytes + write.bytes() > config.entryBytesMax())) {
+        break;
+      }
+      writeQueue.remove();
+      bytes += write.bytes();
+      Failure refused = preconditions.check(write, leader.term);
+      if (refused != null) {
+        write.fail(refused);
+      } else if (write.command() instanceof Command.Keyless) {
+        host.submitKeyless(write);
+      } else {
+        calls.add(new ParticipantCall.Write(write, 0, lease.session()));
+      }
+    }
+    host.submit(calls);
+  }
+
+  /// Proposes the entries that are due. Returns whether the time slice ended first.
+  private boolean proposeEntries() {
     if (leader.inFlightCount() == 0) {
-      pacer.onNoEntryInFlight(host.readyCount());
+      pacer.onNoEntryInFlight(waitingCount());
     }
-    while (host.hasProposals() && mayPropose()) {
+    while ((host.hasProposals() || !writeQueue.isEmpty()) && mayPropose()) {
       if (leader.inFlightCount() == 0
           && !host.hasLargeProposal()
-          && pacer.delaysEntry(host.readyCount())) {
-        return;
+          && pacer.delaysEntry(waitingCount())) {
+        return false;
       }
-      InFlightEntry entry = entries.newEntry();
-      entry.completionQueue = completedEntries;
-      leader.begin(entry);
-      host.fillEntry(entries.beginEffects(leader), entry);
-      entries.propose(leader, entry, this);
+      deliverWrites(config.entryOpsMax());
+      if (host.hasProposals()) {
+        InFlightEntry entry = entries.newEntry();
+        entry.completionQueue = completedEntries;
+        leader.begin(entry);
+        host.fillEntry(entries.beginEffects(leader), entry);
+        entries.propose(leader, entry, _ -> host.advanceClosedTimestamp());
+      }
+      if (executor.isSliceOver()) {
+        return true;
+      }
     }
+    return false;
+  }
+
+  /// Returns the number of callers that wait for the next entry.
+  private int waitingCount() {
+    return host.readyCount() + writeQueue.size();
   }
 
   /// Returns whether another entry may be proposed. One extra entry is allowed if the newest has no
@@ -192,11 +216,12 @@ public final class ParticipantMode implements LeaderMode {
     int inFlight = leader.inFlightCount();
     InFlightEntry newest = leader.newest();
     boolean unawaited = newest != null && newest.awaitedCount == 0 && newest.writes.isEmpty();
-    return pacer.allowsEntry(unawaited && host.readyCount() > 0 ? inFlight - 1 : inFlight);
+    return pacer.allowsEntry(unawaited && waitingCount() > 0 ? inFlight - 1 : inFlight);
   }
 
-  /// Lets the participant respond to its applied writes before a handover stops it, so that no
-  /// write becomes ambiguous. Returns false while the outcome of an entry is pending.
+  /// Lets the participant respond to its applied writes before it is stopped or the ownership
+  /// changes, so that no write becomes ambiguous. Returns false while the outcome of an entry is
+  /// pending.
   boolean drain() {
     if (!host.isCurrent(leader)) {
       return true;
@@ -205,63 +230,14 @@ public final class ParticipantMode implements LeaderMode {
     return !host.awaitsLog();
   }
 
-  /// See {@link ParticipantHost#isIdle}.
-  boolean isIdle() {
-    return host.isIdle();
-  }
-
-  /// Returns whether this mode belongs to the leader's term.
+  /// Returns whether the participant belongs to the leader's term.
   boolean belongsTo(@Nullable LeaderState current) {
     return current == leader;
-  }
-
-  /// Returns whether this mode belongs to the leader's term and the shard's current ownership.
-  public boolean isCurrent(@Nullable LeaderState current) {
-    return host.isCurrent(current);
-  }
-
-  public LockTable locks() {
-    return host.locks();
   }
 
   /// Stops the participant and fails its pending calls.
   void stop(Failure failure) {
     ticks.reset();
     host.stop(failure);
-  }
-
-  @Override
-  public long closedTimestampFor(InFlightEntry entry, long latest) {
-    return host.advanceClosedTimestamp();
-  }
-
-  @Override
-  public boolean hasLocks() {
-    return host.hasLocks();
-  }
-
-  @Override
-  public List<IntentHolder> intentHolders() {
-    return host.intents().holders();
-  }
-
-  @Override
-  public @Nullable IntentIndex intentIndex() {
-    return host.isCurrent(role.leader()) ? host.intents() : null;
-  }
-
-  @Override
-  public long completeUpTo(List<Span> spans) {
-    return host.completeUpTo(spans);
-  }
-
-  @Override
-  public OptionalLong appliedUpTo(LeaderState current, List<Span> spans, long latest) {
-    long applied = host.completeUpTo(spans);
-    if (latest - applied > ParticipantHost.CLOSING_LAG_MAX) {
-      // A run advances the closed timestamp, and callers poll repeatedly.
-      executor.schedule();
-    }
-    return OptionalLong.of(applied);
   }
 }

@@ -1,15 +1,16 @@
-package io.halcyon.node.replica.mode;
+package io.halcyon.node.replica.evaluation;
 
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.state.LeaderState;
 import io.halcyon.node.replica.state.ReplicaRole;
+import io.halcyon.node.replica.state.ShardExecutor;
+import io.halcyon.node.replica.txn.ParticipantHost;
 import io.halcyon.node.replica.write.InternalWrites;
 import io.halcyon.txn.bound.LogBound;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.util.List;
-import java.util.OptionalLong;
 
 /// Computes a shard's resolved timestamp at its leader: everything at or below it is applied and
 /// visible, and no leader will write there any more. Thread-safe.
@@ -20,22 +21,25 @@ public final class ResolvedTimestamps {
   private final LogBound bound;
   private final HlcClock clock;
   private final FloorKeeper floor;
+  private final ShardExecutor executor;
   private final InternalWrites internalWrites;
-  private final LeaderModes modes;
+  private final CurrentParticipant participant;
 
   public ResolvedTimestamps(
       ReplicaRole role,
       LogBound bound,
       HlcClock clock,
       FloorKeeper floor,
+      ShardExecutor executor,
       InternalWrites internalWrites,
-      LeaderModes modes) {
+      CurrentParticipant participant) {
     this.role = role;
     this.bound = bound;
     this.clock = clock;
     this.floor = floor;
+    this.executor = executor;
     this.internalWrites = internalWrites;
-    this.modes = modes;
+    this.participant = participant;
   }
 
   /// Returns the resolved timestamp of all keys. Negative if this replica is not the leader; 0 if
@@ -54,13 +58,15 @@ public final class ResolvedTimestamps {
     leader.closedTimestampPolicy.requestPrompt(clock.physical().monotonicNanos());
     // A successor is only guaranteed to write above the bound that this term has in the log (C1).
     long covered = bound.covered(leader.term);
-    // A write that takes its timestamp after this reading is above it.
-    long latest = clock.peek();
-    OptionalLong applied = modes.current().appliedUpTo(leader, spans, latest);
-    if (applied.isEmpty()) {
+    ParticipantHost host = participant.host();
+    if (host == null || !host.isCurrent(leader)) {
       return 0;
     }
-    long shown = Math.min(applied.getAsLong(), floor.floor());
+    if (!host.tryAdvanceClosedTimestamp()) {
+      // A run advances it too, and callers poll repeatedly.
+      executor.schedule();
+    }
+    long shown = Math.min(host.completeUpTo(spans), floor.floor());
     if (covered > 0 && covered < shown) {
       var _ = internalWrites.renewBound();
     }

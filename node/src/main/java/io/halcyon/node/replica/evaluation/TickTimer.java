@@ -1,4 +1,4 @@
-package io.halcyon.node.replica.mode;
+package io.halcyon.node.replica.evaluation;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.node.replica.state.EvaluationExecutors;

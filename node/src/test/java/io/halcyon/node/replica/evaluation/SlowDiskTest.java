@@ -1,4 +1,4 @@
-package io.halcyon.node.replica.mode;
+package io.halcyon.node.replica.evaluation;
 
 import static io.halcyon.node.testing.Transactions.key;
 import static io.halcyon.node.testing.Transactions.set;
@@ -17,6 +17,7 @@ import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
+import io.halcyon.txn.record.Write;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,13 +38,15 @@ class SlowDiskTest {
   private final RequestId earlier = Requests.id();
   private TestShard shard;
   private long firstPut;
+  private long fifthPut;
 
   @BeforeEach
   void storeColdKeys(@TempDir Path directory) throws IOException {
     shard = TestShard.led(directory, 3);
     firstPut = shard.write(1, Requests.put("c0", COLD, 0, earlier)).timestamp();
     for (int i = 1; i < 10; i++) {
-      shard.write(1, Requests.put("c" + i, COLD));
+      long at = shard.write(1, Requests.put("c" + i, COLD)).timestamp();
+      fifthPut = i == 4 ? at : fifthPut;
     }
     shard.node(1).store().flush();
     shard.holdDisk();
@@ -113,6 +116,11 @@ class SlowDiskTest {
     assertThat(shard.read(1, Requests.get("c2")).value()).isEqualTo("put");
   }
 
+  /// Returns a write that must look up its key, as a blind write above all versions need not.
+  private Write unlessChanged(String name) {
+    return new Write(key(name), set(name, "v").value(), fifthPut);
+  }
+
   @Test
   void transactionsWaitOnTheReadPool() {
     TxnRef prepared = txn("p");
@@ -126,8 +134,8 @@ class SlowDiskTest {
 
     TxnAnswer read = shard.ask(1, Transactions.read(txn("a"), 0, "c1"));
     TxnAnswer lock = shard.ask(1, Transactions.lock(txn("a"), "c2"));
-    TxnAnswer prepare = shard.ask(1, Transactions.prepare(txn("a"), set("c3", "v")));
-    TxnAnswer commit = shard.ask(1, Transactions.commitOnePhase(txn("a"), set("c4", "v")));
+    TxnAnswer prepare = shard.ask(1, Transactions.prepare(txn("a"), unlessChanged("c3")));
+    TxnAnswer commit = shard.ask(1, Transactions.commitOnePhase(txn("a"), unlessChanged("c4")));
     TxnAnswer refresh = shard.ask(1, new Request.Refresh(txn("a").id(), checks, at, List.of()));
     TxnAnswer status = shard.ask(1, new Request.Status(txn("c0", earlier)));
     TxnAnswer resolve =

@@ -1,4 +1,4 @@
-package io.halcyon.node.replica.mode;
+package io.halcyon.node.replica.evaluation;
 
 import static io.halcyon.node.testing.Requests.addition;
 import static io.halcyon.node.testing.Requests.conditional;
