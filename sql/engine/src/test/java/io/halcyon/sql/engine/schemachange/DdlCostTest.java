@@ -12,11 +12,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The work of DDL does not depend on the objects that it leaves alone.
+@Tag("slow")
 class DdlCostTest {
   /// Leaves nothing behind, so it can be repeated.
   private static final List<String> STATEMENTS =
