@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine.transaction;
 
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -384,8 +383,7 @@ final class SchemaBoundTransaction {
       outcomeKnown = true;
       return at;
     } catch (HalcyonException e) {
-      outcomeKnown =
-          e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
+      outcomeKnown = e.failure().isConflict();
       throw e;
     } finally {
       if (held != null) {
