@@ -51,6 +51,7 @@ public final class AnswerCorpus {
           "search-configurations",
           "samples",
           "actions",
+          "cascade-triggers",
           "lookalikes",
           "catalogs",
           "vector",

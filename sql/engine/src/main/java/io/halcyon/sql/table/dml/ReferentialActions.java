@@ -208,8 +208,11 @@ final class ReferentialActions {
       // A trigger may skip the change of a row.
       checks.forEach(foreignKeys::checkAtStatementEnd);
     }
+    if (found.isEmpty() && child.triggers().isEmpty()) {
+      return;
+    }
     Runnable change = () -> change(check, found, action, chosen, replacement);
-    if (found.isEmpty() || (deletes && !triggered)) {
+    if (deletes && !triggered) {
       // No expression is evaluated.
       change.run();
     } else {
@@ -250,10 +253,16 @@ final class ReferentialActions {
       @Nullable Object @Nullable [] replacement) {
     TableDescriptor child = check.child();
     boolean deletes = action == ActionKind.CASCADE && replacement == null;
+    // The action is a statement of its own, whose triggers fire even if it finds no row.
+    tableModifier
+        .triggers()
+        .fireBeforeStatement(
+            child,
+            deletes ? Event.DELETE : Event.UPDATE,
+            deletes ? Set.of() : Set.copyOf(ForeignKeys.ordinals(child, chosen)));
     for (Supplier<Batch> retained : found) {
       Batch rows = retained.get();
       if (deletes) {
-        tableModifier.triggers().fireBeforeStatement(child, Event.DELETE, Set.of());
         var _ = tableModifier.rows().delete(child, rows);
         continue;
       }
@@ -282,7 +291,6 @@ final class ReferentialActions {
             ordinal,
             Vector.repeat(
                 table.columns().get(ordinal).sqlType().physicalType(), value, before.size())));
-    tableModifier.triggers().fireBeforeStatement(table, Event.UPDATE, set.keySet());
     var _ =
         tableModifier
             .rows()
