@@ -52,6 +52,7 @@ public final class AnswerCorpus {
           "samples",
           "actions",
           "cascade-triggers",
+          "row-overloads",
           "lookalikes",
           "catalogs",
           "vector",
