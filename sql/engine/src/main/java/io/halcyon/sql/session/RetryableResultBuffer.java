@@ -6,6 +6,8 @@ import io.halcyon.sql.context.Client;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.memory.Spool;
+import io.halcyon.sql.settings.ParsedSettings;
+import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayList;
@@ -20,7 +22,8 @@ final class RetryableResultBuffer implements AutoCloseable {
   private static final long BYTES_MAX = 64 << 10;
 
   private final Client client;
-  private final List<Batch> batches = new ArrayList<>();
+  private final Settings settings;
+  private final List<Buffered> batches = new ArrayList<>();
   private List<OutputColumn> columns = List.of();
   private Supplier<@Nullable MemoryBudget> budgets = () -> null;
   private @Nullable MemoryBudget budget;
@@ -30,9 +33,13 @@ final class RetryableResultBuffer implements AutoCloseable {
   private long bytes;
   private boolean streaming;
 
+  /// Rows with the settings that decide their text, which `set_config` may change at any row.
+  private record Buffered(Batch rows, ParsedSettings settings) {}
+
   /// @param buffers whether to buffer at all
-  RetryableResultBuffer(Client client, boolean buffers) {
+  RetryableResultBuffer(Client client, Settings settings, boolean buffers) {
     this.client = client;
+    this.settings = settings;
     this.streaming = !buffers;
   }
 
@@ -60,7 +67,7 @@ final class RetryableResultBuffer implements AutoCloseable {
       overflow.add(batch);
       return;
     }
-    batches.add(batch);
+    batches.add(new Buffered(batch, settings.parsed()));
     bytes += SizeEstimator.of(batch);
     if (bytes <= BYTES_MAX) {
       return;
@@ -82,15 +89,19 @@ final class RetryableResultBuffer implements AutoCloseable {
     if (returnsRows) {
       client.columns(columns);
     }
-    batches.forEach(batch -> client.rows(columns, batch));
-    batches.clear();
+    batches.forEach(this::send);
     if (overflow != null) {
       try (BatchSource rest = overflow.read()) {
         for (Batch batch = rest.next(); batch != null; batch = rest.next()) {
-          client.rows(columns, batch);
+          send(new Buffered(batch, batches.getLast().settings()));
         }
       }
     }
+    batches.clear();
+  }
+
+  private void send(Buffered batch) {
+    settings.sendWith(batch.settings(), () -> client.rows(columns, batch.rows()));
   }
 
   @Override

@@ -127,10 +127,8 @@ public final class RoutineSession implements RoutineHost {
   public SessionContext context(@Nullable Variables variables) {
     ParsedSettings parsed = settings.parsed();
     return new SessionContext(
-        parsed.zone(),
+        new StatementSettings(settings, parsed),
         transaction.times().current(),
-        parsed.dateOrder(),
-        parsed.extraFloatDigits(),
         parsed.securityContext().user(),
         identity.database(),
         parsed.searchPath(),

@@ -35,7 +35,7 @@ record StatementRunner(
   ///   commit
   /// @param last whether the implicit transaction ends with it
   void execute(Supplier<Invocation> statement, Client client, boolean autocommit, boolean last) {
-    try (var buffer = new RetryableResultBuffer(client, autocommit)) {
+    try (var buffer = new RetryableResultBuffer(client, routines.settings(), autocommit)) {
       if (autocommit) {
         transaction.beginAutocommit();
       } else {

@@ -261,6 +261,17 @@ public final class Settings {
     return parsed;
   }
 
+  /// Sends rows with the settings under which they were computed. The commit may have undone those.
+  public void sendWith(ParsedSettings earlier, Runnable send) {
+    ParsedSettings now = parsed;
+    parsed = earlier;
+    try {
+      send.run();
+    } finally {
+      parsed = now;
+    }
+  }
+
   private SecurityContext securityContext() {
     return securityContextOverride == null ? ofSession() : securityContextOverride;
   }

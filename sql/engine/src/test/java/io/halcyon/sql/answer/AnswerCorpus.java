@@ -52,6 +52,7 @@ public final class AnswerCorpus {
           "samples",
           "actions",
           "cascade-triggers",
+          "changed-settings",
           "row-overloads",
           "lookalikes",
           "catalogs",

@@ -27,6 +27,8 @@ public final class VolatileCalls {
   // A default counts as one call, however many rows of VALUES use it.
   private final Set<BoundExpression.Call> calls = Collections.newSetFromMap(Maps.fewByIdentity());
 
+  private boolean mayReadSettings;
+
   private VolatileCalls() {}
 
   /// Collects the volatile calls in expressions, skipping nulls.
@@ -52,6 +54,11 @@ public final class VolatileCalls {
         && !RANDOM.contains(call.function().implementation())) {
       calls.add(call);
     }
+    mayReadSettings |=
+        expression instanceof BoundExpression.TextConversion
+            || (expression instanceof BoundExpression.Call call
+                && !call.arguments().isEmpty()
+                && call.function().volatility() == Function.Volatility.STABLE);
     Function operator = UserCalls.ofOperator(expression);
     if (operator != null && operator.volatility() == Function.Volatility.VOLATILE) {
       calls.add(
@@ -76,9 +83,11 @@ public final class VolatileCalls {
   }
 
   /// Returns whether one call may observe another. User-defined functions are assumed to observe
-  /// anything.
+  /// anything, and to change settings.
   public boolean mayInteract() {
-    return has("set_config") || (calls.size() > 1 && !areIndependent());
+    return has("set_config")
+        || (calls.size() > 1 && !areIndependent())
+        || (mayReadSettings && hasUserCalls());
   }
 
   /// Returns whether the calls pass values to each other through sequences or settings.

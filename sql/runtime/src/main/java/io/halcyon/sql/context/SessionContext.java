@@ -6,19 +6,16 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// The session state that affects the results of statements. Immutable except for `random`, which
-/// only the session's thread may use.
+/// The session state that affects the results of statements. Immutable except for `current` and
+/// `random`, which only the session's thread may use.
 ///
-/// @param zone the setting `TimeZone`
-/// @param dateOrder the field order for parsing all-numeric dates
-/// @param extraFloatDigits the setting: above 0, floats are printed in their shortest exact form
+/// @param user the role with whose privileges the statement began
+/// @param searchPath the path with which the statement began, and is bound
 /// @param random the generator of `random()`
 /// @param services the session operations that functions call
 public record SessionContext(
-    ZoneId zone,
+    CurrentSettings current,
     StartTimes times,
-    DateOrder dateOrder,
-    int extraFloatDigits,
     String user,
     String database,
     List<String> searchPath,
@@ -52,6 +49,27 @@ public record SessionContext(
     searchPath = List.copyOf(searchPath);
   }
 
+  /// A session whose settings cannot change.
+  public SessionContext(
+      ZoneId zone,
+      StartTimes times,
+      DateOrder dateOrder,
+      int extraFloatDigits,
+      String user,
+      String database,
+      List<String> searchPath,
+      RandomGenerator random,
+      SessionServices services) {
+    this(
+        new CurrentSettings.Fixed(zone, dateOrder, extraFloatDigits, user, searchPath),
+        times,
+        user,
+        database,
+        searchPath,
+        random,
+        services);
+  }
+
   /// A session without services.
   public SessionContext(
       ZoneId zone,
@@ -75,6 +93,18 @@ public record SessionContext(
         SessionServices.NONE);
   }
 
+  public ZoneId zone() {
+    return current.zone();
+  }
+
+  public DateOrder dateOrder() {
+    return current.dateOrder();
+  }
+
+  public int extraFloatDigits() {
+    return current.extraFloatDigits();
+  }
+
   public long transactionMicros() {
     return times.transactionMicros();
   }
@@ -85,7 +115,14 @@ public record SessionContext(
 
   /// Returns a copy with other services.
   public SessionContext with(SessionServices others) {
-    return new SessionContext(
-        zone, times, dateOrder, extraFloatDigits, user, database, searchPath, random, others);
+    return new SessionContext(current, times, user, database, searchPath, random, others);
+  }
+
+  /// Returns the context with the search path that the statement's calls have left.
+  public SessionContext alongCurrentPath() {
+    List<String> path = current.searchPath();
+    return path.equals(searchPath)
+        ? this
+        : new SessionContext(current, times, user, database, path, random, services);
   }
 }

@@ -1,7 +1,6 @@
 package io.halcyon.sql.evaluate;
 
 import io.halcyon.sql.bound.BoundExpression.ContextValue;
-import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.text.IntervalCut;
 import io.halcyon.sql.text.scalar.Calendar;
@@ -29,8 +28,8 @@ final class ContextValues {
       case TIMESTAMP -> now(value, session);
       case LOCAL_TIME -> Calendar.timeOfDay(local(value, session));
       case LOCAL_TIMESTAMP -> local(value, session);
-      case USER -> session.user();
-      case SESSION_USER -> SecurityContext.of(session).sessionUser();
+      case USER -> session.current().user();
+      case SESSION_USER -> session.current().sessionUser();
       case DATABASE -> session.database();
     };
   }

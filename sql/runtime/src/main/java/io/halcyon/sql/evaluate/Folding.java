@@ -7,6 +7,8 @@ import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function.Volatility;
 import io.halcyon.sql.kernel.Kernels;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
@@ -204,6 +206,7 @@ public final class Folding {
   private static boolean isFoldable(BoundExpression expression) {
     if (expression instanceof BoundExpression.Leaf
         || expression instanceof BoundExpression.Aggregate
+        || isStableConversion(expression)
         || UserCalls.ofOperator(expression) != null) {
       return false;
     }
@@ -211,6 +214,22 @@ public final class Folding {
         || (call.function().volatility() == Volatility.IMMUTABLE
             && !call.function().returnsSet()
             && Kernels.has(call.function()));
+  }
+
+  /// Returns whether an expression is a cast through text that may depend on the time zone, the
+  /// date style or the search path, which the statement may change.
+  public static boolean isStableConversion(BoundExpression expression) {
+    return expression instanceof BoundExpression.TextConversion(_, var type, _, var operand)
+        && (hasTextBySettings(type) || hasTextBySettings(operand.type()));
+  }
+
+  private static boolean hasTextBySettings(SqlType type) {
+    SqlType single = type.isArray() ? Types.elementOf(type) : type;
+    return single.category() == 'D'
+        || single.category() == 'T'
+        || single.isRow()
+        || single.isRanges()
+        || Types.namesObjects(single);
   }
 
   /// Evaluates an operation on constants. A statement keeps the operation compiled over a row of

@@ -2,7 +2,6 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.SchemaDescriptor;
-import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionRandom;
 import io.halcyon.sql.context.SnapshotName;
@@ -30,8 +29,8 @@ final class SessionFunctions {
   static void define(KernelTable table) {
 
     table.any("current_database", (_, session) -> session.database());
-    table.any("current_user", (_, session) -> session.user());
-    table.any("session_user", (_, session) -> SecurityContext.of(session).sessionUser());
+    table.any("current_user", (_, session) -> session.current().user());
+    table.any("session_user", (_, session) -> session.current().sessionUser());
     table.any(
         "current_schema",
         (_, session) -> {
@@ -223,7 +222,7 @@ final class SessionFunctions {
   /// Returns the schemas of the search path that exist.
   private static List<String> existing(SessionContext session) {
     return new ArrayList<>(
-        session.searchPath().stream()
+        session.current().searchPath().stream()
             .filter(session.services().nameLookup()::isSearchable)
             .toList());
   }

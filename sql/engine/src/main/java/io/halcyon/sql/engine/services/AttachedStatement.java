@@ -41,7 +41,7 @@ final class AttachedStatement {
     transaction.actAs(context);
     privileges = checkers.in(transaction.snapshot(), context);
     session = context.services();
-    catalog = () -> transaction.view(context);
+    catalog = () -> transaction.view(context.alongCurrentPath());
   }
 
   void attachJob(SessionContext submitter, Supplier<CatalogSnapshot> jobCatalog) {

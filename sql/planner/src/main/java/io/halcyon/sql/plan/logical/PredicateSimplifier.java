@@ -11,6 +11,7 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.function.Function.Volatility;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,6 +129,7 @@ public record PredicateSimplifier(
   public static boolean variesByExecution(BoundExpression value) {
     return value instanceof BoundExpression.Parameter
         || value instanceof BoundExpression.ContextValue
+        || Folding.isStableConversion(value)
         || (value instanceof Call call && call.function().volatility() == Volatility.STABLE)
         || BoundTrees.anyChild(value, PredicateSimplifier::variesByExecution);
   }

@@ -1,0 +1,59 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.context.CurrentSettings;
+import io.halcyon.sql.context.SecurityContext;
+import io.halcyon.sql.context.SessionContext.DateOrder;
+import io.halcyon.sql.settings.ParsedSettings;
+import io.halcyon.sql.settings.Settings;
+import java.time.ZoneId;
+import java.util.List;
+
+/// The session's settings, as one of its statements or cursors sees them. Owned by the session's
+/// thread.
+///
+/// @param initial the settings with which the statement began
+record StatementSettings(Settings settings, ParsedSettings initial) implements CurrentSettings {
+  @Override
+  public ZoneId zone() {
+    return settings.parsed().zone();
+  }
+
+  @Override
+  public DateOrder dateOrder() {
+    return settings.parsed().dateOrder();
+  }
+
+  @Override
+  public int extraFloatDigits() {
+    return settings.parsed().extraFloatDigits();
+  }
+
+  @Override
+  public String user() {
+    return trusted().securityContext().user();
+  }
+
+  @Override
+  public String sessionUser() {
+    return trusted().securityContext().sessionUser();
+  }
+
+  @Override
+  public List<String> searchPath() {
+    return trusted().searchPath();
+  }
+
+  /// A cursor can be passed into or out of a `SECURITY DEFINER` function. It keeps its privileges,
+  /// so the other side must not choose its identity, or what its names mean.
+  private ParsedSettings trusted() {
+    ParsedSettings now = settings.parsed();
+    return (isDefiner(now) || isDefiner(initial))
+            && !now.securityContext().equals(initial.securityContext())
+        ? initial
+        : now;
+  }
+
+  private static boolean isDefiner(ParsedSettings parsed) {
+    return parsed.securityContext().reason() == SecurityContext.Reason.DEFINER;
+  }
+}
