@@ -175,8 +175,7 @@ final class NodeServices {
     public Runnable watch(
         Replica replica, WatchedKeys watched, long afterTimestamp, WatchSink sink) {
       ActiveNode active = current();
-      return node.watches()
-          .watch(replica, active.servingLease(), active.floor(), watched, afterTimestamp, sink);
+      return node.watches().watch(replica, active.floor(), watched, afterTimestamp, sink);
     }
 
     @Override

@@ -65,7 +65,6 @@ final class PeriodicTasks implements AutoCloseable {
   private static final Duration GC_PERIOD = Duration.ofSeconds(30);
   private static final Duration BALANCE_PERIOD = Duration.ofSeconds(1);
   private static final Duration PLACEMENT_PERIOD = Duration.ofSeconds(1);
-  private static final long HORIZON_STEP_MILLIS = 60_000;
 
   private final ActiveNode node;
   private final NodeResources resources;
@@ -340,8 +339,6 @@ final class PeriodicTasks implements AutoCloseable {
               horizon,
               // Twice the window: a request id is rejected long before its outcome is dropped.
               Math.min(protectedFrom, now - 2 * config.retryWindow().toMillis()));
-      advanceDeduplicationHorizon(
-          replica, Math.min(protectedFrom, now - config.retryWindow().toMillis()));
     }
   }
 
@@ -364,19 +361,6 @@ final class PeriodicTasks implements AutoCloseable {
         state -> HistoryRecords.pruned(ProtectedTimestampRecords.expired(state, now), now);
     if (!expiry.apply(known).equals(known)) {
       var _ = node.systemLeader().change(expiry);
-    }
-  }
-
-  /// Advances the deduplication horizon. Once transactions have set the horizon, outcomes are
-  /// dropped only below it, and nothing else advances it while the shard is in plain mode.
-  private static void advanceDeduplicationHorizon(Replica replica, long beforeMillis) {
-    long horizonMillis = replica.store().forgottenBeforeMillis();
-    if (replica.isLeading()
-        && !replica.hostsTransactions()
-        && horizonMillis > 0
-        && beforeMillis - horizonMillis > HORIZON_STEP_MILLIS) {
-      // The next run checks whether the entry was committed.
-      var _ = replica.internalWrites().advanceDeduplicationHorizon(beforeMillis);
     }
   }
 

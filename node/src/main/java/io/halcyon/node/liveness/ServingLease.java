@@ -35,15 +35,4 @@ public record ServingLease(LeaseKeeper liveness, TimestampLeases timestamps) imp
             "the leader holds no timestamp lease: it needs a majority of the nodes "
                 + timestamps.grantors().all());
   }
-
-  @Override
-  public long session() {
-    return 0;
-  }
-
-  /// An operation that began under the timestamp lease needs no check at its end.
-  @Override
-  public boolean holds(long session) {
-    return true;
-  }
 }

@@ -5,7 +5,6 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.host.Replica;
-import io.halcyon.node.replica.state.Lease;
 import io.halcyon.proto.internal.v1.WatchShardRequest.Purpose;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
@@ -33,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// The send loop runs on one thread at a time. The apply thread only queues changes.
 public final class ShardWatch {
   private final Replica replica;
-  private final Lease lease;
   private final FloorKeeper floor;
   private final WatchedKeys watched;
   private final List<Span> spans;
@@ -60,7 +58,6 @@ public final class ShardWatch {
 
   ShardWatch(
       Replica replica,
-      Lease lease,
       FloorKeeper floor,
       WatchedKeys watched,
       WatchSink sink,
@@ -68,7 +65,6 @@ public final class ShardWatch {
       Executor background) {
     this.reservation = reservation;
     this.replica = replica;
-    this.lease = lease;
     this.floor = floor;
     this.watched = watched;
     this.spans = watched.spans();
@@ -165,7 +161,6 @@ public final class ShardWatch {
   }
 
   private void advance() {
-    long session = lease.session();
     long resolved = replica.resolvedTimestamp(spans);
     // In another term, the queue may lack changes that arrived in a checkpoint meanwhile.
     if (resolved < 0 || replica.servingTerm() != term) {
@@ -198,10 +193,6 @@ public final class ShardWatch {
       Failure moved = replica.checkRange(watched.epoch());
       if (moved != null) {
         fail(moved);
-        return;
-      }
-      if (!lease.holds(session)) {
-        fail(new Failure.Unavailable("the node lost its liveness lease"));
         return;
       }
       sink.send(message);

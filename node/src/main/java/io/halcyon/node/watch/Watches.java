@@ -6,7 +6,6 @@ import io.halcyon.core.memory.MemoryPool;
 import io.halcyon.core.wire.PairReader;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.host.Replica;
-import io.halcyon.node.replica.state.Lease;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.Ingestion;
@@ -52,7 +51,6 @@ public final class Watches {
   /// @return a task that cancels the watch
   public Runnable watch(
       Replica replica,
-      Lease lease,
       FloorKeeper floor,
       WatchedKeys watched,
       long afterTimestamp,
@@ -69,13 +67,7 @@ public final class Watches {
     }
     ShardWatch watch =
         new ShardWatch(
-            replica,
-            lease,
-            floor,
-            watched,
-            sink,
-            new WatchPageReservation(pool, clock),
-            background);
+            replica, floor, watched, sink, new WatchPageReservation(pool, clock), background);
     sink.whenReady(watch::scheduleSend);
     watches.add(watch);
     watch.begin(afterTimestamp);

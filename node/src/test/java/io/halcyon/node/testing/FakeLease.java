@@ -1,13 +1,11 @@
 package io.halcyon.node.testing;
 
 import io.halcyon.node.replica.state.Lease;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// A liveness lease under a test's control; valid at first.
 public final class FakeLease implements Lease {
   private volatile boolean valid = true;
   private volatile boolean leads = true;
-  private final AtomicLong session = new AtomicLong(1);
 
   /// The lease is lost.
   public void lose() {
@@ -19,12 +17,6 @@ public final class FakeLease implements Lease {
     leads = false;
   }
 
-  /// A lease is granted after a gap: a new session.
-  public void regain() {
-    session.incrementAndGet();
-    valid = true;
-  }
-
   @Override
   public boolean valid() {
     return valid && leads;
@@ -33,10 +25,5 @@ public final class FakeLease implements Lease {
   @Override
   public boolean validForFollower() {
     return valid;
-  }
-
-  @Override
-  public long session() {
-    return session.get();
   }
 }

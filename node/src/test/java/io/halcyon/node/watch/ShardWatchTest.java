@@ -130,9 +130,7 @@ class ShardWatchTest extends WatchFixture {
       byte[] key = io.halcyon.node.testing.Requests.key("k");
       Received received = new Received();
       TestNode node = shard.node(1);
-      var _ =
-          watches.watch(
-              node.replica(), node.lease(), node.floor(), WatchedKeys.key(key, 1), 0, received);
+      var _ = watches.watch(node.replica(), node.floor(), WatchedKeys.key(key, 1), 0, received);
       shard.write(1, put("j", "1"));
       Answer k = shard.write(1, put("k", "1"));
       shard.write(1, put("kk", "1"));

@@ -40,7 +40,7 @@ abstract class WatchFixture {
     Received received = new Received();
     received.resolved = after;
     TestNode node = shard.node(1);
-    var _ = watches.watch(node.replica(), node.lease(), node.floor(), watched, after, received);
+    var _ = watches.watch(node.replica(), node.floor(), watched, after, received);
     return received;
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.load.Backoff;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
@@ -33,8 +34,7 @@ public final class Exporter {
   private static final ByteString END = ByteString.copyFrom(new byte[] {StoredKey.SQL + 1});
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RESOLVED_WITHIN = Duration.ofMinutes(1);
-  private static final Duration PAUSE_MIN = Duration.ofMillis(5);
-  private static final Duration PAUSE_MAX = Duration.ofMillis(200);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(5), Duration.ofMillis(200));
 
   private final Dispatcher dispatcher;
   private final BlockingShardClient calls;
@@ -91,8 +91,7 @@ public final class Exporter {
       return moved();
     }
     long deadline = dispatcher.nowNanos() + RESOLVED_WITHIN.toNanos();
-    Duration pause = PAUSE_MIN;
-    while (true) {
+    for (int retry = 0; ; retry++) {
       ShardExportResponse page;
       try {
         page = ask(request);
@@ -131,8 +130,7 @@ public final class Exporter {
                 "s%d has not been ready for the backup's timestamp for %d s"
                     .formatted(request.getShard(), RESOLVED_WITHIN.toSeconds())));
       }
-      BlockingShardClient.pause(pause);
-      pause = pause.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : PAUSE_MAX;
+      BlockingShardClient.pause(BACKOFF.delay(retry));
     }
   }
 

@@ -83,9 +83,7 @@ public final class TableRestores {
     return answer(() -> {
       TableRestore restore = restore(request.getTables());
       TableRestore.Loaded loaded = restore.inspect(storage, request.getNumbersMap());
-      engine.analyzeSoon(
-          engine.changeCatalog(
-              transaction -> restore.finish(transaction, storage.clusterVersion(), loaded)));
+      engine.analyzeSoon(engine.changeCatalog(transaction -> restore.finish(transaction, loaded)));
       return FinishTablesResponse.getDefaultInstance();
     });
   }

@@ -222,7 +222,6 @@ public final class Dispatcher {
       retryAfterBackoff(operation, RetryCause.NO_ROUTE, failure, 0);
       return;
     }
-    operation.bindAt(view.current().state());
     if (!operation.large) {
       send(operation, link, ownedEpoch, remaining, operation);
       return;

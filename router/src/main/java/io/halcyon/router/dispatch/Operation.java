@@ -4,7 +4,6 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.idempotency.RequestFingerprint;
 import io.halcyon.core.wire.OpBodyCodec;
 import io.halcyon.core.wire.OpKind;
-import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.FrameConnection;
 import io.halcyon.rpc.memory.MessageMemoryPool;
@@ -83,7 +82,6 @@ public final class Operation implements FrameConnection.ReplyHandler {
   @Nullable ShardRoute route;
   @Nullable Failure lastFailure;
   private @Nullable Dispatcher dispatcher;
-  private @Nullable RequestFingerprint unsentBinding;
 
   /// @param deadlineNanos on the process's monotonic clock
   public Operation(
@@ -139,20 +137,11 @@ public final class Operation implements FrameConnection.ReplyHandler {
 
   /// Makes the shard store the outcome of a client's write with this request fingerprint.
   public Operation boundTo(RequestFingerprint fingerprint) {
-    unsentBinding = fingerprint;
+    body = OpBodyCodec.bound(fingerprint, kind, body, offset, length);
+    kind = OpKind.BOUND_WRITE;
+    offset = 0;
+    length = body.length;
     return this;
-  }
-
-  /// Converts the operation to a BOUND_WRITE if it has a fingerprint.
-  void bindAt(ClusterState state) {
-    RequestFingerprint fingerprint = unsentBinding;
-    if (fingerprint != null) {
-      unsentBinding = null;
-      body = OpBodyCodec.bound(fingerprint, kind, body, offset, length);
-      kind = OpKind.BOUND_WRITE;
-      offset = 0;
-      length = body.length;
-    }
   }
 
   boolean wasSentToAnyReplica() {

@@ -102,30 +102,6 @@ public record SqlConfig(
     }
   }
 
-  /// Creates settings with the defaults of the last three.
-  public SqlConfig(
-      int sessionsMax,
-      long statementBytesMax,
-      long memoryBytesMax,
-      @Nullable Path spillDirectory,
-      long spillBytesMax,
-      Duration catalogLease,
-      Duration jobLease,
-      boolean statistics) {
-    this(
-        sessionsMax,
-        statementBytesMax,
-        memoryBytesMax,
-        spillDirectory,
-        spillBytesMax,
-        catalogLease,
-        jobLease,
-        statistics,
-        DefaultIsolation.SERIALIZABLE,
-        SpreadConfig.DEFAULT,
-        ReplicationConfig.DEFAULT);
-  }
-
   public SqlConfig withDefaultIsolation(DefaultIsolation level) {
     return new SqlConfig(
         sessionsMax,

@@ -328,7 +328,7 @@ class NodeIT {
     Node node = firstOfThree();
     ActiveNode active = node.current().orElseThrow();
     Path inTheWay = refuse("identity.properties");
-    active.lease().lost();
+    active.lease().lost(active.identity().self());
     awaitUnready(node, "cannot count a new incarnation");
     Files.delete(inTheWay);
     awaitReady();

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Tag;
 
 /// Runs the real splitter, placer and token mover on the state of 5,000 shards and 100 nodes in
 /// three zones. Nodes hold no data and complete each step at once. The printed counts are in
-/// docs/operate/sizing.md.
+/// docs/reference/benchmarks.md.
 @Tag("release")
 class LargeClusterSimulationTest {
   private static final int NODES = 100;

@@ -98,10 +98,6 @@ final class NodeProcess {
     later(() -> awaitFloor(shown, since, answer));
   }
 
-  void show(long shown, long session, Runnable answer) {
-    show(shown, answer);
-  }
-
   private void awaitFloor(long shown, long sinceNanos, Runnable answer) {
     if (hlc.peek() < shown) {
       hlc.merge(shown);

@@ -92,10 +92,6 @@ final class SimulatedLeases {
         cluster.hasMutation(ProtocolMutation.NO_MIN_HLC) ? Long.MAX_VALUE : node.hlc().peek());
   }
 
-  long session() {
-    return 0;
-  }
-
   long acknowledgedEpoch() {
     boolean adopted =
         grantor.holdersAdopted(grantors.epoch())

@@ -34,11 +34,7 @@ final class TxnReplica implements RaftMember.Listener {
   /// @param known whether the request had already been acknowledged to its client when the call
   ///   arrived
   private record PendingCall(
-      Request request,
-      long session,
-      Set<Key> owned,
-      boolean known,
-      Consumer<@Nullable Response> reply) {}
+      Request request, Set<Key> owned, boolean known, Consumer<@Nullable Response> reply) {}
 
   /// A leader's in-memory state for one term.
   private static final class TermState {
@@ -308,9 +304,7 @@ final class TxnReplica implements RaftMember.Listener {
     leader.lastCall++;
     context.oracle().claims().requested(request);
     boolean known = context.oracle().hasAcknowledged(request);
-    leader.calls.put(
-        leader.lastCall,
-        new PendingCall(request, node.lease().session(), state.owned(), known, reply));
+    leader.calls.put(leader.lastCall, new PendingCall(request, state.owned(), known, reply));
     if (leader.shortcuts == null || !leader.shortcuts.take(leader.lastCall, request)) {
       step(new Input.RequestReceived(leader.lastCall, mutated(leader, request)), request);
     }
@@ -504,7 +498,6 @@ final class TxnReplica implements RaftMember.Listener {
     long shown = early ? 0 : reply.requiredFloor();
     node.show(
         shown,
-        waiting.session,
         () -> {
           context
               .oracle()

@@ -2,14 +2,12 @@ package io.halcyon.rpc.state;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.proto.internal.v1.ClusterDelta;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.RingChange;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.rpc.version.ClusterVersions;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,14 +23,9 @@ import java.util.function.ToLongFunction;
 public final class ClusterDeltas {
   private ClusterDeltas() {}
 
-  /// Returns whether the cluster version allows deltas from this state.
-  public static boolean enabled(ClusterState base) {
-    return ClusterVersions.of(base) >= FirstVersion.SPLITS;
-  }
-
   /// Returns the message that sends `next` to a process that has `known`.
   public static ClusterState encode(ClusterState known, ClusterState next) {
-    return enabled(known)
+    return known.getVersion() > 0
         ? ClusterState.newBuilder().setDelta(between(known, next).toByteString()).build()
         : next;
   }

@@ -165,9 +165,6 @@ public sealed interface Command {
   record Records(@Nullable MoveSession session, TokenSet tokens, byte[] effects, boolean purge)
       implements Keyless {}
 
-  /// Advances the deduplication horizon: outcomes of older requests may be dropped.
-  record Forget(long beforeMillis) implements Keyless {}
-
   /// Removes a range of keys that are no longer read. Idempotent.
   ///
   /// @param readUntil the last timestamp at which a reader may need them

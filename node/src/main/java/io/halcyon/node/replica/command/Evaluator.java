@@ -97,7 +97,6 @@ public final class Evaluator {
     switch (command) {
       case Command.Meta meta -> entry.meta(meta.name(), meta.value());
       case Command.Confirm _ -> {}
-      case Command.Forget forget -> entry.forgetBefore(forget.beforeMillis());
 
       case Command.Records records ->
           entry.append(new EntryReader(records.effects(), 0, records.effects().length));

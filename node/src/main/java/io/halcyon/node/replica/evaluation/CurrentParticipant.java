@@ -117,12 +117,6 @@ public final class CurrentParticipant implements EntryProposer.ClosedTimestampSo
     return host != null && host.tryAdmitRead(leader, checked, spans, readAt);
   }
 
-  /// Returns whether any transaction holds or awaits a lock here.
-  public boolean hasLocks() {
-    ParticipantHost host = host();
-    return host != null && host.hasLocks();
-  }
-
   /// Returns the transactions that have intents here, as far as they are indexed.
   public List<IntentHolder> intentHolders() {
     ParticipantHost host = host();

@@ -6,7 +6,6 @@ import io.halcyon.node.replica.command.Command;
 import io.halcyon.node.replica.command.PendingWrite;
 import io.halcyon.node.replica.state.InFlightEntry;
 import io.halcyon.node.replica.state.LeaderState;
-import io.halcyon.node.replica.state.Lease;
 import io.halcyon.node.replica.state.ReplicaRole;
 import io.halcyon.node.replica.state.ShardExecutor;
 import io.halcyon.node.replica.txn.ParticipantCall;
@@ -37,7 +36,6 @@ public final class ParticipantDriver {
   private static final int YIELDED_STEPS_MAX = 8;
 
   private final ReplicaRole role;
-  private final Lease lease;
   private final ReplicaConfig config;
   private final ShardExecutor executor;
   private final WriteQueue writeQueue;
@@ -54,7 +52,6 @@ public final class ParticipantDriver {
 
   public ParticipantDriver(
       ReplicaRole role,
-      Lease lease,
       ReplicaConfig config,
       ShardExecutor executor,
       WriteQueue writeQueue,
@@ -66,7 +63,6 @@ public final class ParticipantDriver {
       LeaderState leader,
       ParticipantHost host) {
     this.role = role;
-    this.lease = lease;
     this.config = config;
     this.executor = executor;
     this.writeQueue = writeQueue;
@@ -173,7 +169,7 @@ public final class ParticipantDriver {
       } else if (write.command() instanceof Command.Keyless) {
         host.submitKeyless(write);
       } else {
-        calls.add(new ParticipantCall.Write(write, 0, lease.session()));
+        calls.add(new ParticipantCall.Write(write, 0));
       }
     }
     host.submit(calls);

@@ -273,16 +273,6 @@ public final class Replica implements ReplicaMetrics.Source {
     return parts.data.ownedEpoch();
   }
 
-  /// Returns whether a participant runs.
-  public boolean hostsTransactions() {
-    return parts.participant.host() != null;
-  }
-
-  /// Returns whether a transfer of leadership would now cost a transaction its locks.
-  public boolean wouldLoseLocks() {
-    return parts.participant.hasLocks() && !parts.handovers.isEnabled();
-  }
-
   @Override
   public IntentStats intentStats() {
     return IntentStats.of(parts.participant.intentHolders(), parts.clock.physical().millis());

@@ -52,13 +52,11 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.TokenMove;
 import io.halcyon.raftstorage.log.LogListener;
 import io.halcyon.raftstorage.log.ReplicatedLog;
-import io.halcyon.rpc.version.ClusterVersions;
 import io.halcyon.txn.bound.LogBound;
 import io.halcyon.txn.lock.LockTable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the parts of a {@link Replica} and connects them to each other and to the log. No part
@@ -75,7 +73,6 @@ final class ReplicaParts {
   private final EvaluationExecutors executors;
   private final ReplicaMetrics metrics;
   private final ReplicaListener listener;
-  private final IntSupplier clusterVersion;
 
   // The state that leaders and followers share.
   final LogHandle logHandle;
@@ -127,7 +124,6 @@ final class ReplicaParts {
     this.executors = executors;
     this.metrics = metrics;
     this.listener = listener;
-    this.clusterVersion = () -> ClusterVersions.of(listener.cluster());
     PhysicalClock physical = clock.physical();
 
     logHandle = new LogHandle(shard);
@@ -141,20 +137,17 @@ final class ReplicaParts {
     backlog = new Backlog(shard, config, memory.queuedWrites());
 
     writeQueue = new WriteQueue(role, clock, metrics, executor, backlog);
-    callQueue =
-        new ParticipantCallQueue(
-            role, data, clock, lease, clusterVersion, writeQueue::startEvaluation);
+    callQueue = new ParticipantCallQueue(role, data, clock, writeQueue::startEvaluation);
     internalWrites = new InternalWrites(clock, executor, writeQueue);
     preconditions =
         new WritePreconditions(role, data, clock, this::checkRecords, config.retryWindow());
     replicationSpans = new ReplicationSpans(physical::monotonicNanos);
-    writeResponder = new WriteResponder(role, floor, lease);
+    writeResponder = new WriteResponder(role, floor);
     pacer =
         new GroupCommitPacer(
             config, physical, executors.scheduler(), backlog, writeQueue::startEvaluation);
     var outcomes = new EntryOutcomes(role, replicationSpans, executor, writeQueue);
-    entries =
-        new EntryProposer(role, logHandle, bound, clock, floor, lease, metrics, pacer, outcomes);
+    entries = new EntryProposer(role, logHandle, bound, clock, floor, metrics, pacer, outcomes);
     ticks = new TickTimer(physical, executors.scheduler(), writeQueue::startEvaluation);
     participant = new CurrentParticipant(role, this::newParticipant);
 
@@ -166,7 +159,6 @@ final class ReplicaParts {
             data,
             logHandle,
             clock,
-            clusterVersion,
             executor,
             entries,
             participant,
@@ -211,7 +203,6 @@ final class ReplicaParts {
   private ParticipantDriver newParticipant(LeaderState leader, LockTable locks) {
     return new ParticipantDriver(
         role,
-        lease,
         config,
         executor,
         writeQueue,
@@ -226,18 +217,12 @@ final class ReplicaParts {
 
   private ParticipantHost newParticipantHost(LeaderState leader, LockTable locks) {
     Executor readPool = executors.reads();
-    var loads = new StagedLoads(data, logHandle, clusterVersion, metrics, executor, readPool);
+    var loads = new StagedLoads(data, logHandle, metrics, executor, readPool);
     var proposals =
         new ProposalQueue(data, clock, floor, this::checkRecords, loads, config.entryBytesMax());
     var responder =
         new ParticipantResponder(
-            floor,
-            lease,
-            clusterVersion,
-            replicationSpans,
-            preconditions,
-            writeResponder,
-            data.load());
+            floor, replicationSpans, preconditions, writeResponder, data.load());
     return new ParticipantHost(
         role,
         data,
@@ -275,7 +260,7 @@ final class ReplicaParts {
             participant,
             executors,
             config.queuedOpsMax()),
-        new Exports(role, data, clock, lease, participant, resolvedTimestamps),
+        new Exports(role, data, clock, participant, resolvedTimestamps),
         new Fragments(role, data, clock, floor, lease, metrics, internalWrites, participant));
   }
 

@@ -10,7 +10,6 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.node.replica.command.Reply;
 import io.halcyon.node.replica.evaluation.CurrentParticipant;
 import io.halcyon.node.replica.evaluation.ResolvedTimestamps;
-import io.halcyon.node.replica.state.Lease;
 import io.halcyon.node.replica.state.Ownership;
 import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaRole;
@@ -44,7 +43,6 @@ public final class Exports {
   private final ReplicaRole role;
   private final ReplicaData data;
   private final HlcClock clock;
-  private final Lease lease;
   private final CurrentParticipant participant;
   private final ResolvedTimestamps resolvedTimestamps;
 
@@ -52,13 +50,11 @@ public final class Exports {
       ReplicaRole role,
       ReplicaData data,
       HlcClock clock,
-      Lease lease,
       CurrentParticipant participant,
       ResolvedTimestamps resolvedTimestamps) {
     this.role = role;
     this.data = data;
     this.clock = clock;
-    this.lease = lease;
     this.participant = participant;
     this.resolvedTimestamps = resolvedTimestamps;
   }
@@ -90,7 +86,6 @@ public final class Exports {
     if (leaseFailure != null) {
       throw failed(leaseFailure);
     }
-    long session = lease.session();
     Ownership ownership = data.ownership();
     Failure refused = ownership.checkRange(epoch);
     if (refused != null) {
@@ -120,9 +115,6 @@ public final class Exports {
         read(request, new ExportRange(start, end, since, readAt, limit(request), ownership::owns));
     if (data.ownership() != ownership) {
       throw failed(new Failure.NotOwner(role.shard(), data.ownership().epoch()));
-    }
-    if (!lease.holds(session)) {
-      throw failed(new Failure.Unavailable("the node lost its liveness lease during the read"));
     }
     return page;
   }

@@ -161,7 +161,6 @@ public final class Fragments {
     if (leaseFailure != null) {
       throw failed(leaseFailure);
     }
-    long session = lease.session();
     Ownership ownership = data.ownership();
     Failure refused = ownership.checkRange(epoch);
     if (refused != null) {
@@ -176,15 +175,7 @@ public final class Fragments {
     if (!reply.reserve(evaluated.body.length)) {
       return;
     }
-    floor.whenPassed(
-        evaluated.shown,
-        () -> {
-          if (lease.holds(session)) {
-            reply.ok(evaluated.body);
-          } else {
-            reply.fail(new Failure.Unavailable("the node lost its liveness lease during the read"));
-          }
-        });
+    floor.whenPassed(evaluated.shown, () -> reply.ok(evaluated.body));
   }
 
   private void respondAsFollower(ShardFragmentRequest request, long epoch, Reply reply) {

@@ -18,31 +18,23 @@ final class ParticipantRead implements ParticipantCall.RowsReply {
   private final ParticipantCallQueue callQueue;
   private final Query query;
   private final Reply reply;
-  private final long session;
   private final Ownership checked;
   private final List<Row> rows = new ArrayList<>();
   private Request.Read request;
   private long rowBytes;
 
-  /// @param session the lease session in which the read began
   /// @param checked the ownership against which its keys were checked
   ParticipantRead(
-      ParticipantCallQueue callQueue,
-      Query query,
-      Reply reply,
-      long session,
-      Ownership checked,
-      long readAt) {
+      ParticipantCallQueue callQueue, Query query, Reply reply, Ownership checked, long readAt) {
     this.callQueue = callQueue;
     this.query = query;
     this.reply = reply;
-    this.session = session;
     this.checked = checked;
     this.request = query.toParticipantRead(readAt);
   }
 
   void submit() {
-    callQueue.read(new ParticipantCall.Read(request, this, session, checked));
+    callQueue.read(new ParticipantCall.Read(request, this, checked));
   }
 
   @Override

@@ -90,7 +90,6 @@ public final class Reads {
     private final Query query;
     private final Reply reply;
     private final long deadlineNanos;
-    private long session;
     private long readAt;
     private @Nullable Ownership checked;
 
@@ -110,7 +109,6 @@ public final class Reads {
           reply.fail(leaseFailure);
           return;
         }
-        session = lease.session();
         Ownership ownership = data.ownership();
         checked = ownership;
         Failure refused = query.checkOwnership(ownership);
@@ -150,7 +148,7 @@ public final class Reads {
           result -> {
             metrics.followerRead();
             if (recheckOwnership() && reply.reserve(result.body().length)) {
-              respond(result.body());
+              reply.ok(result.body());
             }
           });
     }
@@ -235,7 +233,7 @@ public final class Reads {
       if (participant.tryAdmitRead(leader, ownership, query.spans(), readAt)) {
         fromStore(() -> query.read(data.store(), readAt), result -> serve(leader, result));
       } else {
-        new ParticipantRead(callQueue, query, reply, session, ownership, readAt).submit();
+        new ParticipantRead(callQueue, query, reply, ownership, readAt).submit();
       }
     }
 
@@ -256,18 +254,10 @@ public final class Reads {
         return;
       }
       if (floor.passed(result.timestamp())) {
-        respond(result.body());
+        reply.ok(result.body());
       } else {
         metrics.floorWait();
-        floor.whenPassed(result.timestamp(), () -> respond(result.body()));
-      }
-    }
-
-    private void respond(byte[] body) {
-      if (role.isSystem() || lease.holds(session)) {
-        reply.ok(body);
-      } else {
-        reply.fail(new Failure.Unavailable("the node lost its liveness lease during the read"));
+        floor.whenPassed(result.timestamp(), () -> reply.ok(result.body()));
       }
     }
 

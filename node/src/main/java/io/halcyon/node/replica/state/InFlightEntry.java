@@ -25,17 +25,10 @@ public final class InFlightEntry {
   /// completed; null if the entry is not a participant's.
   public @Nullable Queue<InFlightEntry> completionQueue;
 
-  public final long session;
-
   public long proposedNanos;
   public long replicationNanos;
   public ReplicatedLog.@Nullable Outcome outcome;
   private @Nullable List<Runnable> waiters = new ArrayList<>();
-
-  /// @param session the lease session under which the entry was evaluated
-  public InFlightEntry(long session) {
-    this.session = session;
-  }
 
   public void add(PendingWrite write) {
     writes.add(write);

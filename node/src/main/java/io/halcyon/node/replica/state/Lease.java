@@ -18,13 +18,4 @@ public interface Lease {
   default Failure refusal() {
     return new Failure.Unavailable("the node holds no liveness lease at the moment");
   }
-
-  /// Returns the lease session, which an operation records at its start for {@link #holds}.
-  long session();
-
-  /// Returns whether an operation that began in `session` may respond. Only an operation that began
-  /// under the liveness lease can fail this check.
-  default boolean holds(long session) {
-    return valid() && session() == session;
-  }
 }

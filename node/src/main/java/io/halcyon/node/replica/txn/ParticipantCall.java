@@ -10,9 +10,6 @@ import io.halcyon.txnwire.LoadClass;
 
 /// A request to the participant, with the callback for its response.
 public sealed interface ParticipantCall {
-  /// Returns the lease session in which the call arrived; see `Lease.holds`.
-  long session();
-
   /// Returns the span of the request; a single read has none of its own.
   default TraceSpan span() {
     return switch (this) {
@@ -25,18 +22,18 @@ public sealed interface ParticipantCall {
   /// A coordinator's request.
   ///
   /// @param checked the ownership against which the request's keys were checked
-  record Remote(Request request, LoadClass loadClass, Reply reply, long session, Ownership checked)
+  record Remote(Request request, LoadClass loadClass, Reply reply, Ownership checked)
       implements ParticipantCall {}
 
   /// A read outside a transaction.
   ///
   /// @param checked the ownership against which the read's keys were checked
-  record Read(Request.Read request, RowsReply reply, long session, Ownership checked)
+  record Read(Request.Read request, RowsReply reply, Ownership checked)
       implements ParticipantCall {}
 
   /// One attempt of a write outside a transaction. If another transaction aborts the attempt, the
   /// next attempt follows.
-  record Write(PendingWrite write, int attempt, long session) implements ParticipantCall {}
+  record Write(PendingWrite write, int attempt) implements ParticipantCall {}
 
   /// Receives the rows of a single read; otherwise like {@link Reply}.
   interface RowsReply {

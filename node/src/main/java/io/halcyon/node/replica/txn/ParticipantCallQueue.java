@@ -6,7 +6,6 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.replica.command.Command;
 import io.halcyon.node.replica.command.Reply;
-import io.halcyon.node.replica.state.Lease;
 import io.halcyon.node.replica.state.Ownership;
 import io.halcyon.node.replica.state.ReplicaData;
 import io.halcyon.node.replica.state.ReplicaRole;
@@ -16,7 +15,6 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The calls that wait for a shard's participant. A queued call makes the leader switch to
@@ -34,29 +32,21 @@ public final class ParticipantCallQueue {
   private static final Failure GIVEN_UP =
       new Failure.DeadlineExceeded("the request timed out in the queue");
 
-  private record LargeCall(OpRequest request, Reply reply, long session, long deadlineNanos) {}
+  private record LargeCall(OpRequest request, Reply reply, long deadlineNanos) {}
 
   private final ReplicaRole role;
   private final ReplicaData data;
   private final HlcClock clock;
-  private final Lease lease;
   private final Runnable flush;
   private final Queue<ParticipantCall> calls = new ConcurrentLinkedQueue<>();
   private final Queue<LargeCall> large = new ConcurrentLinkedQueue<>();
   private volatile OptionalLong resigningUntilNanos = OptionalLong.empty();
 
   /// @param flush starts a run of the shard's executor
-  public ParticipantCallQueue(
-      ReplicaRole role,
-      ReplicaData data,
-      HlcClock clock,
-      Lease lease,
-      IntSupplier clusterVersion,
-      Runnable flush) {
+  public ParticipantCallQueue(ReplicaRole role, ReplicaData data, HlcClock clock, Runnable flush) {
     this.role = role;
     this.data = data;
     this.clock = clock;
-    this.lease = lease;
     this.flush = flush;
   }
 
@@ -81,9 +71,9 @@ public final class ParticipantCallQueue {
         && TxnCodec.isCommitChunk(request.buffer(), request.bodyOffset(), request.bodyLength())
         && role.problem() == null) {
       long deadline = nowNanos() + TimeUnit.MILLISECONDS.toNanos(request.deadlineMillis());
-      large.add(new LargeCall(request, reply, lease.session(), deadline));
+      large.add(new LargeCall(request, reply, deadline));
     } else {
-      ParticipantCall call = decode(request, reply, lease.session());
+      ParticipantCall call = decode(request, reply);
       if (call != null) {
         submit(call);
       }
@@ -111,7 +101,7 @@ public final class ParticipantCallQueue {
   }
 
   /// Returns null if the call was refused.
-  private @Nullable ParticipantCall decode(OpRequest request, Reply reply, long session) {
+  private @Nullable ParticipantCall decode(OpRequest request, Reply reply) {
     try {
       TxnCodec.Classified call =
           TxnCodec.decodeCall(request.buffer(), request.bodyOffset(), request.bodyLength());
@@ -123,7 +113,7 @@ public final class ParticipantCallQueue {
       }
       if (refused == null) {
         RequestLoad.recordRequest(data.load(), parsed, call.loadClass());
-        return new ParticipantCall.Remote(parsed, call.loadClass(), reply, session, checked);
+        return new ParticipantCall.Remote(parsed, call.loadClass(), reply, checked);
       }
       reply.fail(refused);
     } catch (HalcyonException e) {
@@ -192,7 +182,7 @@ public final class ParticipantCallQueue {
       next.reply().fail(GIVEN_UP);
       return null;
     }
-    return decode(next.request(), next.reply(), next.session());
+    return decode(next.request(), next.reply());
   }
 
   public void failAll(Failure failure) {

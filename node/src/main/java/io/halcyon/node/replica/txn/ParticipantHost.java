@@ -103,7 +103,6 @@ public final class ParticipantHost {
   private long closedTimestamp;
   // Read by any thread.
   private volatile long closedForWatches;
-  private volatile boolean locked;
 
   /// Creates a host. No entry may be in flight, and the previous host must have stopped: the
   /// timestamp cache's low-water mark is taken here, above every read that it admitted.
@@ -268,9 +267,7 @@ public final class ParticipantHost {
 
   /// Retries a write whose attempt was aborted by another transaction.
   private void retry(ParticipantCall.Write aborted) {
-    submit(
-        List.of(
-            new ParticipantCall.Write(aborted.write(), aborted.attempt() + 1, aborted.session())));
+    submit(List.of(new ParticipantCall.Write(aborted.write(), aborted.attempt() + 1)));
   }
 
   /// Reports the outcome of an entry to the participant.
@@ -338,12 +335,6 @@ public final class ParticipantHost {
       pendingInputs.remove();
     }
     lockReservation.forceResize(participant.lockBytes() + intents.bytes());
-    locked = participant.lockBytes() > 0;
-  }
-
-  /// Returns whether any transaction holds or awaits a lock here. Callable from any thread.
-  public boolean hasLocks() {
-    return locked;
   }
 
   private void perform(Effect effect) {

@@ -6,7 +6,6 @@ import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.command.PendingWrite;
 import io.halcyon.node.replica.command.SingleWrite;
 import io.halcyon.node.replica.state.InFlightEntry;
-import io.halcyon.node.replica.state.Lease;
 import io.halcyon.node.replica.state.LoadSampler;
 import io.halcyon.node.replica.write.ReplicationSpans;
 import io.halcyon.node.replica.write.WritePreconditions;
@@ -16,20 +15,16 @@ import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txnwire.TxnCodec;
-import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Delivers the participant's responses to their callers, once the floor has passed the timestamps
-/// that they expose (C2). A call that began under the liveness lease, as it does below cluster
-/// version 12, fails if that lease has lapsed meanwhile (C3).
+/// that they expose (C2).
 ///
 /// Used by the shard's executor. A response that waits for the floor is sent by the thread that
 /// advances the floor.
 public final class ParticipantResponder {
   private final FloorKeeper floor;
-  private final Lease lease;
   private final ReplicationSpans replicationSpans;
   private final WritePreconditions preconditions;
   private final WriteResponder writeResponder;
@@ -37,14 +32,11 @@ public final class ParticipantResponder {
 
   public ParticipantResponder(
       FloorKeeper floor,
-      Lease lease,
-      IntSupplier clusterVersion,
       ReplicationSpans replicationSpans,
       WritePreconditions preconditions,
       WriteResponder writeResponder,
       LoadSampler load) {
     this.floor = floor;
-    this.lease = lease;
     this.replicationSpans = replicationSpans;
     this.preconditions = preconditions;
     this.writeResponder = writeResponder;
@@ -70,14 +62,14 @@ public final class ParticipantResponder {
       case ParticipantCall.Remote remote -> {
         RequestLoad.recordResponse(load, remote.request(), remote.loadClass(), response);
         if (remote.reply().reserve(response.rowBytes())) {
-          afterFloor(call, shown, () -> send(remote, response, lockWaitMillis));
+          afterFloor(shown, () -> send(remote, response, lockWaitMillis));
         }
       }
       case ParticipantCall.Read read -> {
         switch (response) {
           case Response.Rows rows -> {
             if (read.reply().reserve(rows.rowBytes())) {
-              afterFloor(call, shown, () -> read.reply().rows(rows));
+              afterFloor(shown, () -> read.reply().rows(rows));
             }
           }
           case Response.Blocked blocked ->
@@ -100,7 +92,7 @@ public final class ParticipantResponder {
           when answer != null -> {
         PendingWrite pending = write.write();
         pending.setResult(committed.at(), SingleWrite.result(pending, answer, committed.at()));
-        writeResponder.respondAfterFloor(committed.at(), write.session(), List.of(pending));
+        writeResponder.respondAfterFloor(committed.at(), pending);
       }
       case Response.Ended _ -> retry.accept(write);
       case Response.Waiting waiting ->
@@ -127,20 +119,11 @@ public final class ParticipantResponder {
     return new IllegalStateException("not an answer to a single operation: " + response);
   }
 
-  private void afterFloor(ParticipantCall call, long shown, Runnable answer) {
+  private void afterFloor(long shown, Runnable answer) {
     if (shown == 0 || floor.passed(shown)) {
-      respondIfLeaseHeld(call, answer);
-    } else {
-      floor.whenPassed(shown, () -> respondIfLeaseHeld(call, answer));
-    }
-  }
-
-  private void respondIfLeaseHeld(ParticipantCall call, Runnable answer) {
-    if (lease.holds(call.session())) {
       answer.run();
     } else {
-      fail(
-          call, new Failure.Unavailable("the node lost its liveness lease before it could answer"));
+      floor.whenPassed(shown, answer);
     }
   }
 

@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +41,6 @@ public final class StagedLoads {
 
   private final ReplicaData data;
   private final LogHandle logHandle;
-  private final IntSupplier clusterVersion;
   private final ReplicaMetrics metrics;
   private final ShardExecutor executor;
   private final Executor readPool;
@@ -54,20 +52,18 @@ public final class StagedLoads {
   public StagedLoads(
       ReplicaData data,
       LogHandle logHandle,
-      IntSupplier clusterVersion,
       ReplicaMetrics metrics,
       ShardExecutor executor,
       Executor readPool) {
     this.data = data;
     this.logHandle = logHandle;
-    this.clusterVersion = clusterVersion;
     this.metrics = metrics;
     this.executor = executor;
     this.readPool = readPool;
   }
 
   /// Returns whether a command is a load to be staged.
-  public static boolean appliesTo(Command command, ShardId shard, IntSupplier clusterVersion) {
+  public static boolean appliesTo(Command command, ShardId shard) {
     return command instanceof Command.Load load && load.ingest() && !shard.equals(ShardId.SYSTEM);
   }
 
@@ -75,7 +71,7 @@ public final class StagedLoads {
   boolean register(long number, ParticipantCall call) {
     if (call instanceof ParticipantCall.Write hosted
         && hosted.write().command() instanceof Command.Load load
-        && appliesTo(load, data.shard(), clusterVersion)) {
+        && appliesTo(load, data.shard())) {
       byCall.put(number, load);
       return true;
     }

@@ -4,7 +4,6 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.state.InFlightEntry;
 import io.halcyon.node.replica.state.LeaderState;
-import io.halcyon.node.replica.state.Lease;
 import io.halcyon.node.replica.state.LogHandle;
 import io.halcyon.node.replica.state.ReplicaMetrics;
 import io.halcyon.node.replica.state.ReplicaRole;
@@ -31,7 +30,6 @@ public final class EntryProposer {
   private final LogBound bound;
   private final HlcClock clock;
   private final FloorKeeper floor;
-  private final Lease lease;
   private final ReplicaMetrics metrics;
   private final GroupCommitPacer pacer;
   private final EntryOutcomes outcomes;
@@ -43,7 +41,6 @@ public final class EntryProposer {
       LogBound bound,
       HlcClock clock,
       FloorKeeper floor,
-      Lease lease,
       ReplicaMetrics metrics,
       GroupCommitPacer pacer,
       EntryOutcomes outcomes) {
@@ -52,7 +49,6 @@ public final class EntryProposer {
     this.bound = bound;
     this.clock = clock;
     this.floor = floor;
-    this.lease = lease;
     this.metrics = metrics;
     this.pacer = pacer;
     this.outcomes = outcomes;
@@ -67,7 +63,7 @@ public final class EntryProposer {
 
   /// Returns a new entry, which the caller registers with {@link LeaderState#begin}.
   public InFlightEntry newEntry() {
-    return new InFlightEntry(lease.session());
+    return new InFlightEntry();
   }
 
   /// Returns the writer for the next entry's effects, emptied. All entries share it.
@@ -79,7 +75,7 @@ public final class EntryProposer {
   public void propose(LeaderState leader, InFlightEntry entry, ClosedTimestampSource source) {
     long latest = clock.peek();
     long nextBound = bound.next(latest, clock.physical().millis());
-    byte[] bytes = writer.finish(nextBound, closedTimestamp(leader, entry, source, latest));
+    byte[] bytes = writer.finish(nextBound, closedTimestamp(leader, source, latest));
     writer.clear();
     metrics.proposed(
         entry.writes.size() + Math.max(entry.proposals.size(), entry.awaitedCount), bytes.length);
@@ -105,13 +101,8 @@ public final class EntryProposer {
   }
 
   /// Returns the entry's closed timestamp; 0 if this leader may not close one.
-  private long closedTimestamp(
-      LeaderState leader, InFlightEntry entry, ClosedTimestampSource source, long latest) {
+  private long closedTimestamp(LeaderState leader, ClosedTimestampSource source, long latest) {
     long closed = Math.min(source.closedTimestamp(latest), floor.floor());
-    return bound.covers(leader.term, closed)
-            && lease.holds(entry.session)
-            && role.leader() == leader
-        ? closed
-        : 0;
+    return bound.covers(leader.term, closed) && role.leader() == leader ? closed : 0;
   }
 }

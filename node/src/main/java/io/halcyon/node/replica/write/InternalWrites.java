@@ -158,12 +158,6 @@ public final class InternalWrites {
     return new PendingWrite(command, bytes, reply, deadline(TIMEOUT_MILLIS));
   }
 
-  /// Advances the deduplication horizon on every replica, so that the outcomes of older requests
-  /// may be dropped.
-  public CompletableFuture<Boolean> advanceDeduplicationHorizon(long beforeMillis) {
-    return submitCommand(new Command.Forget(beforeMillis));
-  }
-
   private void submit(PendingWrite write) {
     writeQueue.submit(write);
     executor.schedule();

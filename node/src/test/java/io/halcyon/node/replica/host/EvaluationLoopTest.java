@@ -111,12 +111,15 @@ class EvaluationLoopTest {
   }
 
   @Test
-  void blindWritesDoNotWaitForEachOther() throws IOException {
+  void onlyWritesOfOneKeyWaitForAnEntryInFlight() throws IOException {
     try (TestShard shard = TestShard.led(directory, 3)) {
       long before = lastIndex(shard);
       Answer first = shard.submit(1, put("a", "1"));
       shard.evaluate();
       Answer second = shard.submit(1, put("a", "2"));
+      shard.evaluate();
+      assertThat(lastIndex(shard)).isEqualTo(before + 1);
+      shard.submit(1, put("b", "1"));
       shard.evaluate();
       assertThat(lastIndex(shard)).isEqualTo(before + 2);
       shard.settle();
@@ -290,7 +293,7 @@ class EvaluationLoopTest {
     try (TestShard shard = TestShard.led(directory, 3)) {
       shard.submit(1, put("a", "1"));
       shard.evaluate();
-      shard.submit(1, put("a", "2"));
+      shard.submit(1, put("b", "2"));
       shard.evaluate();
       Answer queued = shard.submit(1, put("a", "3"));
       Answer waiting = shard.submit(1, swap("a", "1", "4"));

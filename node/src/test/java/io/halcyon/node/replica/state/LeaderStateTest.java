@@ -9,7 +9,7 @@ class LeaderStateTest {
   private final LeaderState state = new LeaderState(3);
 
   private InFlightEntry begin() {
-    InFlightEntry entry = new InFlightEntry(1);
+    InFlightEntry entry = new InFlightEntry();
     state.begin(entry);
     return entry;
   }

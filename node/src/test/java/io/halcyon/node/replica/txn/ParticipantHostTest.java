@@ -384,7 +384,7 @@ class ParticipantHostTest {
   }
 
   @Test
-  void anAnswerWaitsForTheFloorAndTheLease() throws IOException {
+  void anAnswerWaitsForTheFloor() throws IOException {
     try (TestShard shard = TestShard.led(directory, 3)) {
       shard.node(3).silent(true);
       TxnAnswer held = shard.transact(1, commitOnePhase(txn("a"), set("a", "1")));
@@ -392,11 +392,6 @@ class ParticipantHostTest {
       shard.node(3).silent(false);
       shard.elapse(30);
       assertThat(held.as(Response.Ended.class).outcome()).isInstanceOf(TxnOutcome.Committed.class);
-
-      TxnAnswer lost = shard.ask(1, commitOnePhase(txn("a"), set("a", "2")));
-      shard.node(1).lease().lose();
-      shard.elapse(30);
-      assertThat(lost.failure()).isInstanceOf(Failure.Unavailable.class);
     }
   }
 

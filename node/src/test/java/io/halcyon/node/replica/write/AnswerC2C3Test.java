@@ -92,36 +92,6 @@ class AnswerC2C3Test {
   }
 
   @Test
-  void aCommittedWriteIsAmbiguousWhenTheLeaseWasLostOnTheWay() throws IOException {
-    try (TestShard shard = TestShard.led(directory, 3)) {
-      OpRequest request = put("a", "1");
-      Answer write = shard.submit(1, request);
-      shard.evaluate();
-      shard.node(1).lease().lose();
-      shard.settle();
-      assertThat(write.failure()).isInstanceOf(Failure.Ambiguous.class);
-
-      shard.node(1).lease().regain();
-      assertThat(shard.write(1, request).timestamp()).isPositive();
-    }
-  }
-
-  @Test
-  void aLeaseOfAnotherSessionDoesNotCount() throws IOException {
-    try (TestShard shard = TestShard.led(directory, 3)) {
-      shard.node(3).silent(true);
-      shard.pass(10);
-      Answer write = shard.write(1, put("a", "1"));
-      Answer read = shard.read(1, get("a"));
-      shard.node(1).lease().lose();
-      shard.node(1).lease().regain();
-      news(shard);
-      assertThat(write.failure()).isInstanceOf(Failure.Ambiguous.class);
-      assertThat(read.failure()).isInstanceOf(Failure.Unavailable.class);
-    }
-  }
-
-  @Test
   void aNodeWithoutLeaseServesNothing() throws IOException {
     try (TestShard shard = TestShard.led(directory, 3)) {
       long now = shard.write(1, put("a", "1")).timestamp();
@@ -136,6 +106,7 @@ class AnswerC2C3Test {
   @Test
   void aFollowerServesWhatIsClosed() throws IOException {
     try (TestShard shard = TestShard.led(directory, 3)) {
+      shard.read(1, getStale("a", 3_000)); // Makes the leader close timestamps promptly.
       Answer first = shard.write(1, put("a", "1"));
       shard.pass(10);
       Answer second = shard.write(1, put("a", "2"));

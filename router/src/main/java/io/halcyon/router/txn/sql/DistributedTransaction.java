@@ -258,11 +258,6 @@ final class DistributedTransaction implements StorageTransaction {
   }
 
   @Override
-  public boolean hasLockModes() {
-    return true;
-  }
-
-  @Override
   public void upgradeLocks(List<byte[]> keys) {
     locks.upgradeLocks(keys);
   }
@@ -289,11 +284,6 @@ final class DistributedTransaction implements StorageTransaction {
   }
 
   @Override
-  public boolean supportsPatch(byte @Nullable [] patch) {
-    return true;
-  }
-
-  @Override
   public void patch(byte[] key, byte @Nullable [] patch) {
     Value value = patch == null ? null : new Value(patch, 0);
     Key row = new Key(key);
@@ -303,11 +293,6 @@ final class DistributedTransaction implements StorageTransaction {
   @Override
   public byte[] patchResult() {
     return commitAnswer.bytes();
-  }
-
-  @Override
-  public boolean supportsOutOfLineValues() {
-    return true;
   }
 
   @Override

@@ -78,23 +78,8 @@ public final class TransactionStorage implements Storage {
   }
 
   @Override
-  public boolean supportsLoadDeadlines() {
-    return true;
-  }
-
-  @Override
-  public boolean hasDatabases() {
-    return true;
-  }
-
-  @Override
   public int clusterVersion() {
     return bulk.clusterVersion();
-  }
-
-  @Override
-  public boolean supportsOutOfLineValues() {
-    return true;
   }
 
   @Override

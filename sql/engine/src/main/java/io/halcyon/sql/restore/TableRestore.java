@@ -169,11 +169,10 @@ public final class TableRestore {
   ///
   /// @param transaction the transaction that changes the catalog; see
   ///   `DistributedSqlEngine.changeCatalog`
-  /// @param level the cluster version
   /// @return the ids of the restored tables; empty if an earlier call succeeded but its response
   ///   was lost
   /// @throws SqlError if the tables can no longer be restored into the cluster
-  public List<Integer> finish(LockingAccess transaction, int level, Loaded loaded) {
+  public List<Integer> finish(LockingAccess transaction, Loaded loaded) {
     Map<Integer, Integer> storageIds = loaded.storageIds;
     CatalogSnapshot current = CatalogStore.load(transaction);
     if (isFinished(current, storageIds)) {

@@ -1,12 +1,10 @@
 package io.halcyon.sql.retry;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.retry.Restart.Locks;
 import io.halcyon.sql.storage.TransactionMode;
-import io.halcyon.sql.table.scan.MovedRows;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -144,7 +142,7 @@ public final class RetryPolicy {
         && (unit == Unit.AUTOCOMMIT || retries > 0 || committing)) {
       return error.isRaised() ? Cause.OTHER_CONFLICT : Cause.DEADLOCK;
     }
-    if (MovedRows.isCauseOf(error) || SchemaConflicts.isCachedTableChange(error)) {
+    if (error.origin() == SqlError.Origin.OUTDATED_SNAPSHOT) {
       return Cause.OUTDATED_SNAPSHOT;
     }
     if (state.equals(SqlState.SERIALIZATION_FAILURE)) {

@@ -12,11 +12,6 @@ public interface CommitConditions {
   /// @return false, without effect, if a blind write is not possible
   boolean assumeAbsent(List<byte[]> keys);
 
-  /// Returns whether the cluster version can apply a patch.
-  ///
-  /// @param patch as for {@link #patch}
-  boolean supportsPatch(byte @Nullable [] patch);
-
   /// Buffers a blind update of a row that the transaction has neither read nor written. The commit
   /// must come next, and fails if the row does not exist.
   ///

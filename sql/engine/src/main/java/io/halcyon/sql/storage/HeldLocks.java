@@ -18,10 +18,6 @@ public interface HeldLocks {
   /// them. It does not wait itself, and the commit does not depend on it.
   void lockRemoved(List<byte[]> keys);
 
-  /// Returns whether all four lock strengths are distinguished. At an older cluster version there
-  /// are only `SHARE` and `UPDATE`, and locks stay until the transaction ends.
-  boolean hasLockModes();
-
   /// Returns whether the last request for locks was one of {@link RowLocks#lock} with `NOWAIT` or
   /// `SKIP`.
   boolean refusesToWait();

@@ -76,14 +76,6 @@ public interface Storage extends ClusterVersionSource {
   ///   fails with `DeadlineExceeded`
   KeyLoad load(LongSupplier notAfter);
 
-  /// Returns whether the timestamp bound of a load is enforced. At an older cluster version it is
-  /// not.
-  boolean supportsLoadDeadlines();
-
-  /// Returns whether the cluster version supports out-of-line values, and the other features
-  /// introduced with them.
-  boolean supportsOutOfLineValues();
-
   /// Removes all keys from `start`, which is their common prefix, up to but excluding `end`.
   /// Idempotent.
   ///

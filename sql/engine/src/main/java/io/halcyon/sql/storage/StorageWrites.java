@@ -10,7 +10,4 @@ public interface StorageWrites extends KeyWrites {
 
   /// Fails early, as the writes would, if this many keys exceed the limit of a transaction.
   void requireWritable(long keys);
-
-  /// As {@link Storage#supportsOutOfLineValues}.
-  boolean supportsOutOfLineValues();
 }

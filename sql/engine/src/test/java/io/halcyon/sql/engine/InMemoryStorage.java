@@ -207,23 +207,8 @@ public final class InMemoryStorage implements Storage {
   }
 
   @Override
-  public boolean hasDatabases() {
-    return true;
-  }
-
-  @Override
-  public boolean supportsOutOfLineValues() {
-    return true;
-  }
-
-  @Override
   public int clusterVersion() {
     return level;
-  }
-
-  @Override
-  public boolean supportsLoadDeadlines() {
-    return true;
   }
 
   @Override

@@ -264,11 +264,6 @@ final class InMemoryTransaction implements StorageTransaction {
   }
 
   @Override
-  public boolean hasLockModes() {
-    return true;
-  }
-
-  @Override
   public void upgradeLocks(List<byte[]> keys) {}
 
   @Override
@@ -338,18 +333,8 @@ final class InMemoryTransaction implements StorageTransaction {
   public void endPrefetch() {}
 
   @Override
-  public boolean supportsOutOfLineValues() {
-    return true;
-  }
-
-  @Override
   public boolean assumeAbsent(List<byte[]> keys) {
     return presumed.addAll(keys);
-  }
-
-  @Override
-  public boolean supportsPatch(byte @Nullable [] patch) {
-    return true;
   }
 
   @Override

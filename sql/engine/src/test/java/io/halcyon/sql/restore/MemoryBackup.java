@@ -33,7 +33,7 @@ final class MemoryBackup {
       }
     }
     target.update(transaction -> {
-      var _ = restore.finish(transaction, target.level, restore.inspect(target, storageIds));
+      var _ = restore.finish(transaction, restore.inspect(target, storageIds));
     });
     return notes;
   }

@@ -26,7 +26,4 @@ public interface ClusterVersionSource {
           .withHint("Upgrade all nodes and routers, then run halcyon admin upgrade finalize.");
     }
   }
-
-  /// Returns whether all routers support databases, which is false at older cluster versions.
-  boolean hasDatabases();
 }

@@ -18,10 +18,6 @@ public final class SchemaConflicts {
         .withHint("The transaction might succeed if retried.");
   }
 
-  public static boolean isCachedTableChange(SqlError error) {
-    return error.origin() == SqlError.Origin.OUTDATED_SNAPSHOT;
-  }
-
   /// Returns the error for a transaction during which the schema changed.
   public static SqlError changedMeanwhile() {
     return new SqlError(

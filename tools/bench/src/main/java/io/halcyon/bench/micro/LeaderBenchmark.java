@@ -39,12 +39,6 @@ import io.halcyon.raftstorage.log.LogListener;
 import io.halcyon.raftstorage.log.StoreDirectory;
 import io.halcyon.txn.floor.Grantors;
 import io.halcyon.txn.floor.QuorumFloor;
-import io.halcyon.txn.lock.LockMode;
-import io.halcyon.txn.participant.Request;
-import io.halcyon.txn.record.Key;
-import io.halcyon.txn.record.TxnId;
-import io.halcyon.txn.record.TxnRef;
-import io.halcyon.txnwire.TxnCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,15 +55,14 @@ import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// Measures the leader's write path without Raft and the network, on one thread: parsing,
-/// evaluating an entry of 64 writes, applying it to the store, and responding. The log commits
-/// immediately.
+/// Measures the leader's work without Raft and the network, on one thread. For writes that is
+/// parsing, evaluating an entry of 64 writes, applying it to the store, and responding. The log
+/// commits immediately.
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -78,11 +71,6 @@ public class LeaderBenchmark {
   private static final int ENTRY_WRITES = 64;
   private static final int DEADLINE_MILLIS = 10_000;
   private static final ShardId SHARD = new ShardId(1);
-
-  /// Whether a transaction is active on the shard, so that the participant evaluates the writes
-  /// (ADR-0012).
-  @Param({"false", "true"})
-  private boolean hosted;
 
   private final RandomGenerator random = Randomness.seeded(1);
   private final byte[] value = new byte[100];
@@ -130,22 +118,9 @@ public class LeaderBenchmark {
     if (!owned.join()) {
       throw new IllegalStateException("the shard owns nothing");
     }
-    if (hosted) {
-      leader.transact(lock(), new Counted());
-      leader.startEvaluation();
-    }
     for (int i = 0; i < KEYS / ENTRY_WRITES; i++) {
       puts();
     }
-  }
-
-  private OpRequest lock() {
-    Key held = new Key(key('z'));
-    TxnRef txn = new TxnRef(new TxnId(id(), 1, 0), held);
-    byte[] body =
-        TxnCodec.encode(
-            new Request.Lock(txn, List.of(held), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT, 0));
-    return new OpRequest(0, OpKind.TXN_CALL, 1, 1, DEADLINE_MILLIS, body, 0, body.length);
   }
 
   @TearDown
@@ -188,6 +163,17 @@ public class LeaderBenchmark {
     });
   }
 
+  /// Reads of single keys, most of which exist.
+  @Benchmark
+  public long gets() {
+    byte[] body = OpBodyCodec.get(key('k'), 0, 0);
+    Objects.requireNonNull(replica)
+        .read(
+            new OpRequest(0, OpKind.GET, 1, 1, DEADLINE_MILLIS, body, 0, body.length),
+            new Counted());
+    return answered;
+  }
+
   private long entry(Supplier<OpRequest> request) {
     Replica leader = Objects.requireNonNull(replica);
     long before = answered;
@@ -225,11 +211,6 @@ public class LeaderBenchmark {
     @Override
     public boolean valid() {
       return true;
-    }
-
-    @Override
-    public long session() {
-      return 1;
     }
   }
 

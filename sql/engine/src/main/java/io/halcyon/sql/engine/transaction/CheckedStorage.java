@@ -275,11 +275,6 @@ final class CheckedStorage implements StorageTransaction {
   }
 
   @Override
-  public boolean supportsOutOfLineValues() {
-    return writer().supportsOutOfLineValues();
-  }
-
-  @Override
   public byte[] patchResult() {
     return writer().patchResult();
   }
@@ -353,16 +348,6 @@ final class CheckedStorage implements StorageTransaction {
   @Override
   public boolean hasWritten(byte[] key) {
     return writable != null && writable.hasWritten(key);
-  }
-
-  @Override
-  public boolean supportsPatch(byte @Nullable [] patch) {
-    return writable != null && writable.supportsPatch(patch);
-  }
-
-  @Override
-  public boolean hasLockModes() {
-    return writable != null && writable.hasLockModes();
   }
 
   @Override

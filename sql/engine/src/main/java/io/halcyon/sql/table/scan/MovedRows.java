@@ -1,6 +1,5 @@
 package io.halcyon.sql.table.scan;
 
-import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
@@ -42,8 +41,6 @@ import org.jspecify.annotations.Nullable;
 public final class MovedRows {
   /// The time to live of a record: the default limit on how long a statement may read.
   private static final Duration TIME_TO_LIVE = Duration.ofDays(1);
-
-  private static final String CANNOT_FOLLOW = "The primary key of a row was changed.";
 
   private static final int RECORDS_MAX = 10_000;
 
@@ -153,14 +150,9 @@ public final class MovedRows {
 
   /// Returns the error for a row whose new key is unknown.
   static SqlError cannotFollow() {
-    return TableRowLocker.concurrentUpdate().withDetail(CANNOT_FOLLOW);
-  }
-
-  /// Returns whether a statement has failed because a row's new key is unknown. It would find the
-  /// row at a new snapshot.
-  public static boolean isCauseOf(SqlError error) {
-    return error.sqlState().equals(SqlState.SERIALIZATION_FAILURE)
-        && CANNOT_FOLLOW.equals(error.detail());
+    return TableRowLocker.concurrentUpdate()
+        .withDetail("The primary key of a row was changed.")
+        .from(SqlError.Origin.OUTDATED_SNAPSHOT);
   }
 
   /// Returns the keys of all records in a placement group.

@@ -285,10 +285,7 @@ class CustomObjectsTest {
 
     Map<Integer, Integer> numbers = restore.begin(sql.storage);
     sql.storage.update(transaction ->
-        assertThat(
-                restore.finish(
-                    transaction, sql.storage.level, restore.inspect(sql.storage, numbers)))
-            .hasSize(1));
+        assertThat(restore.finish(transaction, restore.inspect(sql.storage, numbers))).hasSize(1));
 
     assertThat(new SessionRunner(sql.storage).ask("insert into t values (2)").lines().getFirst())
         .startsWith("! 23514");

@@ -60,8 +60,7 @@ class OwnersCodeTest {
     InMemoryStorage storage = admin.storage;
     Map<Integer, Integer> numbers = restore.begin(storage);
     storage.update(transaction ->
-        assertThat(restore.finish(transaction, storage.level, restore.inspect(storage, numbers)))
-            .isNotEmpty());
+        assertThat(restore.finish(transaction, restore.inspect(storage, numbers))).isNotEmpty());
     admin = new SessionRunner(storage);
   }
 

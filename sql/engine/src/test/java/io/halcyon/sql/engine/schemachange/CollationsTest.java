@@ -217,10 +217,7 @@ class CollationsTest {
 
     Map<Integer, Integer> numbers = restore.begin(sql.storage);
     sql.storage.update(transaction ->
-        assertThat(
-                restore.finish(
-                    transaction, sql.storage.level, restore.inspect(sql.storage, numbers)))
-            .hasSize(1));
+        assertThat(restore.finish(transaction, restore.inspect(sql.storage, numbers))).hasSize(1));
 
     SessionRunner restored = new SessionRunner(sql.storage);
     fails(restored, "insert into t values ('a'), ('A')", "23505");

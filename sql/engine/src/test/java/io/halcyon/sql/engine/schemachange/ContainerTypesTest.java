@@ -115,8 +115,7 @@ class ContainerTypesTest {
 
     Map<Integer, Integer> numbers = restore.begin(storage);
     storage.update(transaction ->
-        assertThat(restore.finish(transaction, storage.level, restore.inspect(storage, numbers)))
-            .hasSize(2));
+        assertThat(restore.finish(transaction, restore.inspect(storage, numbers))).hasSize(2));
 
     assertThat(
             new SessionRunner(storage)

@@ -149,9 +149,7 @@ class PublicationsTest {
   private void restore(TableRestore restore) {
     Map<Integer, Integer> storageIds = restore.begin(sql.storage);
     sql.storage.update(transaction ->
-        assertThat(
-                restore.finish(
-                    transaction, sql.storage.level, restore.inspect(sql.storage, storageIds)))
+        assertThat(restore.finish(transaction, restore.inspect(sql.storage, storageIds)))
             .hasSize(1));
   }
 

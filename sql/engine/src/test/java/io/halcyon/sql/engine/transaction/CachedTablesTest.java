@@ -9,7 +9,6 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.testing.Eventually;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
-import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.LeaseStore;
@@ -255,7 +254,8 @@ class CachedTablesTest {
     assertThat(requestsOfScan(open, table)).isZero();
     assertThatThrownBy(() -> open.transaction().get(List.of(new byte[] {1})))
         .isInstanceOfSatisfying(
-            SqlError.class, e -> assertThat(SchemaConflicts.isCachedTableChange(e)).isTrue());
+            SqlError.class,
+            e -> assertThat(e.origin()).isEqualTo(SqlError.Origin.OUTDATED_SNAPSHOT));
   }
 
   @Test

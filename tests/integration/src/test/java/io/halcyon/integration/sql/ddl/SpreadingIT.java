@@ -70,15 +70,17 @@ class SpreadingIT {
     SqlConfig usual = SqlConfig.DEFAULT;
     SqlConfig config =
         new SqlConfig(
-                usual.sessionsMax(),
-                usual.statementBytesMax(),
-                usual.memoryBytesMax(),
-                null,
-                usual.spillBytesMax(),
-                usual.catalogLease(),
-                Duration.ofSeconds(4),
-                true)
-            .withSpread(SMALL);
+            usual.sessionsMax(),
+            usual.statementBytesMax(),
+            usual.memoryBytesMax(),
+            null,
+            usual.spillBytesMax(),
+            usual.catalogLease(),
+            Duration.ofSeconds(4),
+            true,
+            usual.defaultIsolation(),
+            SMALL,
+            usual.replication());
     cluster = Halcyon.cluster(1).shards(3).routerSettings(router -> router.withSql(config)).start();
   }
 
