@@ -25,7 +25,7 @@ import org.testcontainers.images.builder.ImageFromDockerfile;
 /// What this build has made, as something that runs: the `halcyon` command, and the image.
 public final class ThisBuild {
   private static final String BASE = System.getProperty("halcyon.chaos.base-image", "halcyon-base");
-  private static final Path SOURCES = path("halcyon.chaos.sources", "..");
+  static final Path SOURCES = path("halcyon.chaos.sources", "..");
 
   /// Where files of the tests go.
   static final Path FILES = path("halcyon.chaos.directory", "target/chaos");

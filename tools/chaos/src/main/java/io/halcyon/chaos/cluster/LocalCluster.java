@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +41,7 @@ public final class LocalCluster implements ClusterDriver {
 
   private final Map<ServerId, LocalServer> servers = new LinkedHashMap<>();
   private final Map<ServerId, Machine> machines = new HashMap<>();
+  private final Map<ServerId, List<String>> serverArguments = new HashMap<>();
   private final List<String> routerAddresses = new ArrayList<>();
   private final List<String> unexpectedExits = new ArrayList<>();
   private final Optional<MountedDisks> disks;
@@ -133,19 +135,38 @@ public final class LocalCluster implements ClusterDriver {
   }
 
   private void add(ServerId id, List<String> arguments) {
-    Path own = spec.directory().resolve("machine-" + id);
-    Machine machine = new Machine(own, spec.defects());
-    machines.put(id, machine);
+    machines.put(id, new Machine(machineDirectory(id), spec.defects()));
+    serverArguments.put(id, arguments);
     if (id.isNode()) {
       disks.ifPresent(all -> all.add(id, data(id)));
     }
+    prepare(id, spec.launch());
+  }
+
+  private Path machineDirectory(ServerId id) {
+    return spec.directory().resolve("machine-" + id);
+  }
+
+  private void prepare(ServerId id, ServerLaunch launch) {
+    Path own = machineDirectory(id);
     ServerIncarnation.Starter starter =
         hosts.prepare(
             id,
-            spec.launch().forServer(id, machine),
-            arguments,
+            launch.forServer(id, machine(id)),
+            Objects.requireNonNull(serverArguments.get(id)),
             id.isNode() ? List.of(own, data(id)) : List.of(own));
     servers.put(id, new LocalServer(id, starter, hosts, spec.directory().resolve(id + ".log")));
+  }
+
+  /// Makes a server that is down run another build from its next start on. If the previous build
+  /// has just exited by itself, that no longer counts as an unexpected exit.
+  ///
+  /// @throws IllegalStateException if it is not down
+  public synchronized void install(ServerId server, ServerLaunch launch) {
+    if (state(server) != State.DOWN) {
+      throw new IllegalStateException(server + " is " + state(server));
+    }
+    prepare(server, launch);
   }
 
   @Override

@@ -46,7 +46,7 @@ public final class ChaosRun {
   }
 
   /// Lists all routers, so that a subscription fails over between them.
-  private String connectionString() {
+  static String connectionString(ClusterDriver cluster) {
     StringJoiner hosts = new StringJoiner(",");
     StringJoiner ports = new StringJoiner(",");
     for (String address : cluster.routerPostgresAddresses()) {
@@ -77,7 +77,7 @@ public final class ChaosRun {
                   PREFIX,
                   spec.timeout(),
                   spec.layout(),
-                  connectionString(),
+                  connectionString(cluster),
                   balancer == null ? null : Endpoints.plain(List.of(balancer.address())))) {
         verification =
             new Runner(spec.traffic(), database, SystemClock.INSTANCE, watcher)
