@@ -39,10 +39,11 @@ public record SingleWrite(
   public static Request.Apply request(PendingWrite write, RequestId request, int attempt) {
     Command command = write.command();
     Key anchor = new Key(command.anchor());
+    // Sorted, so that single operations cannot deadlock on each other.
     List<Key> keys =
         command.keys().size() == 1
             ? List.of(anchor)
-            : command.keys().stream().map(Key::new).distinct().toList();
+            : command.keys().stream().map(Key::new).distinct().sorted().toList();
     TxnId id = new TxnId(request, COORDINATOR, attempt);
     return new Request.Apply(
         new TxnRef(id, anchor),

@@ -33,6 +33,7 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -251,7 +252,11 @@ final class Queries {
         || end.length > StoredKey.KEY_BYTES_MAX + 2) {
       throw new HalcyonException(new Failure.Invalid("a scan's bounds must be stored keys"));
     }
-    return new Scan(request, start, end.length == 0 ? null : end, epoch, data);
+    if (end.length == 0) {
+      return new Scan(request, start, null, epoch, data);
+    }
+    return new Scan(
+        request, start, Arrays.compareUnsigned(end, start) < 0 ? start : end, epoch, data);
   }
 
   private record Scan(

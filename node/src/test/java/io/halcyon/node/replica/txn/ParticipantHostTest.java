@@ -26,6 +26,8 @@ import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.Transactions;
 import io.halcyon.node.testing.TxnAnswer;
+import io.halcyon.proto.internal.v1.Call;
+import io.halcyon.proto.internal.v1.ShardScanRequest;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
@@ -348,6 +350,35 @@ class ParticipantHostTest {
       assertThat(answers.stream().map(answer -> answer.result().getConditional().getTimestamp()))
           .filteredOn(at -> at <= evaluated)
           .hasSize(16);
+    }
+  }
+
+  @Test
+  void batchesThatNameTheirKeysInOppositeOrdersDoNotDeadlock() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3)) {
+      TxnRef holder = txn("b");
+      shard.transact(1, lock(holder, "b"));
+      Answer one =
+          shard.write(1, Requests.batch(Requests.write("b", "1"), Requests.write("a", "1")));
+      Answer other =
+          shard.write(1, Requests.batch(Requests.write("a", "2"), Requests.write("b", "2")));
+
+      shard.transact(1, new Request.Release(holder));
+
+      assertThat(List.of(one, other)).allMatch(Answer::succeeded);
+    }
+  }
+
+  @Test
+  void aScanThatEndsBeforeItsStartIsEmpty() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 1)) {
+      shard.write(1, put("b", "1"));
+      var inverted =
+          ShardScanRequest.newBuilder().setStart(Requests.stored("c")).setEnd(Requests.stored("a"));
+      OpRequest scan = Requests.readCall(Call.newBuilder().setShardScan(inverted).build());
+      assertThat(shard.read(1, scan).result().getShardScan().getItemsList()).isEmpty();
+      shard.pass(5_000); // Past the bound, so that the read waits in the participant.
+      assertThat(shard.read(1, scan).result().getShardScan().getItemsList()).isEmpty();
     }
   }
 
