@@ -166,7 +166,6 @@ final class ReplicaParts {
             data,
             logHandle,
             clock,
-            clusterVersion,
             executor,
             entries,
             participant,

@@ -5,7 +5,6 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.core.version.FirstVersion;
 import io.halcyon.node.replica.command.OwnershipChange;
 import io.halcyon.node.replica.evaluation.CurrentParticipant;
 import io.halcyon.node.replica.state.EvaluationExecutors;
@@ -32,7 +31,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +54,7 @@ public final class LockHandoverDriver {
   private final ReplicaData data;
   private final LogHandle logHandle;
   private final HlcClock clock;
-  private final IntSupplier clusterVersion;
+
   private final ShardExecutor executor;
   private final EntryProposer entries;
   private final CurrentParticipant participant;
@@ -75,7 +73,6 @@ public final class LockHandoverDriver {
       ReplicaData data,
       LogHandle logHandle,
       HlcClock clock,
-      IntSupplier clusterVersion,
       ShardExecutor executor,
       EntryProposer entries,
       CurrentParticipant participant,
@@ -85,7 +82,7 @@ public final class LockHandoverDriver {
     this.data = data;
     this.logHandle = logHandle;
     this.clock = clock;
-    this.clusterVersion = clusterVersion;
+
     this.executor = executor;
     this.entries = entries;
     this.participant = participant;
@@ -97,10 +94,10 @@ public final class LockHandoverDriver {
     return ("locks/" + page).getBytes(StandardCharsets.UTF_8);
   }
 
-  /// Returns whether the cluster version allows saving locks. An older release would neither
-  /// respect nor remove them. Callable from any thread.
+  /// Returns whether the shard saves its locks. The system shard takes no part in transactions.
+  /// Callable from any thread.
   public boolean isEnabled() {
-    return !role.isSystem() && clusterVersion.getAsInt() >= FirstVersion.FAULT_ISOLATION;
+    return !role.isSystem();
   }
 
   /// Saves the locks, then transfers leadership. Resumes serving if that fails. Callable from any
