@@ -20,6 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The loop that a shard's executor runs. Each step does the most urgent work of the leader:
+///
 /// 1. the term's first entry, which everything else waits for (C1);
 /// 2. a handover of locks ({@link LockHandoverDriver}), which excludes all other evaluation;
 /// 3. an ownership change ({@link OwnershipChanges}), which needs an entry of its own;
@@ -105,7 +106,6 @@ final class EvaluationLoop {
       if (!noneInFlight || !participant.drain()) {
         return false;
       }
-
       return !executor.ensureOnPool() || handovers.step(leader);
     }
     if (ownershipChanges.proposeNext(leader)) {
@@ -137,7 +137,6 @@ final class EvaluationLoop {
     while ((write = writeQueue.peek()) != null) {
       if (role.leader() != seen) {
         // This may be the first write of a term that has just begun; a run for it follows.
-
         return;
       }
       writeQueue.remove();

@@ -33,11 +33,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Serves reads under C1, C2 and C4, normally without a log write. The leader checks its lease
-/// (C4), takes the timestamp, and asks the participant to admit the read (C1, T1). It then reads
-/// the store without a run of the shard's executor, and responds once the floor has passed the
-/// timestamps that the response exposes (C2). A read that is not admitted at once continues as a
-/// {@link ParticipantRead}.
+/// Serves reads under C1, C2 and C4, normally without a log write.
+///
+/// The leader checks its lease (C4), takes the timestamp, and asks the participant to admit the
+/// read (C1, T1). It then reads the store without a run of the shard's executor, and responds once
+/// the floor has passed the timestamps that the response exposes (C2). A read that is not admitted
+/// at once continues as a {@link ParticipantRead}.
 ///
 /// A follower checks its liveness lease, and reads at a closed timestamp that is recent enough.
 ///
@@ -51,7 +52,6 @@ public final class Reads {
   private final Lease lease;
   private final ReplicaMetrics metrics;
   private final ParticipantCallQueue callQueue;
-
   private final CurrentParticipant participant;
   private final EvaluationExecutors executors;
   private final Semaphore diskQueue;
@@ -75,7 +75,6 @@ public final class Reads {
     this.lease = lease;
     this.metrics = metrics;
     this.callQueue = callQueue;
-
     this.participant = participant;
     this.executors = executors;
     this.diskQueue = new Semaphore(queuedMax);
