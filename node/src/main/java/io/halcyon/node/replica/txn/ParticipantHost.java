@@ -432,7 +432,7 @@ public final class ParticipantHost {
       ClosedTimestampPolicy policy = leader.closedTimestampPolicy;
       long nowNanos = clock.physical().monotonicNanos();
       long lag = policy.lag(nowNanos);
-      // A lagging floor limits what can be used, so closing more would push transactions in vain.
+      // Nothing above the floor is published, so closing more would only push transactions.
       long wanted = lag == 0 ? clock.tick() : Math.min(clock.tick() - lag, floor.floor());
       long closable = participant.maxClosableTimestamp(wanted);
       if (closable > closedTimestamp) {
