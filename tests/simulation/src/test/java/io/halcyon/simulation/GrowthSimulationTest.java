@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Grows a {@link SizedCluster} with 100 GB of data for each node, then takes nodes and a zone from
-/// it, and doubles it. The printed figures are in docs/operate/sizing.md.
+/// it, and doubles it. The figures are in docs/reference/benchmarks.md.
 class GrowthSimulationTest {
   private static final long GB = 1_000_000_000;
   private static final long BYTES_PER_NODE = 100 * GB;
