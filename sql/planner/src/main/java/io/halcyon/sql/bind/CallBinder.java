@@ -441,7 +441,12 @@ final class CallBinder {
       }
     }
     return new BoundExpression.Call(
-        at, function, arguments.result(), -1, arguments.values(), given.variadicArray());
+        at,
+        Collations.variant(function, arguments.values()),
+        arguments.result(),
+        -1,
+        arguments.values(),
+        given.variadicArray());
   }
 
   static SqlError polymorphicError(Polymorphism.Failure failure, Position at) {

@@ -34,6 +34,10 @@ public record Collations(Catalog catalog) {
     if (found == null) {
       throw missing(name).at(at);
     }
+    if (name.at().stored() && found.asciiOnly()) {
+      // Stored SQL has the mark in the name, or keeps the meaning that it was stored with.
+      found = Objects.requireNonNullElse(Catalog.BUILT_IN.collation(name.parts()), found);
+    }
     catalog.references().collation(found, name.at());
     return type.collated(found.withExplicit(true));
   }
@@ -99,6 +103,19 @@ public record Collations(Catalog catalog) {
     return use == null && !function.isOfUsers()
         ? arguments
         : Lists.map(arguments, each -> apply(each, common));
+  }
+
+  /// Returns the variant of a function for the collation that {@link #arguments} has given its
+  /// arguments. The function carries it because the optimizer may replace an argument by one whose
+  /// collation has the same order.
+  static Function variant(Function function, List<BoundExpression> arguments) {
+    if (!Lists.any(arguments, each -> Collation.asciiOnly(each.type().collation()))) {
+      return function;
+    }
+    CollationUse use = CollationUse.of(function);
+    return function.isOfUsers() || (use != null && use.classifiesCharacters())
+        ? function.forAsciiOnly()
+        : function;
   }
 
   /// Returns an argument with the collation that the cast to its parameter's domain gives it.

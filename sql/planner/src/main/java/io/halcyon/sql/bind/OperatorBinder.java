@@ -49,7 +49,7 @@ final class OperatorBinder {
     List<BoundExpression> arguments = arguments(resolved, operands);
     return new BoundExpression.Call(
         at,
-        resolved.function(),
+        Collations.variant(resolved.function(), arguments),
         coercion.collations.derived(resolved.result(), arguments),
         -1,
         arguments,

@@ -137,7 +137,10 @@ public final class Implication {
       return opaque(call, negated);
     }
     int first = Math.min(operator.id(), operator.negator());
-    return new Opaque(List.of(first, call.arguments()), negated != (operator.id() != first), call);
+    return new Opaque(
+        List.of(first, call.function().asciiOnly(), call.arguments()),
+        negated != (operator.id() != first),
+        call);
   }
 
   private static Formula ordered(BoundExpression left, int orders, BoundExpression right) {

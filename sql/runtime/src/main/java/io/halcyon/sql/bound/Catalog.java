@@ -86,6 +86,11 @@ public interface Catalog {
 
   /// Returns a collation, or null.
   default @Nullable Collation collation(List<String> name) {
+    if (name.size() == 2
+        && name.getFirst().equals("pg_catalog")
+        && name.getLast().endsWith(Collation.ASCII_MARK)) {
+      return PredefinedCollations.findMarked(name.getLast());
+    }
     return name.size() == 1 || name.get(name.size() - 2).equals("pg_catalog")
         ? PredefinedCollations.find(name.getLast())
         : null;

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class CatalogView implements Catalog {
   private final boolean sealed;
   private final Predicate<OperatorDescriptor> trusted;
   private final ReferenceListener references;
+  private final BooleanSupplier asciiC;
 
   /// @param searchPath schema names; those that do not exist are skipped
   /// @param virtual the virtual relations, by schema and name
@@ -46,6 +48,16 @@ public final class CatalogView implements Catalog {
       CatalogSnapshot snapshot,
       List<String> searchPath,
       Map<String, Map<String, RelationDescriptor>> virtual) {
+    this(snapshot, searchPath, virtual, () -> false);
+  }
+
+  /// @param asciiC whether the name `C` means a collation that {@linkplain Collation#asciiOnly
+  ///   knows only ASCII letters}
+  public CatalogView(
+      CatalogSnapshot snapshot,
+      List<String> searchPath,
+      Map<String, Map<String, RelationDescriptor>> virtual,
+      BooleanSupplier asciiC) {
     this(
         snapshot,
         withSystem(searchPath, snapshot),
@@ -53,7 +65,8 @@ public final class CatalogView implements Catalog {
         null,
         false,
         _ -> false,
-        ReferenceListener.NONE);
+        ReferenceListener.NONE,
+        asciiC);
   }
 
   private CatalogView(
@@ -63,7 +76,9 @@ public final class CatalogView implements Catalog {
       @Nullable Relation inside,
       boolean sealed,
       Predicate<OperatorDescriptor> trusted,
-      ReferenceListener references) {
+      ReferenceListener references,
+      BooleanSupplier asciiC) {
+    this.asciiC = asciiC;
     this.references = references;
     this.trusted = trusted;
     this.snapshot = snapshot;
@@ -77,31 +92,35 @@ public final class CatalogView implements Catalog {
   /// implicitly, so `public` adds no overloads: otherwise any role that may create a function there
   /// could change their results.
   public CatalogView sealed() {
-    return new CatalogView(snapshot, searchPath, virtual, inside, true, trusted, references);
+    return new CatalogView(
+        snapshot, searchPath, virtual, inside, true, trusted, references, asciiC);
   }
 
   /// Returns this resolver with another search path.
   public CatalogView along(List<String> path) {
     return new CatalogView(
-        snapshot, withSystem(path, snapshot), virtual, inside, sealed, trusted, references);
+        snapshot, withSystem(path, snapshot), virtual, inside, sealed, trusted, references, asciiC);
   }
 
   /// Returns the resolver for a role's DDL, whose expressions may call the operators that it
   /// trusts.
   public CatalogView trusting(Predicate<OperatorDescriptor> operators) {
-    return new CatalogView(snapshot, searchPath, virtual, inside, sealed, operators, references);
+    return new CatalogView(
+        snapshot, searchPath, virtual, inside, sealed, operators, references, asciiC);
   }
 
   /// Returns the resolver for the query of a view or materialized view. The reader's search path
   /// must not redirect the query to other tables, because the reader's privileges on those are not
   /// checked.
   public CatalogView inside(Relation view) {
-    return new CatalogView(snapshot, searchPath, virtual, view, sealed, trusted, references);
+    return new CatalogView(
+        snapshot, searchPath, virtual, view, sealed, trusted, references, asciiC);
   }
 
   /// Returns the same resolver with a listener for the names that the binder resolves.
   public CatalogView reportingTo(ReferenceListener listener) {
-    return new CatalogView(snapshot, searchPath, virtual, inside, sealed, trusted, listener);
+    return new CatalogView(
+        snapshot, searchPath, virtual, inside, sealed, trusted, listener, asciiC);
   }
 
   @Override
@@ -326,9 +345,10 @@ public final class CatalogView implements Catalog {
       return own.definition().refreshed();
     }
     Collation found = Catalog.BUILT_IN.collation(name);
-    return Collation.DEFAULT.equals(found)
-        ? Objects.requireNonNullElse(defaultCollation(), Collation.DEFAULT)
-        : found;
+    if (Collation.DEFAULT.equals(found)) {
+      return Objects.requireNonNullElse(defaultCollation(), Collation.DEFAULT);
+    }
+    return found != null && asciiC.getAsBoolean() ? found.withOwnCharacterClasses() : found;
   }
 
   /// Returns the user-defined collation with this name, or null.

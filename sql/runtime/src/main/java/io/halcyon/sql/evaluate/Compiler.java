@@ -6,6 +6,7 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.kernel.AsciiKernels;
 import io.halcyon.sql.kernel.CallTypes;
 import io.halcyon.sql.kernel.Kernel;
 import io.halcyon.sql.kernel.Kernels;
@@ -284,6 +285,9 @@ final class Compiler {
 
   private Node call(BoundExpression.Call call) {
     List<SqlType> types = Lists.map(call.arguments(), BoundExpression::type);
+    if (call.function().isOfUsers()) {
+      types = AsciiKernels.argumentTypes(call.function(), types);
+    }
     CallTypes callTypes = new CallTypes(types, call.type(), call.variadicArray());
     Kernel kernel = Kernels.of(call.function(), callTypes);
     List<Node> arguments = compileAll(call.arguments());

@@ -40,6 +40,11 @@ public enum CollationUse {
     return null;
   }
 
+  /// Returns whether it depends on which characters are letters, and on their cases.
+  public boolean classifiesCharacters() {
+    return this == CASE_MAPPING || this == ILIKE || this == REGEX;
+  }
+
   /// @throws SqlError 42P22 or 0A000 if such a function cannot work with a collation
   public void require(Collation collation) {
     if (collation.equals(Collation.INDETERMINATE) && this != LIKE) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param defaults the defaults of the trailing arguments, as SQL
 /// @param directArguments for an ordered-set aggregate, how many arguments precede `WITHIN GROUP`
 /// @param steps the support functions of a user-defined aggregate; otherwise null
+/// @param asciiOnly whether it is called with a collation that knows only ASCII letters
 public record Function(
     int id,
     String name,
@@ -34,7 +35,8 @@ public record Function(
     List<String> argumentNames,
     List<String> defaults,
     int directArguments,
-    @Nullable Steps steps) {
+    @Nullable Steps steps,
+    boolean asciiOnly) {
   /// The functions that a user-defined aggregate calls.
   ///
   /// @param state may be polymorphic
@@ -102,6 +104,62 @@ public record Function(
     outputs = List.copyOf(outputs);
     argumentNames = List.copyOf(argumentNames);
     defaults = List.copyOf(defaults);
+  }
+
+  /// A function as it is declared.
+  public Function(
+      int id,
+      String name,
+      Kind kind,
+      String implementation,
+      @Nullable SqlType variadicElement,
+      boolean strict,
+      boolean returnsSet,
+      Volatility volatility,
+      SqlType result,
+      List<SqlType> arguments,
+      List<Output> outputs,
+      List<String> argumentNames,
+      List<String> defaults,
+      int directArguments,
+      @Nullable Steps steps) {
+    this(
+        id,
+        name,
+        kind,
+        implementation,
+        variadicElement,
+        strict,
+        returnsSet,
+        volatility,
+        result,
+        arguments,
+        outputs,
+        argumentNames,
+        defaults,
+        directArguments,
+        steps,
+        false);
+  }
+
+  public Function forAsciiOnly() {
+    return new Function(
+        id,
+        name,
+        kind,
+        implementation,
+        variadicElement,
+        strict,
+        returnsSet,
+        volatility,
+        result,
+        arguments,
+        outputs,
+        argumentNames,
+        defaults,
+        directArguments,
+        steps,
+        true);
   }
 
   public boolean isOfUsers() {

@@ -110,6 +110,13 @@ public final class Kernels {
                   session);
       return new RowKernel(call, function.strict(), types.result().physicalType());
     }
+    if (function.asciiOnly()) {
+      String name = function.implementation();
+      return new RowKernel(
+          AsciiKernels.of(name, TABLE.function(name)),
+          function.strict(),
+          types.result().physicalType());
+    }
     Kernel collated = CollatedKernels.of(function, types);
     @Nullable Kernel kernel = collated == null ? TABLE.kernel(function.implementation()) : collated;
     if (kernel != null) {
@@ -150,7 +157,9 @@ public final class Kernels {
     if (rows == null) {
       throw SqlError.unsupported("function " + function.signature());
     }
-    return rows;
+    return function.asciiOnly()
+        ? (arguments, session) -> rows.apply(AsciiKernels.withAsciiPattern(arguments), session)
+        : rows;
   }
 
   /// Converts a `record` returned by a user-defined function to the columns that its caller

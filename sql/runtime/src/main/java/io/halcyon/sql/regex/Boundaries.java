@@ -4,10 +4,10 @@ package io.halcyon.sql.regex;
 final class Boundaries {
   private Boundaries() {}
 
-  static boolean holds(Node.Boundary.Kind kind, int[] text, int at) {
-    boolean before = at > 0 && CharacterSet.WORD.contains(text[at - 1]);
-    boolean after = at < text.length && CharacterSet.WORD.contains(text[at]);
-    return switch (kind) {
+  static boolean holds(Node.Boundary boundary, int[] text, int at) {
+    boolean before = at > 0 && boundary.word().contains(text[at - 1]);
+    boolean after = at < text.length && boundary.word().contains(text[at]);
+    return switch (boundary.kind()) {
       case TEXT_START -> at == 0;
       case TEXT_END -> at == text.length;
       case LINE_START -> at == 0 || text[at - 1] == '\n';

@@ -20,11 +20,11 @@ final class BracketParser {
   Node bracket() {
     if (parser.startsWith("[:<:]]")) {
       parser.skip(6);
-      return new Node.Boundary(Node.Boundary.Kind.WORD_START);
+      return parser.boundary(Node.Boundary.Kind.WORD_START);
     }
     if (parser.startsWith("[:>:]]")) {
       parser.skip(6);
-      return new Node.Boundary(Node.Boundary.Kind.WORD_END);
+      return parser.boundary(Node.Boundary.Kind.WORD_END);
     }
     boolean negated = parser.peek() == '^';
     if (negated) {
@@ -53,7 +53,7 @@ final class BracketParser {
       return named();
     }
     if (parser.peek() == '\\') {
-      @Nullable CharacterSet shorthand = RegexEscapes.shorthand(parser.peekAhead(1), false);
+      @Nullable CharacterSet shorthand = RegexEscapes.shorthand(parser, parser.peekAhead(1), false);
       if (shorthand != null) {
         parser.skip(2);
         return shorthand;
@@ -70,12 +70,11 @@ final class BracketParser {
     }
     requireRange(!parser.startsWith("[:") && !parser.startsWith("[="));
     requireRange(
-        parser.peek() != '\\' || RegexEscapes.shorthand(parser.peekAhead(1), false) == null);
+        parser.peek() != '\\'
+            || RegexEscapes.shorthand(parser, parser.peekAhead(1), false) == null);
     int to = character();
     requireRange(from <= to);
-    return parser.flags().ignoreCase()
-        ? CaseVariants.ofRange(from, to)
-        : CharacterSet.range(from, to);
+    return parser.setOf(from, to);
   }
 
   private boolean atRangeHyphen() {
@@ -118,7 +117,14 @@ final class BracketParser {
       throw unbalanced();
     }
     parser.skip(2);
-    return switch (name.toString()) {
+    // The control characters are the same in all locales.
+    return "cntrl".contentEquals(name)
+        ? c -> c < 32 || (c >= 127 && c < 160)
+        : parser.known(members(name.toString()));
+  }
+
+  private CharacterSet members(String name) {
+    return switch (name) {
       case "alpha" -> CharacterSet.ALPHA;
       case "digit" -> CharacterSet.DIGIT;
       case "alnum" -> CharacterSet.ALPHANUMERIC;
@@ -128,7 +134,6 @@ final class BracketParser {
       case "space" -> CharacterSet.SPACE;
       case "blank" -> c -> c == ' ' || c == '\t';
       case "punct" -> BracketParser::isPunctuation;
-      case "cntrl" -> c -> c < 32 || (c >= 127 && c < 160);
       case "print" -> c -> !Character.isISOControl(c) && Character.isDefined(c);
       case "graph" ->
           c ->

@@ -19,15 +19,16 @@ import java.util.Set;
 final class Captures {
   private final PartAutomata automata;
   private final int[] text;
-  private final boolean ignoreCase;
+  private final int foldsBelow;
   private final StepBudget budget;
   private final int[] starts;
   private final int[] ends;
 
-  Captures(PartAutomata automata, int groups, int[] text, boolean ignoreCase, StepBudget budget) {
+  /// @param foldsBelow back references ignore the case of the code points below it
+  Captures(PartAutomata automata, int groups, int[] text, int foldsBelow, StepBudget budget) {
     this.automata = automata;
     this.text = text;
-    this.ignoreCase = ignoreCase;
+    this.foldsBelow = foldsBelow;
     this.budget = budget;
     starts = new int[groups + 1];
     ends = new int[groups + 1];
@@ -170,7 +171,7 @@ final class Captures {
   }
 
   private int folded(int c) {
-    return ignoreCase ? Character.toLowerCase(c) : c;
+    return c < foldsBelow ? Character.toLowerCase(c) : c;
   }
 
   /// @param rest the possible lengths of the text after the part

@@ -5,6 +5,8 @@ import java.util.List;
 /// A set of characters.
 @FunctionalInterface
 interface CharacterSet {
+  int ASCII_END = 128;
+
   boolean contains(int c);
 
   static CharacterSet of(int only) {

@@ -26,7 +26,9 @@ sealed interface Node {
   record Capture(Node body, int number) implements Node {}
 
   /// A zero-width assertion about a position.
-  record Boundary(Kind kind) implements Node {
+  ///
+  /// @param word the characters of words
+  record Boundary(Kind kind, CharacterSet word) implements Node {
     /// The kind of assertion.
     enum Kind {
       TEXT_START,

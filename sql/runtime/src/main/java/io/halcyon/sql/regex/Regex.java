@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 public final class Regex {
   private static final int CACHE_MAX = 64;
 
+  /// No SQL text contains this character.
+  private static final String ASCII_ONLY = "\0";
+
   private static final ThreadLocal<Map<Key, Regex>> CACHE =
       ThreadLocal.withInitial(() ->
           new LinkedHashMap<>(CACHE_MAX, 0.75f, true) {
@@ -21,6 +24,7 @@ public final class Regex {
   private final CapturePlan plan;
   private final int captures;
   private final boolean ignoreCase;
+  private final boolean asciiOnly;
   private final Automaton automaton;
   private final PartAutomata parts = new PartAutomata();
 
@@ -29,12 +33,20 @@ public final class Regex {
 
   private Regex(String expression, RegexFlags flags) {
     ValueLimit.requireParts(expression.length());
-    RegexParser parser = new RegexParser(expression, flags);
+    asciiOnly = expression.startsWith(ASCII_ONLY);
+    RegexParser parser =
+        new RegexParser(asciiOnly ? expression.substring(1) : expression, flags, asciiOnly);
     Node root = parser.parse();
     captures = parser.captures();
     ignoreCase = parser.flags().ignoreCase();
     automaton = Automaton.forward(root);
     plan = CapturePlan.of(root);
+  }
+
+  /// Returns the variant of an expression whose classes, words and case variants are those of
+  /// ASCII.
+  public static String asciiOnly(String expression) {
+    return ASCII_ONLY + expression;
   }
 
   /// Compiles an expression, or returns it from the thread's cache.
@@ -83,7 +95,8 @@ public final class Regex {
   public @Nullable Match find(int[] text, int from) {
     StepBudget budget = new StepBudget();
     Simulation simulation = new Simulation(automaton, text, budget);
-    Captures groups = new Captures(parts, captures, text, ignoreCase, budget);
+    int foldsBelow = !ignoreCase ? 0 : asciiOnly ? CharacterSet.ASCII_END : Integer.MAX_VALUE;
+    Captures groups = new Captures(parts, captures, text, foldsBelow, budget);
     for (int start = from; start <= text.length; start++) {
       if (plan.references()) {
         Candidates ends =

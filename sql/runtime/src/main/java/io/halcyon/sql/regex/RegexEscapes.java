@@ -7,14 +7,14 @@ final class RegexEscapes {
   private RegexEscapes() {}
 
   /// Returns the character set of a class shorthand such as `\d`, or null.
-  static @Nullable CharacterSet shorthand(int c, boolean newlineStops) {
+  static @Nullable CharacterSet shorthand(RegexParser parser, int c, boolean newlineStops) {
     return switch (c) {
       case 'd' -> CharacterSet.DIGIT;
-      case 's' -> CharacterSet.SPACE;
-      case 'w' -> CharacterSet.WORD;
+      case 's' -> parser.known(CharacterSet.SPACE);
+      case 'w' -> parser.known(CharacterSet.WORD);
       case 'D' -> negated(CharacterSet.DIGIT, newlineStops);
-      case 'S' -> CharacterSet.SPACE.negated();
-      case 'W' -> negated(CharacterSet.WORD, newlineStops);
+      case 'S' -> parser.known(CharacterSet.SPACE).negated();
+      case 'W' -> negated(parser.known(CharacterSet.WORD), newlineStops);
       default -> null;
     };
   }

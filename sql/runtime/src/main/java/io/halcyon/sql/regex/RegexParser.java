@@ -14,6 +14,7 @@ final class RegexParser {
   private static final int DEPTH_MAX = 500;
 
   private final int[] text;
+  private final boolean asciiOnly;
   private RegexFlags flags;
   private final BracketParser brackets;
   private int at;
@@ -24,7 +25,8 @@ final class RegexParser {
   /// The bodies of the groups parsed so far, which back references may name.
   private final Map<Integer, Node> groups = new HashMap<>();
 
-  RegexParser(String expression, RegexFlags flags) {
+  RegexParser(String expression, RegexFlags flags, boolean asciiOnly) {
+    this.asciiOnly = asciiOnly;
     this.text = expression.codePoints().toArray();
     this.flags = flags;
     this.brackets = new BracketParser(this);
@@ -41,6 +43,27 @@ final class RegexParser {
 
   RegexFlags flags() {
     return flags;
+  }
+
+  /// Returns the members of a class that the collation knows.
+  CharacterSet known(CharacterSet members) {
+    return asciiOnly ? c -> c < CharacterSet.ASCII_END && members.contains(c) : members;
+  }
+
+  Node boundary(Node.Boundary.Kind kind) {
+    return new Node.Boundary(kind, known(CharacterSet.WORD));
+  }
+
+  /// Returns the characters that a range matches.
+  CharacterSet setOf(int from, int to) {
+    CharacterSet range = CharacterSet.range(from, to);
+    if (!flags.ignoreCase()) {
+      return range;
+    }
+    return asciiOnly
+        ? CharacterSet.union(
+            List.of(range, CaseVariants.ofRange(from, Math.min(to, CharacterSet.ASCII_END - 1))))
+        : CaseVariants.ofRange(from, to);
   }
 
   Node parse() {
@@ -122,7 +145,7 @@ final class RegexParser {
 
   private void skipSpace() {
     while (true) {
-      if (flags.expanded() && at < text.length && CharacterSet.SPACE.contains(text[at])) {
+      if (flags.expanded() && at < text.length && known(CharacterSet.SPACE).contains(text[at])) {
         at++;
       } else if (flags.expanded() && peek() == '#') {
         while (at < text.length && text[at] != '\n') {
@@ -256,12 +279,12 @@ final class RegexParser {
       case '[' -> brackets.bracket();
       case '.' -> new Node.One(flags.newlineStops() ? x -> x != '\n' : _ -> true);
       case '^' ->
-          new Node.Boundary(
+          boundary(
               flags.newlineAnchors()
                   ? Node.Boundary.Kind.LINE_START
                   : Node.Boundary.Kind.TEXT_START);
       case '$' ->
-          new Node.Boundary(
+          boundary(
               flags.newlineAnchors() ? Node.Boundary.Kind.LINE_END : Node.Boundary.Kind.TEXT_END);
       case '\\' -> escape();
       case '*', '+', '?' -> throw invalid("quantifier operand invalid");
@@ -280,7 +303,9 @@ final class RegexParser {
   }
 
   CharacterSet setOf(int c) {
-    return flags.ignoreCase() ? CaseVariants.of(c) : CharacterSet.of(c);
+    return flags.ignoreCase() && (c < CharacterSet.ASCII_END || !asciiOnly)
+        ? CaseVariants.of(c)
+        : CharacterSet.of(c);
   }
 
   private Node group() {
@@ -348,9 +373,9 @@ final class RegexParser {
         };
     if (boundary != null) {
       at++;
-      return new Node.Boundary(boundary);
+      return boundary(boundary);
     }
-    @Nullable CharacterSet shorthand = RegexEscapes.shorthand(c, flags.newlineStops());
+    @Nullable CharacterSet shorthand = RegexEscapes.shorthand(this, c, flags.newlineStops());
     if (shorthand != null) {
       at++;
       return new Node.One(shorthand);

@@ -164,7 +164,7 @@ final class Simulation {
 
   private boolean holds(Automaton.State state, int at) {
     return switch (Objects.requireNonNull(state.condition)) {
-      case Node.Boundary(Node.Boundary.Kind kind) -> Boundaries.holds(kind, text, at);
+      case Node.Boundary boundary -> Boundaries.holds(boundary, text, at);
       case Node.Look look -> {
         Automaton inner = Objects.requireNonNull(state.look);
         boolean found = new Simulation(inner, text, budget).matchesFrom(at);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// shards have no catalog. A type without one compares by code point.
 ///
 /// @param oid as in `pg_collation`; 0 for {@link #INDETERMINATE}
-/// @param locale as the user wrote it
+/// @param locale as the user wrote it, and possibly {@link #ASCII_MARK}
 /// @param deterministic whether code points break ties, so that only identical strings are equal
 /// @param version the ICU version that produced the stored keys; null if it orders by code point
 /// @param explicit whether it comes from a `COLLATE` clause, and so overrides others
@@ -26,6 +26,13 @@ public record Collation(
   public static final int DEFAULT_OID = 100;
 
   private static final Pattern CODE_POINTS = Pattern.compile("(?i)POSIX|C(\\.utf-?8)?");
+
+  private static final Pattern ASCII_LOCALES = Pattern.compile("(?i)POSIX|C");
+
+  /// Ends the locale of a collation that {@linkplain #asciiOnly knows only ASCII letters}, and its
+  /// name in stored SQL. Without it, `C` classifies characters as `C.UTF-8` does. The indexes of
+  /// objects from before cluster version 22 depend on that.
+  public static final String ASCII_MARK = ".ascii";
 
   /// The default of a database that has no locale.
   public static final Collation DEFAULT = of(DEFAULT_OID, Provider.LIBC, "C", true);
@@ -56,6 +63,27 @@ public record Collation(
   /// Returns whether a different ICU version produced its stored keys.
   public boolean outdated() {
     return version != null && !version.equals(ICU_VERSION);
+  }
+
+  /// Returns whether case conversion and character classes know only ASCII.
+  public boolean asciiOnly() {
+    return version == null && locale.endsWith(ASCII_MARK);
+  }
+
+  public static boolean asciiOnly(@Nullable Collation collation) {
+    return collation != null && collation.asciiOnly();
+  }
+
+  /// Returns the collation as {@link #asciiOnly}, if that is what its locale means in PostgreSQL.
+  public Collation withOwnCharacterClasses() {
+    return version == null && oid != DEFAULT_OID && ASCII_LOCALES.matcher(locale).matches()
+        ? new Collation(oid, provider, locale + ASCII_MARK, deterministic, null, explicit)
+        : this;
+  }
+
+  /// Returns the locale as users know it.
+  public String localeName() {
+    return asciiOnly() ? locale.substring(0, locale.length() - ASCII_MARK.length()) : locale;
   }
 
   public Collation refreshed() {

@@ -1,9 +1,11 @@
 package io.halcyon.sql.type;
 
+import io.halcyon.sql.lexer.QuotedName;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -17,6 +19,11 @@ public final class PredefinedCollations {
   private static final int LIBC_OIDS_FROM = 8_000;
   private static final Pattern WITH_COUNTRY = Pattern.compile("([a-z]+)(?:-\\w{4})?-([A-Z]{2})");
   private static final Pattern ENCODING = Pattern.compile("(?i)\\.utf-?8$");
+  private static final Pattern MARKED =
+      Pattern.compile("(C|POSIX|ucs_basic)" + Pattern.quote(Collation.ASCII_MARK));
+  private static final Pattern MARKED_CLAUSE =
+      Pattern.compile("COLLATE pg_catalog\\.\"" + MARKED.pattern() + '"');
+
   private static final Map<String, Collation> BY_NAME = new HashMap<>();
   private static final SortedMap<Integer, String> NAMES = new TreeMap<>();
 
@@ -55,6 +62,21 @@ public final class PredefinedCollations {
   /// none.
   public static @Nullable Collation find(String name) {
     return BY_NAME.get(ENCODING.matcher(name).replaceFirst(".utf8"));
+  }
+
+  /// Returns the collation that stored SQL names with {@link Collation#ASCII_MARK}, or null.
+  public static @Nullable Collation findMarked(String name) {
+    Matcher marked = MARKED.matcher(name);
+    return marked.matches()
+        ? Objects.requireNonNull(find(marked.group(1))).withOwnCharacterClasses()
+        : null;
+  }
+
+  /// Returns stored SQL with the collation names that users know.
+  public static String withoutMarks(String sql) {
+    return MARKED_CLAUSE
+        .matcher(sql)
+        .replaceAll(found -> "COLLATE " + QuotedName.of(found.group(1)));
   }
 
   public static @Nullable String name(int oid) {

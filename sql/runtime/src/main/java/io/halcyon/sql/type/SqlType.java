@@ -306,6 +306,13 @@ public record SqlType(
     return Collation.sameOrder(collation, other.collation);
   }
 
+  /// Returns whether it also converts case and classifies characters as another type does, so that
+  /// index expressions have the same values.
+  public boolean hasLocaleOf(SqlType other) {
+    return collatesLike(other)
+        && Collation.asciiOnly(collation) == Collation.asciiOnly(other.collation);
+  }
+
   /// Returns whether its collation makes the same texts equal as that of another type does.
   public boolean equatesLike(SqlType other) {
     return (!isNondeterministic() && !other.isNondeterministic()) || collatesLike(other);

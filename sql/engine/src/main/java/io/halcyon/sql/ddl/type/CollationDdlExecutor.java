@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.Collation;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Executes `CREATE`, `ALTER` and `COMMENT ON COLLATION`.
@@ -24,7 +25,12 @@ public record CollationDdlExecutor(CatalogEditor editor) {
             ? CollationOptions.ofCollation(create.options())
             : copied(create.from());
     if (editor.snapshot().collation(place.id(), name) == null) {
-      editor.put(new CollationDescriptor(editor.newId(), place.id(), name, definition, null));
+      int id = editor.newId();
+      if (CollationOptions.namesAsciiClasses(create.options())
+          && Collation.asciiOnly(editor.view().collation(List.of("C")))) {
+        definition = definition.withOid(id).withOwnCharacterClasses();
+      }
+      editor.put(new CollationDescriptor(id, place.id(), name, definition, null));
     } else {
       editor.skipOrThrow(
           create.ifNotExists(),

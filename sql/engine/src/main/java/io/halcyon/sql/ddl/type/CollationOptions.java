@@ -32,6 +32,12 @@ public final class CollationOptions {
     }
   }
 
+  /// Returns whether `LC_CTYPE`, or else `LOCALE`, names a locale that knows only ASCII letters.
+  static boolean namesAsciiClasses(List<Option> options) {
+    Map<String, String> values = new CollationOptions(options).values;
+    return values.getOrDefault("lc_ctype", values.getOrDefault("locale", "")).matches("C|POSIX");
+  }
+
   static Collation ofCollation(List<Option> options) {
     for (Option option : options) {
       if (!OF_COLLATIONS.contains(option.name())) {

@@ -16,6 +16,7 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.type.PredefinedCollations;
 import java.util.List;
 import java.util.Map;
 
@@ -56,8 +57,9 @@ public final class ExpressionDeparser {
   public static String deparse(
       String stored, NameScope scope, List<String> path, CatalogSnapshot catalog) {
     return RegclassIds.replaceRegclasses(
-        ExtensionNameQualifier.ofExpression(
-            withSchemas(stored, path, catalog), scope, path, catalog),
+        PredefinedCollations.withoutMarks(
+            ExtensionNameQualifier.ofExpression(
+                withSchemas(stored, path, catalog), scope, path, catalog)),
         id ->
             catalog.find(id) instanceof Relation sequence ? named(sequence, path, catalog) : null);
   }

@@ -20,6 +20,7 @@ import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.type.PredefinedCollations;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -59,15 +60,17 @@ public final class ViewDeparser implements Spelling {
           "SELECT %1$s FROM (%2$s) AS %3$s (%1$s)"
               .formatted(list(names), text, QuotedName.of(view.name()));
     }
-    return " " + ExtensionNameQualifier.ofQuery(text, spelling.reader, session) + ";";
+    text = ExtensionNameQualifier.ofQuery(text, spelling.reader, session);
+    return " " + PredefinedCollations.withoutMarks(text) + ";";
   }
 
   /// Deparses an expression in the context of a view's query.
   public static String ofPart(
       String text, Relation view, CatalogSnapshot catalog, SessionContext session) {
-    return Printer.print(
-        new Parser(ParserConfig.DEFAULT).expression(text),
-        new ViewDeparser(view, catalog, session));
+    return PredefinedCollations.withoutMarks(
+        Printer.print(
+            new Parser(ParserConfig.DEFAULT).expression(text),
+            new ViewDeparser(view, catalog, session)));
   }
 
   /// Expands `*` if it would include columns added later. Replacing the table with a subquery also

@@ -48,7 +48,7 @@ public final class PgCollations {
             .set(
                 "collencoding",
                 icu || ofDatabase || name.equals("C") || name.equals("POSIX") ? ANY_ENCODING : UTF8)
-            .all(icu || ofDatabase ? null : collation.locale(), "collcollate", "collctype")
+            .all(icu || ofDatabase ? null : collation.localeName(), "collcollate", "collctype")
             .set("colliculocale", icu ? collation.locale() : null)
             .set("collversion", collation.version());
   }

@@ -71,7 +71,7 @@ final class ExpressionText {
           "(%s COLLATE \"%s\")"
               .formatted(
                   of(relabel.operand(), over),
-                  Objects.requireNonNullElse(relabel.type().collation(), Collation.C).locale());
+                  Objects.requireNonNullElse(relabel.type().collation(), Collation.C).localeName());
       case BoundExpression.Relabel relabel ->
           "(%s)::%s".formatted(of(relabel.operand(), over), relabel.type().displayName());
       case BoundExpression.TextConversion conversion ->
