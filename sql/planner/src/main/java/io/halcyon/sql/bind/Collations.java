@@ -109,7 +109,7 @@ public record Collations(Catalog catalog) {
   /// arguments. The function carries it because the optimizer may replace an argument by one whose
   /// collation has the same order.
   static Function variant(Function function, List<BoundExpression> arguments) {
-    if (!Lists.any(arguments, each -> Collation.asciiOnly(each.type().collation()))) {
+    if (!Lists.any(arguments, each -> Collation.isAsciiOnly(each.type().collation()))) {
       return function;
     }
     CollationUse use = CollationUse.of(function);

@@ -23,7 +23,7 @@ public final class AsciiKernels {
         each ->
             each.collatable()
                     && !each.hasLinguisticOrder()
-                    && Collation.asciiOnly(each.collation()) != function.asciiOnly()
+                    && Collation.isAsciiOnly(each.collation()) != function.asciiOnly()
                 ? each.collated(wanted)
                 : each);
   }

@@ -70,7 +70,7 @@ public record Collation(
     return version == null && locale.endsWith(ASCII_MARK);
   }
 
-  public static boolean asciiOnly(@Nullable Collation collation) {
+  public static boolean isAsciiOnly(@Nullable Collation collation) {
     return collation != null && collation.asciiOnly();
   }
 

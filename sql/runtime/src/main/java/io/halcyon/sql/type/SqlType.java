@@ -310,7 +310,7 @@ public record SqlType(
   /// index expressions have the same values.
   public boolean hasLocaleOf(SqlType other) {
     return collatesLike(other)
-        && Collation.asciiOnly(collation) == Collation.asciiOnly(other.collation);
+        && Collation.isAsciiOnly(collation) == Collation.isAsciiOnly(other.collation);
   }
 
   /// Returns whether its collation makes the same texts equal as that of another type does.

@@ -27,7 +27,7 @@ public record CollationDdlExecutor(CatalogEditor editor) {
     if (editor.snapshot().collation(place.id(), name) == null) {
       int id = editor.newId();
       if (CollationOptions.namesAsciiClasses(create.options())
-          && Collation.asciiOnly(editor.view().collation(List.of("C")))) {
+          && Collation.isAsciiOnly(editor.view().collation(List.of("C")))) {
         definition = definition.withOid(id).withOwnCharacterClasses();
       }
       editor.put(new CollationDescriptor(id, place.id(), name, definition, null));
