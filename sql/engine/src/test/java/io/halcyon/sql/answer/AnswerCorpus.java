@@ -150,6 +150,7 @@ public final class AnswerCorpus {
           "search",
           "citext",
           "collations",
+          "ascii-collations",
           "unusual-statements",
           "grouping-levels",
           "collation-derivation",

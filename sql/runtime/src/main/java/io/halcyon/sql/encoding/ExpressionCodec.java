@@ -63,6 +63,8 @@ public final class ExpressionCodec {
     }
   }
 
+  private static final int ASCII_ONLY = 1 << 30;
+
   private ExpressionCodec() {}
 
   /// Returns whether an expression can be serialized.
@@ -115,6 +117,11 @@ public final class ExpressionCodec {
         && Functions.find(function.id()) != null;
   }
 
+  /// Only a finalized cluster has variants for ASCII.
+  private static int code(Function function) {
+    return function.id() | (function.asciiOnly() ? ASCII_ONLY : 0);
+  }
+
   /// Writes an expression that {@link #writes} has accepted.
   public static void write(BoundExpression expression, ByteSink out) {
     switch (expression) {
@@ -128,7 +135,7 @@ public final class ExpressionCodec {
       }
       case BoundExpression.Call call -> {
         head(Kind.CALL, call, out);
-        out.unsigned(call.function().id());
+        out.unsigned(code(call.function()));
         all(call.arguments(), out);
       }
       case BoundExpression.And(_, var operands) -> {
@@ -162,7 +169,7 @@ public final class ExpressionCodec {
       }
       case BoundExpression.QuantifiedArray(_, var function, boolean all, var left, var array) -> {
         out.octet(Kind.QUANTIFIED_ARRAY.code);
-        out.unsigned(function.id());
+        out.unsigned(code(function));
         truth(all, out);
         all(List.of(left, array), out);
       }
@@ -334,11 +341,12 @@ public final class ExpressionCodec {
     }
 
     private Function function() {
-      Function function = Functions.find((int) in.unsigned());
+      int code = (int) in.unsigned();
+      Function function = Functions.find(code & ~ASCII_ONLY);
       if (function == null) {
         throw ValueCodec.corrupted("function");
       }
-      return function;
+      return (code & ASCII_ONLY) == 0 ? function : function.forAsciiOnly();
     }
 
     private boolean truth() {

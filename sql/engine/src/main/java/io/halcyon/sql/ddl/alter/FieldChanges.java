@@ -132,7 +132,7 @@ public record FieldChanges(CatalogEditor editor, CatalogSnapshot before) {
   private static boolean hasSameType(TypeDetails.Field one, TypeDetails.Field other) {
     return one.type().declaredOid() == other.type().declaredOid()
         && one.modifier() == other.modifier()
-        && one.type().collatesLike(other.type());
+        && one.type().hasLocaleOf(other.type());
   }
 
   private void requireNoConversion(Descriptor object, TableDescriptor user) {

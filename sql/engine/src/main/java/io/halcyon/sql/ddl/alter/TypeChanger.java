@@ -105,7 +105,7 @@ final class TypeChanger {
     boolean checked = type.domain() != null && type.declaredOid() != column.sqlType().declaredOid();
     boolean same =
         !checked
-            && type.collatesLike(column.sqlType())
+            && type.hasLocaleOf(column.sqlType())
             && !column.sqlType().hasOutdatedKeys()
             && !changesDerivation()
             && (sameValues() || isUnchanged(value));

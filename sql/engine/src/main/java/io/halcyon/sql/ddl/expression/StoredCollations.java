@@ -109,9 +109,15 @@ public record StoredCollations(CatalogView view) {
     return collation == null ? null : collation.refreshed();
   }
 
-  /// Returns a collation name for stored SQL, schema-qualified if the collation is user-defined.
+  /// Returns a collation name for stored SQL, schema-qualified if the collation is user-defined,
+  /// and with {@link Collation#ASCII_MARK} if it is a predefined one that knows only ASCII letters.
   static QualifiedName withSchema(QualifiedName name, CatalogView view) {
     CollationDescriptor own = view.userCollation(name.parts());
+    Collation found = view.collation(name.parts());
+    if (own == null && found != null && found.asciiOnly() && !name.at().stored()) {
+      String marked = view.collationName(found.oid()) + Collation.ASCII_MARK;
+      return new QualifiedName(name.at(), List.of("pg_catalog", marked));
+    }
     return own == null
         ? name
         : new QualifiedName(

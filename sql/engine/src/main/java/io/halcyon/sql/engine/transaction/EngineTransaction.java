@@ -6,6 +6,7 @@ import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.CatalogEdit;
 import io.halcyon.sql.catalog.store.ObjectIds;
@@ -19,6 +20,7 @@ import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.function.Function.Volatility;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.plan.explain.ExecutionProfile;
@@ -485,7 +487,17 @@ public final class EngineTransaction implements DdlTransaction {
   @Override
   public CatalogView view(SessionContext context) {
     return new CatalogView(
-        snapshot(), PrivilegeChecker.searchPath(snapshot(), context), SystemTables.byName());
+        snapshot(),
+        PrivilegeChecker.searchPath(snapshot(), context),
+        SystemTables.byName(),
+        () -> engineStorage().isFinalized() && !isInImmutableFunction(context));
+  }
+
+  /// An index of an earlier release may store such a function's results, so the collations that its
+  /// body names keep their meaning.
+  private static boolean isInImmutableFunction(SessionContext context) {
+    FunctionDescriptor running = context.services().routineScope().runningFunction();
+    return running != null && running.volatility() == Volatility.IMMUTABLE;
   }
 
   @Override
