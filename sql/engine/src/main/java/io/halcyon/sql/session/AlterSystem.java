@@ -4,6 +4,7 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.auth.check.Audit;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.settings.DateStyleSetting;
 import io.halcyon.sql.settings.SettingText;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.settings.SystemSettingRules;
@@ -35,7 +36,12 @@ final class AlterSystem {
       if (name != null && statement.values().isEmpty()) {
         SystemSettingRules.requireAlterable(name);
       } else if (name != null) {
-        value = SystemSettingRules.checked(name, SettingText.of(name, statement.values()));
+        String checked = SystemSettingRules.checked(name, SettingText.of(name, statement.values()));
+        value =
+            executor.lookUp(context -> {
+              DateStyleSetting.requireStorable(name, checked, context);
+              return checked;
+            });
       }
       settings.system().alter(name, value);
     } catch (SqlError e) {

@@ -41,10 +41,7 @@ public final class SystemSettingRules {
       // User-defined configurations belong to one database.
       return SearchObjects.BUILT_IN.settingValue(text);
     }
-    String value =
-        SettingValues.checked(name, text, Objects.requireNonNull(SettingValues.defaultOf(name)));
-    DateStyleSetting.requireStorable(name, value);
-    return value;
+    return SettingValues.checked(name, text, Objects.requireNonNull(SettingValues.defaultOf(name)));
   }
 
   /// @throws SqlError 42704 if there is no such setting, 55P02 if it cannot change at run time,
