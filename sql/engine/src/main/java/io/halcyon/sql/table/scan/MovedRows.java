@@ -6,6 +6,7 @@ import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.KeyType;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.ColocationGroups;
+import io.halcyon.core.ring.Tokens;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -14,7 +15,6 @@ import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.storage.SnapshotControl;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.value.Bytes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -22,10 +22,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,9 +42,6 @@ public final class MovedRows {
 
   private static final int RECORDS_MAX = 10_000;
 
-  /// Few enough that replaced rows alone never cause the record for a whole table.
-  private static final int REPLACED_MAX = RECORDS_MAX / 2;
-
   private static final byte[] NO_ROW = {0};
   private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
 
@@ -55,8 +50,10 @@ public final class MovedRows {
   private int step;
   private int records;
 
-  // The keys of the rows that the transaction has deleted.
-  private final Set<Bytes> deleted = new HashSet<>();
+  // The hashes of the deleted rows' keys, which the limit on a transaction's size bounds. A
+  // collision
+  // only costs a record for a key that held no row.
+  private @Nullable HashSet64 deleted;
 
   /// One change of a primary key.
   ///
@@ -99,8 +96,9 @@ public final class MovedRows {
 
   /// Notes deleted rows, in case other rows take their keys.
   public void onDeleted(List<byte[]> keys) {
-    for (int row = 0; row < keys.size() && deleted.size() < REPLACED_MAX; row++) {
-      deleted.add(new Bytes(keys.get(row)));
+    deleted = deleted == null ? new HashSet64() : deleted;
+    for (byte[] key : keys) {
+      var _ = deleted.add(Tokens.of(key, 0, key.length));
     }
   }
 
@@ -108,13 +106,16 @@ public final class MovedRows {
   /// that is never written. Their replacements would otherwise pass for their new versions.
   /// Precedes the {@link #record} of the rows that move in.
   public void onKeysTaken(TableDescriptor table, Supplier<List<byte[]>> taken) {
-    if (deleted.isEmpty() || records >= REPLACED_MAX) {
+    HashSet64 freed = deleted;
+    if (freed == null) {
       return;
     }
     List<byte[]> reused =
         Lists.filter(
             taken.get(),
-            key -> deleted.contains(new Bytes(key)) && !transaction.hasWritten(key(table, key)));
+            key ->
+                freed.contains(Tokens.of(key, 0, key.length))
+                    && !transaction.hasWritten(key(table, key)));
     if (!reused.isEmpty()) {
       record(table, reused, Collections.nCopies(reused.size(), key(table, NO_ROW)));
     }

@@ -5,6 +5,7 @@ import io.halcyon.core.ring.Tokens;
 import io.halcyon.sql.encoding.EntryWrites;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.table.scan.HashSet64;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;

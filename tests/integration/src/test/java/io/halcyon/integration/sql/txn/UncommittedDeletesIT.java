@@ -206,6 +206,23 @@ class UncommittedDeletesIT {
     }
   }
 
+  /// Beyond the number of rows that a transaction records, the waiting statement begins again, and
+  /// so also finds the additional row.
+  @ParameterizedTest
+  @CsvSource({"6000, 0", "11000, 11001"})
+  void readCommittedDoesNotChangeOnlySomeOfManyNewRows(int rows, String changed) throws Exception {
+    first.ok("INSERT INTO seat SELECT generate_series(2, %d)".formatted(rows));
+    first.ok(
+        READ_COMMITTED
+            + "DELETE FROM seat; INSERT INTO seat SELECT generate_series(0, %d)".formatted(rows));
+    CompletableFuture<String> waiting =
+        second.startWaiting(READ_COMMITTED + "UPDATE seat SET holder = 'second'");
+    first.ok("COMMIT");
+
+    assertThat(waiting.get()).isEqualTo(changed);
+    second.ok("COMMIT");
+  }
+
   @Test
   void readCommittedFollowsARowToTheKeyOfADeletedOne() throws Exception {
     first.ok("INSERT INTO seat VALUES (5, 'e', 'first')");

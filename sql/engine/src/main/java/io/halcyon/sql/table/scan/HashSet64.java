@@ -1,9 +1,9 @@
-package io.halcyon.sql.table.write;
+package io.halcyon.sql.table.scan;
 
 /// A set of 64-bit hashes that uses 8 to 16 bytes for each. It uses open addressing in a table
 /// whose size is a power of two. Not thread-safe.
-final class HashSet64 {
-  private static final int INITIAL = 1 << 12;
+public final class HashSet64 {
+  private static final int INITIAL = 16;
 
   private long[] slots = new long[INITIAL];
   private int size;
@@ -11,7 +11,7 @@ final class HashSet64 {
   private boolean zero;
 
   /// Returns false if the set already contained the hash.
-  boolean add(long hash) {
+  public boolean add(long hash) {
     if (hash == 0) {
       boolean fresh = !zero;
       zero = true;
@@ -23,14 +23,24 @@ final class HashSet64 {
     return insert(hash);
   }
 
-  private boolean insert(long hash) {
+  boolean contains(long hash) {
+    return hash == 0 ? zero : slots[slotOf(hash)] == hash;
+  }
+
+  /// Returns the slot that has the hash, or else the free one where it belongs.
+  private int slotOf(long hash) {
     int mask = slots.length - 1;
     int at = (int) (hash ^ hash >>> 32) & mask;
-    while (slots[at] != 0) {
-      if (slots[at] == hash) {
-        return false;
-      }
+    while (slots[at] != 0 && slots[at] != hash) {
       at = (at + 1) & mask;
+    }
+    return at;
+  }
+
+  private boolean insert(long hash) {
+    int at = slotOf(hash);
+    if (slots[at] == hash) {
+      return false;
     }
     slots[at] = hash;
     size++;
@@ -48,7 +58,7 @@ final class HashSet64 {
     }
   }
 
-  int size() {
+  public int size() {
     return size + (zero ? 1 : 0);
   }
 }
