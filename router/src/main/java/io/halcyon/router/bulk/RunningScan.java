@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.load.Backoff;
 import io.halcyon.core.memory.MemoryPool;
@@ -416,9 +415,6 @@ public final class RunningScan implements ShardScan {
       }
       return null;
     }
-    if (part.tokens != null && !page.getOfTokens()) {
-      throw moved();
-    }
     part.retries = 0;
     int bytes = page.getOutput().size();
     meter.recordBytes(bytes);
@@ -477,14 +473,6 @@ public final class RunningScan implements ShardScan {
       Thread.currentThread().interrupt();
       throw new HalcyonException(new Failure.Unavailable("interrupted"));
     }
-  }
-
-  /// The error for a node of an older release, which ignores the token filter and would return rows
-  /// twice.
-  private static SqlError moved() {
-    return new SqlError(
-            SqlState.SERIALIZATION_FAILURE, "rows moved to another shard while they were read")
-        .withHint("The transaction might succeed if retried.");
   }
 
   private static SqlError error(SqlFailure failure) {

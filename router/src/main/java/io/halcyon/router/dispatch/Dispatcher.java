@@ -270,9 +270,7 @@ public final class Dispatcher {
         operation.body,
         operation.offset,
         operation.length,
-        operation.span.sampled()
-            ? TracedAttempt.start(operation, view.current(), handler)
-            : handler);
+        operation.span.sampled() ? TracedAttempt.start(operation, handler) : handler);
   }
 
   private @Nullable ShardRoute locate(Operation operation) {

@@ -1,7 +1,6 @@
 package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.FrameConnection;
 import io.halcyon.rpc.trace.TraceSpan;
 import java.util.Locale;
@@ -9,8 +8,7 @@ import java.util.Locale;
 /// The trace span of one attempt of an operation.
 record TracedAttempt(TraceSpan span, String traceparent, FrameConnection.ReplyHandler handler)
     implements FrameConnection.ReplyHandler {
-  static TracedAttempt start(
-      Operation operation, ShardMap map, FrameConnection.ReplyHandler handler) {
+  static TracedAttempt start(Operation operation, FrameConnection.ReplyHandler handler) {
     TraceSpan span = operation.span.call("shard " + operation.name.toLowerCase(Locale.ROOT));
     span.set("halcyon.shard", operation.shard);
     span.set("halcyon.node", operation.targetNode);

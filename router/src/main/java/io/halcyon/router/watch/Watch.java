@@ -246,7 +246,7 @@ public final class Watch {
             new ShardStreams.Listener() {
               @Override
               public void message(WatchResponse message) {
-                loop.execute(() -> received(lane, attempt, target.narrowed(message)));
+                loop.execute(() -> received(lane, attempt, message));
               }
 
               @Override

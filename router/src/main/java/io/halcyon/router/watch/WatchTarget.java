@@ -6,15 +6,12 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
-import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchRangeRequest;
 import io.halcyon.proto.v1.WatchRequest;
-import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.kv.UserKeys;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.sql.auth.privilege.KeyAccess;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
-import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.util.Arrays;
 import java.util.List;
@@ -118,21 +115,6 @@ public record WatchTarget(
   /// Returns a watch of one stored key.
   public static WatchTarget storedKey(ByteString key, Cursor after) {
     return new WatchTarget(key, false, List.of(), null, after, 0, null);
-  }
-
-  /// Returns a message without the events that lie outside the range, which nodes of 0.3.0 and
-  /// earlier send.
-  WatchResponse narrowed(WatchResponse message) {
-    if (range == null) {
-      return message;
-    }
-    WatchResponse.Builder narrowed = message.toBuilder().clearEvents();
-    for (WatchEvent event : message.getEventsList()) {
-      if (range.keys().contains(new Key(event.getKey().toByteArray()))) {
-        narrowed.addEvents(event);
-      }
-    }
-    return narrowed.build();
   }
 
   /// Returns a feed of the rows whose stored keys begin with one of some prefixes.

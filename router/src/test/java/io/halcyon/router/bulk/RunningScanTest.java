@@ -1,10 +1,8 @@
 package io.halcyon.router.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.memory.MemoryPool;
@@ -14,7 +12,6 @@ import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.fake.Harness;
-import io.halcyon.sql.error.SqlError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -27,7 +24,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 
 class RunningScanTest {
@@ -233,32 +229,6 @@ class RunningScanTest {
       assertThat(evaluated).as("pages").hasValueLessThan(pagesPerShardMax * MANY);
       assertThat(end).isEqualTo(wideKey(rows));
       assertThat(read.nextClearBit(0)).isEqualTo(rows);
-    }
-  }
-
-  /// The fake shards ignore the tokens of a fragment. The session retries an autocommit statement
-  /// that fails this way.
-  @Test
-  void rowsThatMoveToANodeOfAnEarlierReleaseEndTheStatementForARetry() {
-    try (Harness harness = new Harness(3, 2)) {
-      BulkAccess access = new BulkAccess(harness.dispatcher, SystemClock.INSTANCE, 0);
-      harness.cluster.addShard(3);
-      byte[] start = {StoredKey.SQL};
-      byte[] end = {StoredKey.SQL + 1};
-      try (RunningScan scan =
-          access.scan(
-              new BulkAccess.Range(start, end, null, harness.cluster.now(), false),
-              new byte[0],
-              List.of(),
-              new TrafficMeter(),
-              () -> null,
-              () -> false,
-              _ -> {})) {
-        assertThatThrownBy(scan::next)
-            .asInstanceOf(InstanceOfAssertFactories.type(SqlError.class))
-            .extracting(SqlError::sqlState)
-            .isEqualTo(SqlState.SERIALIZATION_FAILURE);
-      }
     }
   }
 }

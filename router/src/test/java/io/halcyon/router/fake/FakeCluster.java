@@ -200,7 +200,14 @@ public final class FakeCluster {
                 || (request.getPrefix()
                     ? change.getKey().startsWith(request.getKey())
                     : change.getKey().equals(request.getKey())))
+        .filter(change -> request.getRangeEnd().isEmpty() || isInRange(change.getKey(), request))
         .toList();
+  }
+
+  private static boolean isInRange(ByteString key, WatchShardRequest request) {
+    var order = ByteString.unsignedLexicographicalComparator();
+    return order.compare(key, request.getRangeStart()) >= 0
+        && order.compare(key, request.getRangeEnd()) < 0;
   }
 
   /// Returns all changes above a timestamp, in order.

@@ -316,7 +316,6 @@ final class TxnReplica implements RaftMember.Listener {
     return request instanceof Request.Read read
             && leader.moved != null
             && context.hasMutation(TxnMutation.READ_PASSES_RESERVATION)
-            && context.writesWithDecision()
         ? new Request.Read(
             leader.moved,
             read.readAt(),

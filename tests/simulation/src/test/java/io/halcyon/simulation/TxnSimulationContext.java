@@ -73,12 +73,6 @@ final class TxnSimulationContext {
     this.delayChance = scheduler.chance(0.4) ? 0 : scheduler.random().nextDouble() * 0.5;
   }
 
-  /// Returns whether a router sends the anchor shard's writes with the decision, instead of before
-  /// it as for nodes of the first release.
-  boolean writesWithDecision() {
-    return cluster.scheduler().chance(0.7);
-  }
-
   long nowNanos() {
     return cluster.scheduler().now();
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// or retried, so all are idempotent. The host checks ownership (R1) and the lease first.
 public sealed interface Request {
   /// Returns whether a shard accepts the request only from a sender that knows its current
-  /// ownership epoch; see `Routing.fencesByEpoch`.
+  /// ownership epoch.
   default boolean fencedByEpoch() {
     return this instanceof CommitOnePhase
         || this instanceof Commit
@@ -113,8 +113,7 @@ public sealed interface Request {
   /// @param readAt 0 lets this leader assign the timestamp
   /// @param sequence numbers the owner's lock and unlock commands from 1; with 0 the response has
   ///   no grant number
-  /// @param readsIfLocked the keys to read without a lock if another transaction holds it. Leaders
-  ///   of release 0.2.0 ignore it, and lock all keys
+  /// @param readsIfLocked the keys to read without a lock if another transaction holds it
   /// @param removes whether the owner deletes the keys. `FOR UPDATE` takes the same mode
   record Lock(
       TxnRef txn,
@@ -177,9 +176,9 @@ public sealed interface Request {
   /// ended, `TooOld`, `LockLost`.
   ///
   /// @param atLeast the minimum timestamp; 0 lets this leader use its clock
-  /// @param batched whether the leader may store the intents as one record; from cluster version
-  ///   16. The keys must ascend. An attempt sets it on all of its prepares or on none, and then
-  ///   resolves its intents with {@link ResolveAll}
+  /// @param batched whether the leader may store the intents as one record. The keys must ascend.
+  ///   An attempt sets it on all of its prepares or on none, and then resolves its intents with
+  ///   {@link ResolveAll}
   record Prepare(TxnRef txn, List<Write> writes, long atLeast, boolean batched) implements Request {
     public Prepare {
       writes = List.copyOf(writes);
@@ -366,7 +365,7 @@ public sealed interface Request {
   }
 
   /// Resolves all intents that an attempt with batched prepares has in this shard, stops its late
-  /// prepares, and releases its locks. From cluster version 16.
+  /// prepares, and releases its locks.
   ///
   /// Responses: `Done` once nothing of the attempt is left in this ownership epoch; `Resolving`.
   record ResolveAll(TxnRef txn, TxnOutcome outcome) implements Request {}

@@ -73,7 +73,7 @@ public final class PendingWrite {
     return bytes;
   }
 
-  public void setResult(long timestamp, Evaluator.Result evaluated) {
+  public void setResult(Evaluator.Result evaluated) {
 
     result = evaluated.body();
     refusal = evaluated.failure();

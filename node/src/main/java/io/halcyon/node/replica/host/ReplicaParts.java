@@ -152,7 +152,7 @@ final class ReplicaParts {
     participant = new CurrentParticipant(role, this::newParticipant);
 
     OwnershipChanges ownershipChanges = newOwnershipChanges();
-    var purge = new Purge(data, internalWrites, ownershipChanges);
+    var purge = new Purge(data, ownershipChanges);
     handovers =
         new LockHandoverDriver(
             role,

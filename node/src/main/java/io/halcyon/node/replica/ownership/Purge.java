@@ -5,7 +5,6 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.node.replica.state.ReplicaData;
-import io.halcyon.node.replica.write.InternalWrites;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.purge.DiscardedTokens;
 import io.halcyon.raftstorage.engine.rocks.StoreProperties;
@@ -41,7 +40,7 @@ public final class Purge {
   /// Of the current store; null until it is open.
   private volatile @Nullable DiscardedTokens discardedTokens;
 
-  public Purge(ReplicaData data, InternalWrites internalWrites, OwnershipChanges ownershipChanges) {
+  public Purge(ReplicaData data, OwnershipChanges ownershipChanges) {
     this.data = data;
     this.ownershipChanges = ownershipChanges;
   }

@@ -46,7 +46,7 @@ final class KeylessWriteQueue {
       Failure refused =
           write.command() instanceof Command.Records records ? recordsCheck.check(records) : null;
       if (refused == null) {
-        write.setResult(0, Evaluator.keyless((Command.Keyless) write.command(), writer));
+        write.setResult(Evaluator.keyless((Command.Keyless) write.command(), writer));
         entry.add(write);
       } else {
         write.fail(refused);

@@ -17,8 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The calls that wait for a shard's participant. A queued call makes the leader switch to
-/// participant mode.
+/// The calls that wait for a shard's participant.
 ///
 /// The chunks of large commits wait in a queue of their own, undecoded, so that they delay neither
 /// the event loop nor short calls. The protocol tolerates that reordering as it does the network's.

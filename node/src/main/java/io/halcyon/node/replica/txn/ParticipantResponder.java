@@ -91,7 +91,7 @@ public final class ParticipantResponder {
       case Response.Ended(var _, TxnOutcome.Committed committed, var answer)
           when answer != null -> {
         PendingWrite pending = write.write();
-        pending.setResult(committed.at(), SingleWrite.result(pending, answer, committed.at()));
+        pending.setResult(SingleWrite.result(pending, answer, committed.at()));
         writeResponder.respondAfterFloor(committed.at(), pending);
       }
       case Response.Ended _ -> retry.accept(write);

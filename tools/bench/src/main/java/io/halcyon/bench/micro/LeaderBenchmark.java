@@ -1,5 +1,6 @@
 package io.halcyon.bench.micro;
 
+import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -99,7 +100,7 @@ public class LeaderBenchmark {
                 new FloorKeeper(alone, clock, (_, _) -> {}),
                 new Held(),
                 ReplicaMemory.ofHeap(() -> 1)),
-            ReplicaConfig.DEFAULT,
+            config(),
             new EvaluationExecutors(Runnable::run, Runnable::run, Runnable::run, (_, _) -> {}),
             ReplicaMetrics.unexported(SHARD),
             new BenchmarkListener());
@@ -121,6 +122,22 @@ public class LeaderBenchmark {
     for (int i = 0; i < KEYS / ENTRY_WRITES; i++) {
       puts();
     }
+  }
+
+  /// Returns the defaults without the group commit delay, which needs a timer.
+  private static ReplicaConfig config() {
+    ReplicaConfig usual = ReplicaConfig.DEFAULT;
+    return new ReplicaConfig(
+        usual.entriesInFlightMax(),
+        Duration.ZERO,
+        usual.entryOpsMax(),
+        usual.entryBytesMax(),
+        usual.queuedOpsMax(),
+        usual.queuedBytesMax(),
+        usual.retryWindow(),
+        usual.gcWindow(),
+        usual.protectionMax(),
+        usual.slotBytesMax());
   }
 
   @TearDown
