@@ -4,7 +4,6 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.auth.check.Audit;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.settings.DateStyleSetting;
 import io.halcyon.sql.settings.SettingText;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.settings.SystemSettingRules;
@@ -36,12 +35,7 @@ final class AlterSystem {
       if (name != null && statement.values().isEmpty()) {
         SystemSettingRules.requireAlterable(name);
       } else if (name != null) {
-        String checked = SystemSettingRules.checked(name, SettingText.of(name, statement.values()));
-        value =
-            executor.lookUp(context -> {
-              DateStyleSetting.requireStorable(name, checked, context);
-              return checked;
-            });
+        value = SystemSettingRules.checked(name, SettingText.of(name, statement.values()));
       }
       settings.system().alter(name, value);
     } catch (SqlError e) {

@@ -1,7 +1,6 @@
 package io.halcyon.sql.settings;
 
 import io.halcyon.sql.context.DateStyle;
-import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionContext.DateOrder;
 import io.halcyon.sql.error.SqlError;
 import java.util.EnumSet;
@@ -9,7 +8,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /// Parses the setting `DateStyle`, whose value may name an output style, a field order or both.
-public final class DateStyleSetting {
+final class DateStyleSetting {
   private DateStyleSetting() {}
 
   /// Returns the canonical form of a value.
@@ -45,11 +44,12 @@ public final class DateStyleSetting {
     return DateOrder.valueOf(canonical.substring(canonical.indexOf(' ') + 1));
   }
 
-  /// Refuses a stored setting with an output style other than `ISO` until the upgrade is finalized,
-  /// because a router of 0.4.0 could start no session with it.
-  public static void requireStorable(String name, String canonical, SessionContext session) {
+  /// Refuses a stored setting with an output style other than `ISO`, with which a router of 0.4.0
+  /// could start no session.
+  static void requireStorable(String name, String canonical) {
     if (name.equalsIgnoreCase(DateStyle.SETTING) && DateStyle.of(canonical) != DateStyle.ISO) {
-      session.services().transaction().requireFinalized("storing a DateStyle other than ISO");
+      throw SqlError.unsupported("storing a DateStyle other than ISO")
+          .withHint("Use SET, or a parameter of the connection.");
     }
   }
 }

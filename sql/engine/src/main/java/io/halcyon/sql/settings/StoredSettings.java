@@ -85,7 +85,7 @@ public final class StoredSettings {
     PlpgsqlSettings.requirePrivilege(name, value, session.services().privileges()::superuser);
     Settings checked = new Settings(session.user(), Map.of());
     checked.set(name, value);
-    DateStyleSetting.requireStorable(name, checked.get(DateStyle.SETTING), session);
+    DateStyleSetting.requireStorable(name, checked.get(DateStyle.SETTING));
     // A dump would write an empty list, which is a syntax error.
     boolean noPath = value.isEmpty() && name.equalsIgnoreCase("search_path");
     all.put(checked.canonical(name), noPath ? "\"\"" : value);

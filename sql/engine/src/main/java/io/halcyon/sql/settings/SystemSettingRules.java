@@ -41,7 +41,10 @@ public final class SystemSettingRules {
       // User-defined configurations belong to one database.
       return SearchObjects.BUILT_IN.settingValue(text);
     }
-    return SettingValues.checked(name, text, Objects.requireNonNull(SettingValues.defaultOf(name)));
+    String value =
+        SettingValues.checked(name, text, Objects.requireNonNull(SettingValues.defaultOf(name)));
+    DateStyleSetting.requireStorable(name, value);
+    return value;
   }
 
   /// @throws SqlError 42704 if there is no such setting, 55P02 if it cannot change at run time,

@@ -3,7 +3,6 @@ package io.halcyon.sql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.engine.SessionRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,32 +53,12 @@ class DateStyleTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"alter role ann", "alter database halcyon", "alter function f"})
-  void onlyIsoCanBeStoredUntilTheUpgradeIsFinalized(String alter) {
-    session.storage.level = Finalization.BEFORE;
+  @ValueSource(strings = {"alter role ann", "alter function f"})
+  void onlyIsoCanBeStored(String alter) {
     session.run("create role ann; create function f() returns int return 1");
     session.run(alter + " set datestyle = 'iso, dmy'");
 
     assertThatThrownBy(() -> session.run(alter + " set datestyle = german"))
         .hasMessageContaining("other than ISO");
-    session.storage.level = Finalization.AFTER;
-    session.run(alter + " set datestyle = german");
-  }
-
-  @Test
-  void alterSystemRefusesAnotherStyleUntilTheUpgradeIsFinalized() {
-    session.storage.level = Finalization.BEFORE;
-
-    assertThatThrownBy(() -> session.run("alter system set datestyle = german"))
-        .hasMessageContaining("other than ISO");
-  }
-
-  @Test
-  void aFunctionsStyleEndsWithItsCall() {
-    session.run(
-        "create function f(date) returns text language sql set datestyle = german as 'select $1::text'");
-
-    assertThat(session.run("select f(d), d::text, d from (values (date '2001-02-03')) v (d)"))
-        .containsExactly("03.02.2001,2001-02-03,2001-02-03");
   }
 }

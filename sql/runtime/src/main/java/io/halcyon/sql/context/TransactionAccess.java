@@ -28,22 +28,12 @@ public interface TransactionAccess {
   /// Implements `pg_logical_emit_message`.
   Lsn emitMessage(boolean transactional, String prefix, Bytes content);
 
-  /// Refuses to store what the previous release cannot read, until the upgrade is finalized.
-  ///
-  /// @param feature the subject of the error's sentence
-  void requireFinalized(String feature);
-
   /// Refuses every call.
   TransactionAccess NONE =
       new TransactionAccess() {
         @Override
         public @Nullable Long id(boolean always) {
           throw SqlError.unsupported("a transaction ID outside of a session");
-        }
-
-        @Override
-        public void requireFinalized(String feature) {
-          throw SqlError.unsupported(feature + " outside of a session");
         }
 
         @Override

@@ -76,6 +76,7 @@ class MigrationCheckIT {
     assertThat(errors(check))
         .as("%s", check)
         .containsExactlyInAnyOrder(
+            "date output style",
             "array_nulls",
             "money in es_AR",
             "LC_CTYPE C",
@@ -125,13 +126,14 @@ class MigrationCheckIT {
             "--exclude=sync",
             "--exclude=public.events",
             "--exclude=public.unwanted(integer)",
-            "--exclude=rows of public.cache");
+            "--exclude=rows of public.cache",
+            "--exclude=date output style");
 
     assertThat(start.code()).as("%s", start).isZero();
     assertThat(start.out()).contains("LC_CTYPE C").doesNotContain("sync", "events", "nothing");
     try (Database target = Database.open(Address.parse(Side.TARGET, target()))) {
       assertThat(target.texts("select unnest(setconfig) from pg_db_role_setting"))
-          .contains("TimeZone=Asia/Tokyo", "DateStyle=SQL, DMY", "IntervalStyle=iso_8601");
+          .contains("TimeZone=Asia/Tokyo", "DateStyle=ISO, DMY", "IntervalStyle=iso_8601");
       assertThat(target.texts("select has_table_privilege('public', 'public.late', 'select')"))
           .containsExactly("t");
       assertThat(target.texts("select tablename from pg_tables where schemaname = 'public'"))

@@ -26,11 +26,6 @@ record DistributedTransactionAccess(
     return sequences.transactionId(id, Calendar.ofUnixMillis(clock.wallMillis()));
   }
 
-  @Override
-  public void requireFinalized(String feature) {
-    Objects.requireNonNull(statement.transaction()).engineStorage().requireFinalized(feature);
-  }
-
   private boolean hasWritten() {
     EngineTransaction transaction = statement.transaction();
     return transaction != null

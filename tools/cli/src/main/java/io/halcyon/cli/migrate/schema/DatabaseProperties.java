@@ -61,27 +61,32 @@ final class DatabaseProperties {
       } else if (row.flag(1) || !existingRoles.contains(role)) {
         String alter =
             "ALTER ROLE " + Sql.name(role) + (row.flag(1) ? " IN DATABASE " + Sql.name(name) : "");
-        objects.add(setting(alter, " of " + role, assignment[0], assignment[1], order));
+        objects.addAll(setting(alter, " of " + role, assignment[0], assignment[1], order));
       }
     }
-    ofDatabase.forEach((key, value) -> objects.add(setting(alterDatabase, "", key, value, order)));
+    ofDatabase.forEach(
+        (key, value) -> objects.addAll(setting(alterDatabase, "", key, value, order)));
     return objects;
   }
 
-  /// Names both parts of a `DateStyle`, because the target's defaults may differ.
+  /// Makes two objects of a `DateStyle`, so that the order of day and month stays if the user gives
+  /// up an output style.
   ///
   /// @param serverOrder applies to a `DateStyle` that names no order
-  static SchemaObject setting(
+  static List<SchemaObject> setting(
       String alter, String owner, String name, String value, String serverOrder) {
     if (!name.equals("DateStyle")) {
-      return setting(alter, name + owner, name, value);
+      return List.of(setting(alter, name + owner, name, value));
     }
     Matcher style = OUTPUT_STYLE.matcher(value);
     Matcher named = FIELD_ORDER.matcher(value);
     String output = style.find() ? style.group() : "ISO";
     String order =
         named.find() ? named.group() : output.equalsIgnoreCase("German") ? "DMY" : serverOrder;
-    return setting(alter, name + owner, name, output + ", " + order);
+    SchemaObject input = setting(alter, name + owner, name, "ISO, " + order);
+    return output.equals("ISO")
+        ? List.of(input)
+        : List.of(input, setting(alter, "date output style" + owner, name, output + ", " + order));
   }
 
   private static SchemaObject setting(String alter, String label, String name, String value) {
