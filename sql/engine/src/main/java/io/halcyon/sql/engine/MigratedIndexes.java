@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.InvalidIndexes;
@@ -94,7 +95,7 @@ final class MigratedIndexes {
     if (!changed.isEmpty()) {
       CatalogEdit edit = new CatalogEdit(catalog);
       edit.replace(changed, List.of());
-      edit.write(transaction, _ -> false);
+      edit.write(transaction, Finalization.AFTER, _ -> false);
     }
     long version = catalog.version() + (changed.isEmpty() ? 0 : 1);
     transaction.put(

@@ -2,6 +2,7 @@ package io.halcyon.sql.restore;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
@@ -85,6 +86,9 @@ public final class TableRestore {
   /// @return the new storage ids, by those in the backup
   /// @throws SqlError if the tables cannot be restored into the cluster
   public Map<Integer, Integer> begin(Storage storage) {
+    if (saved.needsFinalizedCluster()) {
+      storage.requireFinalized("restoring a backup of cluster version " + Finalization.AFTER);
+    }
     CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
     List<Descriptor> objects = selectObjects(target).objects();
     return new RestoredPlacement(saved.snapshot(), target, objects, scope.isAll())
@@ -111,11 +115,14 @@ public final class TableRestore {
   /// The loaded keys, as {@link #inspect} has found them.
   public static final class Loaded {
     private final Map<Integer, Integer> storageIds;
+    private final int clusterVersion;
     private final @Nullable OidReferences references;
     private final List<OidRows> oidRows = new ArrayList<>();
 
     /// @param references null if no OID changes
-    private Loaded(Map<Integer, Integer> storageIds, @Nullable OidReferences references) {
+    private Loaded(
+        Map<Integer, Integer> storageIds, int clusterVersion, @Nullable OidReferences references) {
+      this.clusterVersion = clusterVersion;
       this.storageIds = storageIds;
       this.references = references;
     }
@@ -129,12 +136,12 @@ public final class TableRestore {
   public Loaded inspect(Storage storage, Map<Integer, Integer> storageIds) {
     CatalogSnapshot target = storage.readSnapshot(CatalogStore::load);
     if (scope.isAll() || isFinished(target, storageIds)) {
-      return new Loaded(storageIds, null);
+      return new Loaded(storageIds, storage.clusterVersion(), null);
     }
     SelectedObjects selected = selectLoaded(target, storageIds);
     CatalogSnapshot backup = saved.snapshot();
     var references = new OidReferences(backup, target, selected.objects(), selected.existingIds());
-    Loaded loaded = new Loaded(storageIds, references);
+    Loaded loaded = new Loaded(storageIds, storage.clusterVersion(), references);
     int rowsLeft = OID_ROWS_MAX;
     for (Descriptor object : selected.objects()) {
       if (object instanceof TableDescriptor restored) {
@@ -213,7 +220,7 @@ public final class TableRestore {
       }
     }
     loaded.oidRows.forEach(rows -> rows.rewrite(transaction, edit.snapshot(), renumbering));
-    edit.write(transaction, _ -> false);
+    edit.write(transaction, loaded.clusterVersion, _ -> false);
     return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
@@ -40,7 +41,7 @@ public final class EarlierForms {
       assertThat(Lists.map(named, how)).isNotEqualTo(named);
       CatalogEdit edit = new CatalogEdit(catalog);
       named.forEach(each -> edit.put(how.apply(each)));
-      edit.write(transaction, _ -> true);
+      edit.write(transaction, Finalization.BEFORE, _ -> true);
     });
   }
 

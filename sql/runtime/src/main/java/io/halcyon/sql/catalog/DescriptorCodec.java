@@ -30,8 +30,6 @@ public final class DescriptorCodec {
 
   private static final Pattern MARK = Pattern.compile(NEEDS_LEVEL + "([0-9]{1,4}) ");
 
-  private static final String WRITTEN_MARK = NEEDS_LEVEL + Finalization.BEFORE + " ";
-
   /// Stores an LSN as its position.
   private abstract static class LsnAsNumber {
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
@@ -50,29 +48,37 @@ public final class DescriptorCodec {
     var _ = parse(format(SchemaDescriptor.TEMPORARY));
   }
 
-  /// Returns the stored form of an object.
+  /// Returns the form of an object for the processes of its own cluster.
   public static byte[] format(Descriptor descriptor) {
+    return format(descriptor, Finalization.BEFORE);
+  }
+
+  /// Returns the stored form of an object, which a backup may take to another cluster.
+  public static byte[] format(Descriptor descriptor, int clusterVersion) {
     try {
-      return (WRITTEN_MARK + JSON.writerFor(Descriptor.class).writeValueAsString(descriptor))
-          .getBytes(StandardCharsets.UTF_8);
+      String json = JSON.writerFor(Descriptor.class).writeValueAsString(descriptor);
+      return (NEEDS_LEVEL + clusterVersion + " " + json).getBytes(StandardCharsets.UTF_8);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("a descriptor that is no JSON", e);
     }
   }
 
-  /// Returns whether a table was last stored by an earlier release, none of which gave it this
-  /// mark.
-  public static boolean isOfEarlierRelease(byte[] table) {
-    return !new String(table, 0, Math.min(table.length, 32), StandardCharsets.US_ASCII)
-        .startsWith(WRITTEN_MARK);
+  /// Returns the cluster version that a reader of a stored object must know; 0 for any.
+  public static int neededVersion(byte[] stored) {
+    Matcher mark = mark(stored);
+    return mark.lookingAt() ? Integer.parseInt(mark.group(1)) : 0;
+  }
+
+  private static Matcher mark(byte[] stored) {
+    return MARK.matcher(
+        new String(stored, 0, Math.min(stored.length, 32), StandardCharsets.US_ASCII));
   }
 
   /// Reads an object that {@link #format} wrote.
   ///
   /// @throws SqlError XX001 if it is corrupt, 55000 if a later release wrote it
   public static Descriptor parse(byte[] stored) {
-    Matcher mark =
-        MARK.matcher(new String(stored, 0, Math.min(stored.length, 32), StandardCharsets.US_ASCII));
+    Matcher mark = mark(stored);
     int from = mark.lookingAt() ? mark.end() : 0;
     if (from > 0 && Integer.parseInt(mark.group(1)) > Finalization.AFTER) {
       throw new SqlError(

@@ -7,6 +7,7 @@ import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.Scan;
 import io.halcyon.client.SqlClient;
+import io.halcyon.core.testing.Eventually;
 import io.halcyon.core.version.Finalization;
 import io.halcyon.integration.Erasures;
 import io.halcyon.proto.v1.ClusterState;
@@ -57,10 +58,18 @@ class RecordedFormatIT {
     return Halcyon.cluster(1).shards(2).directory(directory).readyWithin(PATIENCE);
   }
 
-  /// The last cluster versions of the releases 0.1.0 to 0.4.0.
+  /// The cluster versions of the first release and of the previous one.
   @ParameterizedTest
-  @ValueSource(ints = {10, 15, 17, 21})
+  @ValueSource(ints = {10, 21})
   void dataOfAReleaseIsReadAndWritten(int level) throws IOException {
+    readAndWrite(level);
+  }
+
+  /// The cluster versions of 0.2.0, of 0.3.0 and of this release.
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(ints = {15, 17, 22})
+  void dataOfAnotherReleaseIsReadAndWritten(int level) throws IOException {
     readAndWrite(level);
   }
 
@@ -138,6 +147,11 @@ class RecordedFormatIT {
     boolean old = level < Finalization.BEFORE;
     assertThat(state.getLevel()).isEqualTo(old ? Finalization.AFTER : level);
     assertThat(state.getMigratedFrom()).isEqualTo(old ? level : 0);
+    SqlClient sql = cluster.client().withTimeout(PATIENCE).sql();
+    Eventually.holds(
+        "the rebuild of the indexes",
+        PATIENCE,
+        () -> sql.query("SELECT FROM halcyon_index_advice WHERE kind = 'invalid'").isEmpty());
   }
 
   /// Reads what each cluster version has added to the archive.
@@ -154,6 +168,9 @@ class RecordedFormatIT {
           }
           return level >= version || completes;
         };
+    if (has.test(22, () -> LevelTwentyTwo.write(sql))) {
+      LevelTwentyTwo.read(sql);
+    }
     if (has.test(21, () -> LevelTwentyOne.write(sql))) {
       LevelTwentyOne.read(sql);
     }
@@ -279,6 +296,7 @@ class RecordedFormatIT {
     LevelNineteen.write(sql);
     LevelTwenty.write(sql);
     LevelTwentyOne.write(sql);
+    LevelTwentyTwo.write(sql);
     LevelSixteen.write(sql);
   }
 

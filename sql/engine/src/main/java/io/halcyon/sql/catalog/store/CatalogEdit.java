@@ -250,8 +250,8 @@ public final class CatalogEdit {
   /// Writes the edits.
   ///
   /// @param locked selects the tables that the transaction has locked against readers
-  public void write(ReadsAndWrites transaction, IntPredicate locked) {
-    new CatalogWriter(transaction)
+  public void write(ReadsAndWrites transaction, int clusterVersion, IntPredicate locked) {
+    new CatalogWriter(transaction, clusterVersion)
         .write(stored(base), stored(snapshot()), state.shared(), affected(), locked);
   }
 

@@ -32,10 +32,12 @@ final class CatalogWriter {
   private static final int MIGRATED_MAX = 1000;
 
   private final ReadsAndWrites transaction;
+  private final int clusterVersion;
   private final SortedSet<Long> changedRows = new TreeSet<>();
 
-  CatalogWriter(ReadsAndWrites transaction) {
+  CatalogWriter(ReadsAndWrites transaction, int clusterVersion) {
     this.transaction = transaction;
+    this.clusterVersion = clusterVersion;
   }
 
   /// Writes the change. Each affected table is written with its next version, even if it is
@@ -132,7 +134,7 @@ final class CatalogWriter {
           CatalogStore.objectKey(id),
           now instanceof RoleDescriptor role
               ? CatalogRows.formatSplit(role)
-              : DescriptorCodec.format(now));
+              : DescriptorCodec.format(now, clusterVersion));
     }
   }
 

@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog.store;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorCodec;
@@ -12,8 +13,10 @@ import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.storage.LockingAccess;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -30,12 +33,12 @@ public final class SavedCatalog {
   private final CatalogSnapshot snapshot;
   private final int nextId;
 
-  /// The ids of the objects that an earlier release stored.
-  private final Set<Integer> earlier;
+  /// The cluster version that each object needs, by id.
+  private final Map<Integer, Integer> versions;
 
   /// @param stored as decoded, so their user-defined types may be unresolved
-  private SavedCatalog(List<Descriptor> stored, int nextId, Set<Integer> earlier) {
-    this.earlier = earlier;
+  private SavedCatalog(List<Descriptor> stored, int nextId, Map<Integer, Integer> versions) {
+    this.versions = versions;
     this.snapshot = new CatalogSnapshot(0, stored);
     this.objects = Lists.map(stored, each -> Objects.requireNonNull(snapshot.find(each.id())));
     this.nextId = nextId;
@@ -54,20 +57,19 @@ public final class SavedCatalog {
   public static SavedCatalog read(List<Row> rows) {
     CatalogRows objects = new CatalogRows(null);
     int nextId = CatalogSnapshot.FIRST_USER_ID;
-    Set<Integer> earlier = new HashSet<>();
+    Map<Integer, Integer> versions = new HashMap<>();
     for (Row row : rows) {
       byte[] key = row.key();
       int index = (key[TABLE.length] & 0xFF) << 8 | (key[TABLE.length + 1] & 0xFF);
       if (index == CatalogIndex.OBJECTS.number()) {
         objects.add(row.value());
-        if (DescriptorCodec.isOfEarlierRelease(row.value())) {
-          objectOf(row.value()).ifPresent(object -> earlier.add(object.id()));
-        }
+        int version = DescriptorCodec.neededVersion(row.value());
+        objectOf(row.value()).ifPresent(object -> versions.put(object.id(), version));
       } else if (index == CatalogIndex.NEXT_ID.number()) {
         nextId = ByteBuffer.wrap(row.value()).getInt();
       }
     }
-    return new SavedCatalog(objects.objects(), nextId, earlier);
+    return new SavedCatalog(objects.objects(), nextId, versions);
   }
 
   /// Decodes one row of the catalog's objects, without resolving its types; empty for a grant row.
@@ -87,7 +89,7 @@ public final class SavedCatalog {
                     ? tablespace.with(PlacementOptions.NONE)
                     : each),
         nextId,
-        earlier);
+        versions);
   }
 
   /// Returns a copy in which the indexes that an earlier release has computed are invalid. The
@@ -96,7 +98,7 @@ public final class SavedCatalog {
   public SavedCatalog withInvalidIndexes() {
     Set<Integer> roots = new HashSet<>();
     for (Descriptor object : objects) {
-      if (object instanceof TableDescriptor table && earlier.contains(table.id())) {
+      if (object instanceof TableDescriptor table && isOfEarlierRelease(table)) {
         roots.add(rootOf(table));
       }
     }
@@ -108,7 +110,17 @@ public final class SavedCatalog {
                     ? InvalidIndexes.invalidated(table)
                     : each),
         nextId,
-        earlier);
+        versions);
+  }
+
+  /// No earlier release marked a table with one of this release's versions.
+  private boolean isOfEarlierRelease(TableDescriptor table) {
+    return versions.getOrDefault(table.id(), 0) < Finalization.BEFORE;
+  }
+
+  /// Returns whether an object may have a format that the previous release would misread.
+  public boolean needsFinalizedCluster() {
+    return versions.values().stream().anyMatch(Finalization::isDone);
   }
 
   private int rootOf(TableDescriptor table) {

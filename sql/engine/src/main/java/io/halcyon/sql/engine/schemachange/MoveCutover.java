@@ -219,7 +219,7 @@ public final class MoveCutover {
       int target = copy.completedIn(transaction, plan).storage();
       CatalogEdit edit = new CatalogEdit(catalog);
       edit.put(table.stored(target).copyOf(table).withLastMove(job.move()).next());
-      edit.write(transaction, _ -> true);
+      edit.write(transaction, storage.clusterVersion(), _ -> true);
       StorageIdAllocator.publish(transaction, target);
       StorageIdAllocator.drop(transaction, table);
       JobStore.end(transaction, job, copy.rows(), null);

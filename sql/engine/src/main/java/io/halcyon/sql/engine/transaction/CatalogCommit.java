@@ -60,7 +60,12 @@ record CatalogCommit(
     if (CatalogStore.version(storage) != catalog.committed().version()) {
       throw SchemaConflicts.changedMeanwhile();
     }
-    catalog.edit().write(storage, table -> exclusiveLocks.holds(List.of(table)));
+    catalog
+        .edit()
+        .write(
+            storage,
+            resources.cluster().clusterVersion(),
+            table -> exclusiveLocks.holds(List.of(table)));
     modifier.changes().finish();
   }
 }
