@@ -256,7 +256,7 @@ public enum TxnMutation {
   /// R1: the source serves moving keys until the ring assigns them to the target.
   MOVE_WITHOUT_FREEZE(TxnScenario.MOVES, 3),
   /// C1: the target may write below reads that the source has served.
-  MOVE_WITHOUT_LOW_WATER(TxnScenario.MOVES, 1269),
+  MOVE_WITHOUT_LOW_WATER(TxnScenario.MOVES, 2278),
   /// T3: the source's request outcomes are not moved.
   MOVE_WITHOUT_REQUESTS(TxnScenario.MOVES, 3),
   /// The source's intents are not moved.
