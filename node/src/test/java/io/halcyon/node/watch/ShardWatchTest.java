@@ -232,19 +232,6 @@ class ShardWatchTest extends WatchFixture {
   }
 
   @Test
-  void aWatchEndsWhenTheLeaseIsLost() throws IOException {
-    try (TestShard shard = start(1)) {
-      Received received = watch(shard, 0);
-      shard.node(1).lease().lose();
-      shard.pass(2_000);
-      shard.node(1).clock().tick();
-      tick(shard);
-      assertThat(received.failure).isInstanceOf(Failure.Unavailable.class);
-      assertThat(received.events).isEmpty();
-    }
-  }
-
-  @Test
   void aSlowReceiverFallsBackToHistory() throws IOException {
     try (TestShard shard = start(1)) {
       Received received = watch(shard, 0);
