@@ -148,7 +148,7 @@ record TypeSelection(CatalogSnapshot saved, CatalogSnapshot target, Selection se
   private boolean isSameType(SqlType inBackup, SqlType inCluster) {
     return new Renumbering(selection.existingIds, Map.of()).id(inBackup.declaredOid())
             == inCluster.declaredOid()
-        && inBackup.collatesLike(inCluster);
+        && inBackup.hasLocaleOf(inCluster);
   }
 
   private void range(RangeDescriptor range) {

@@ -1,6 +1,5 @@
 package io.halcyon.sql.type;
 
-import io.halcyon.sql.lexer.QuotedName;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +20,6 @@ public final class PredefinedCollations {
   private static final Pattern ENCODING = Pattern.compile("(?i)\\.utf-?8$");
   private static final Pattern MARKED =
       Pattern.compile("(C|POSIX|ucs_basic)" + Pattern.quote(Collation.ASCII_MARK));
-  private static final Pattern MARKED_CLAUSE =
-      Pattern.compile("COLLATE pg_catalog\\.\"" + MARKED.pattern() + '"');
 
   private static final Map<String, Collation> BY_NAME = new HashMap<>();
   private static final SortedMap<Integer, String> NAMES = new TreeMap<>();
@@ -70,13 +67,6 @@ public final class PredefinedCollations {
     return marked.matches()
         ? Objects.requireNonNull(find(marked.group(1))).withOwnCharacterClasses()
         : null;
-  }
-
-  /// Returns stored SQL with the collation names that users know.
-  public static String withoutMarks(String sql) {
-    return MARKED_CLAUSE
-        .matcher(sql)
-        .replaceAll(found -> "COLLATE " + QuotedName.of(found.group(1)));
   }
 
   public static @Nullable String name(int oid) {

@@ -15,6 +15,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.pgcatalog.deparse.TableDeparser;
+import io.halcyon.sql.type.AsciiMarks;
+import io.halcyon.sql.type.Collation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,12 +37,18 @@ final class LikeClauseExpander {
         TableDeparser source = source(like);
         sources.add(source);
         String text = "CREATE TABLE t (" + String.join(", ", source.elements()) + ")";
-        elements.addAll(((TableStatement.CreateTable) Parser.stored(text)).elements());
+        elements.addAll(((TableStatement.CreateTable) parse(text)).elements());
       } else {
         elements.add(element);
       }
     }
     return elements;
+  }
+
+  /// The copy is a new object, in which `C` means what it means now.
+  private Statement parse(String deparsed) {
+    boolean ascii = Collation.isAsciiOnly(editor.view().collation(List.of("pg_catalog", "C")));
+    return Parser.stored(ascii ? AsciiMarks.added(deparsed) : deparsed);
   }
 
   private TableDeparser source(TableStatement.Like like) {
@@ -81,7 +89,7 @@ final class LikeClauseExpander {
     for (TableDeparser source : sources) {
       for (String statement : source.followUpStatements(name)) {
         editor.transaction().catalogChanged();
-        Statement parsed = Parser.stored(statement);
+        Statement parsed = parse(statement);
         if (parsed instanceof TableStatement.CreateIndex index) {
           var _ = new CreateIndexExecutor(editor).add(index);
         } else {

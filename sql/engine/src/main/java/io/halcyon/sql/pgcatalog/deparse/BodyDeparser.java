@@ -12,7 +12,7 @@ import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.type.PredefinedCollations;
+import io.halcyon.sql.type.AsciiMarks;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -58,7 +58,7 @@ public record BodyDeparser(FunctionDescriptor function, CatalogView reader) {
 
   private static String withNames(String text, CatalogSnapshot catalog) {
     return RegclassIds.replaceRegclasses(
-        PredefinedCollations.withoutMarks(text),
+        AsciiMarks.removed(text),
         id ->
             catalog.find(id) instanceof Relation found
                 ? "CAST(%s AS regclass)"

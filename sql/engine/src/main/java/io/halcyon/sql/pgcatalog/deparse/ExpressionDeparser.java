@@ -16,7 +16,7 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
-import io.halcyon.sql.type.PredefinedCollations;
+import io.halcyon.sql.type.AsciiMarks;
 import java.util.List;
 import java.util.Map;
 
@@ -57,7 +57,7 @@ public final class ExpressionDeparser {
   public static String deparse(
       String stored, NameScope scope, List<String> path, CatalogSnapshot catalog) {
     return RegclassIds.replaceRegclasses(
-        PredefinedCollations.withoutMarks(
+        AsciiMarks.removed(
             ExtensionNameQualifier.ofExpression(
                 withSchemas(stored, path, catalog), scope, path, catalog)),
         id ->

@@ -20,7 +20,7 @@ import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
-import io.halcyon.sql.type.PredefinedCollations;
+import io.halcyon.sql.type.AsciiMarks;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -61,13 +61,13 @@ public final class ViewDeparser implements Spelling {
               .formatted(list(names), text, QuotedName.of(view.name()));
     }
     text = ExtensionNameQualifier.ofQuery(text, spelling.reader, session);
-    return " " + PredefinedCollations.withoutMarks(text) + ";";
+    return " " + AsciiMarks.removed(text) + ";";
   }
 
   /// Deparses an expression in the context of a view's query.
   public static String ofPart(
       String text, Relation view, CatalogSnapshot catalog, SessionContext session) {
-    return PredefinedCollations.withoutMarks(
+    return AsciiMarks.removed(
         Printer.print(
             new Parser(ParserConfig.DEFAULT).expression(text),
             new ViewDeparser(view, catalog, session)));
