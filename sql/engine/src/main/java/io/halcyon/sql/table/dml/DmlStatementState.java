@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +32,13 @@ final class DmlStatementState {
   /// The transition tables that triggers read, by table and event.
   final Map<List<Object>, TriggerContext.Transitions> transitions = new HashMap<>();
 
-  /// The pending calls of `AFTER` triggers.
-  final Deque<Runnable> afterRows = new ArrayDeque<>(0);
+  /// The pending calls of the `AFTER` row triggers for the statement's own rows.
+  private final Deque<Runnable> afterRows = new ArrayDeque<>(0);
 
-  final Deque<Runnable> afterStatement = new ArrayDeque<>(0);
+  /// The pending calls that follow: the statement's `AFTER` statement triggers, then the row and
+  /// statement triggers of each foreign key action. Statement triggers are keyed by table and
+  /// event, so that a later action can replace them; other calls are their own keys.
+  final SequencedMap<Object, Runnable> afterStatement = new LinkedHashMap<>();
 
   /// The tables and events whose statement triggers have fired.
   final Set<List<Object>> firedStatementTriggers = new HashSet<>();
@@ -81,10 +85,22 @@ final class DmlStatementState {
     }
   }
 
-  /// Runs all queued actions, including those that are added while it runs.
-  static void drain(Deque<Runnable> queue) {
-    for (Runnable next = queue.poll(); next != null; next = queue.poll()) {
-      next.run();
+  /// Queues calls of `AFTER` row triggers.
+  void addAfterRows(Runnable calls) {
+    if (cascading) {
+      afterStatement.putLast(calls, calls);
+    } else {
+      afterRows.add(calls);
+    }
+  }
+
+  /// Runs the pending calls of `AFTER` triggers.
+  void fireAfterTriggers() {
+    while (!afterRows.isEmpty()) {
+      afterRows.remove().run();
+    }
+    while (!afterStatement.isEmpty()) {
+      afterStatement.pollFirstEntry().getValue().run();
     }
   }
 }

@@ -254,12 +254,9 @@ final class ReferentialActions {
     TableDescriptor child = check.child();
     boolean deletes = action == ActionKind.CASCADE && replacement == null;
     // The action is a statement of its own, whose triggers fire even if it finds no row.
-    tableModifier
-        .triggers()
-        .fireBeforeStatement(
-            child,
-            deletes ? Event.DELETE : Event.UPDATE,
-            deletes ? Set.of() : Set.copyOf(ForeignKeys.ordinals(child, chosen)));
+    Event event = deletes ? Event.DELETE : Event.UPDATE;
+    Set<Integer> assigned = deletes ? Set.of() : Set.copyOf(ForeignKeys.ordinals(child, chosen));
+    tableModifier.triggers().fireBeforeStatement(child, event, assigned);
     for (Supplier<Batch> retained : found) {
       Batch rows = retained.get();
       if (deletes) {
@@ -281,6 +278,7 @@ final class ReferentialActions {
       }
       setColumns(child, rows, set);
     }
+    tableModifier.triggers().endReferentialAction(child, event, assigned);
   }
 
   /// Sets columns of rows to constants.

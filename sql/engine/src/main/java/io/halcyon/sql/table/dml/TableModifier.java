@@ -221,8 +221,7 @@ public final class TableModifier {
       prefetches.endStatement();
     }
     beforeTriggers.run();
-    DmlStatementState.drain(currentStatement.afterRows);
-    DmlStatementState.drain(currentStatement.afterStatement);
+    currentStatement.fireAfterTriggers();
     currentStatement.release();
   }
 

@@ -59,35 +59,46 @@ public final class Triggers {
             .add(List.of(table.id(), event))) {
       return;
     }
+    statementCalls(table, event, assigned, true).run();
     // `AFTER` triggers fire in the reverse order in which their events began.
-    begin(table, event, assigned)
-        .reversed()
-        .forEach(tableModifier.currentStatement().afterStatement::addFirst);
+    tableModifier
+        .currentStatement()
+        .afterStatement
+        .putFirst(List.of(table.id(), event), statementCalls(table, event, assigned, false));
+  }
+
+  /// Schedules the `AFTER` statement triggers of a foreign key action behind all pending calls. As
+  /// in PostgreSQL, they replace those that are pending for the same table and event.
+  void endReferentialAction(TableDescriptor table, Event event, Set<Integer> assigned) {
+    if (!table.triggers().isEmpty()) {
+      scheduleLast(table, event, assigned);
+    }
   }
 
   /// As {@link #fireBeforeStatement}, for one of the tables that `TRUNCATE` is about to empty.
   public void fireBeforeTruncate(TableDescriptor table) {
-    tableModifier.currentStatement().afterStatement.addAll(begin(table, Event.TRUNCATE, Set.of()));
+    statementCalls(table, Event.TRUNCATE, Set.of(), true).run();
+    scheduleLast(table, Event.TRUNCATE, Set.of());
   }
 
-  /// Fires the `BEFORE` statement triggers, and returns the calls of the `AFTER` statement
-  /// triggers.
-  private List<Runnable> begin(TableDescriptor table, Event event, Set<Integer> assigned) {
-    List<Runnable> later = new ArrayList<>();
-    for (TriggerDescriptor trigger : of(table, event, assigned, false)) {
-      Runnable call =
-          () -> {
-            if (conditionHolds(trigger, table, null, null)) {
-              var _ = call(firing(trigger, event, table, null, null));
-            }
-          };
-      if (trigger.before()) {
-        call.run();
-      } else {
-        later.add(call);
+  private void scheduleLast(TableDescriptor table, Event event, Set<Integer> assigned) {
+    tableModifier
+        .currentStatement()
+        .afterStatement
+        .putLast(List.of(table.id(), event), statementCalls(table, event, assigned, false));
+  }
+
+  /// Returns the calls of the `BEFORE` or the `AFTER` statement triggers.
+  private Runnable statementCalls(
+      TableDescriptor table, Event event, Set<Integer> assigned, boolean before) {
+    List<TriggerDescriptor> triggers = of(table, event, assigned, false);
+    return () -> {
+      for (TriggerDescriptor trigger : triggers) {
+        if (trigger.before() == before && conditionHolds(trigger, table, null, null)) {
+          var _ = call(firing(trigger, event, table, null, null));
+        }
       }
-    }
-    return later;
+    };
   }
 
   private List<TriggerDescriptor> of(
@@ -199,8 +210,7 @@ public final class Triggers {
     Supplier<Batch> keptNew = newValue == null ? null : tableModifier.retain(table, newValue);
     tableModifier
         .currentStatement()
-        .afterRows
-        .add(() -> {
+        .addAfterRows(() -> {
           Batch before = keptOld == null ? null : keptOld.get();
           Batch after = keptNew == null ? null : keptNew.get();
           due.stream()
