@@ -270,7 +270,7 @@ public final class Node implements AutoCloseable {
     if (!closed && failure.compareAndSet(null, e)) {
       log.atError()
           .addKeyValue("failure", Objects.requireNonNullElse(e.getCause(), e).toString())
-          .setCause(e)
+          .setCause(e instanceof NodeRefusedException ? null : e)
           .log("the node cannot take part; correct this and start it again");
       // Uses a new thread, because closing stops the node's own threads. The timeout covers a
       // failed component that never closes.

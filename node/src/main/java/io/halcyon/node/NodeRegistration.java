@@ -11,6 +11,9 @@ import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.membership.Bootstrap;
 import io.halcyon.proto.internal.v1.RegisterResponse;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.rpc.version.Build;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -31,8 +34,8 @@ record NodeRegistration(
 
   /// Retries the registration until it succeeds, or until the cluster's creator invites this node.
   ///
-  /// @throws IOException if the cluster rejects the node permanently, or the directory cannot be
-  ///   written
+  /// @throws NodeRefusedException if the cluster rejects the node permanently
+  /// @throws IOException if the directory cannot be written
   NodeIdentity register() throws IOException, InterruptedException {
     SystemLeaderCalls calls =
         new SystemLeaderCalls(peers, new ClusterView(), config.membership().join());
@@ -54,7 +57,7 @@ record NodeRegistration(
         return identity;
       } catch (HalcyonException e) {
         if (e.failure() instanceof Failure.Invalid) {
-          throw new IOException("the cluster refuses this node: " + e.failure().message(), e);
+          throw new NodeRefusedException(versionRefusal().orElse(e.failure().message()));
         }
         log.atDebug()
             .addKeyValue("failure", e.failure().message())
@@ -62,5 +65,25 @@ record NodeRegistration(
         new CountDownLatch(1).await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
       }
     }
+  }
+
+  /// Returns why this build cannot serve the cluster's version; empty if it can, or if no member
+  /// answers. An earlier release words its own refusal without knowing the ways to this one.
+  private Optional<String> versionRefusal() {
+    for (String address : config.membership().join()) {
+      try {
+        ClusterState state = peers.state(address);
+        if (!state.getClusterId().isEmpty()) {
+          return ClusterVersions.BUILD.refusal(
+              "halcyon " + Build.CURRENT.label(), ClusterVersions.of(state));
+        }
+      } catch (HalcyonException e) {
+        log.atDebug()
+            .addKeyValue("address", address)
+            .addKeyValue("failure", e.failure().message())
+            .log("no answer");
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -3,6 +3,7 @@ package io.halcyon.cli.server;
 import io.halcyon.core.config.Configured;
 import io.halcyon.core.config.Setting;
 import io.halcyon.core.runtime.Machine;
+import io.halcyon.node.NodeRefusedException;
 import io.halcyon.rpc.version.Build;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -110,7 +111,7 @@ final class ServerProcess {
     } catch (CompletionException e) {
       log.atError()
           .addKeyValue("failure", origin(e).toString())
-          .setCause(e.getCause())
+          .setCause(e.getCause() instanceof NodeRefusedException ? null : e.getCause())
           .log("the server cannot go on");
       boolean removed = false;
       try {
