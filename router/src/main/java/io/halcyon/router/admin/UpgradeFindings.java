@@ -29,10 +29,12 @@ final class UpgradeFindings {
             new Finding(
                 Severity.WARNING,
                 server.name(),
-                "cannot serve cluster version %d: it runs %s, which supports %s"
-                    .formatted(level, build, build.versions()),
-                "restart it with the release that the other processes run, or stop it"));
-      } else if (old.contains(server)) {
+                "cannot serve cluster version %d: it %s, which supports %s"
+                    .formatted(level, server.runsBuild(), build.versions()),
+                server.down()
+                    ? "start it with the release that the other processes run"
+                    : "restart it with the release that the other processes run, or stop it"));
+      } else if (old.contains(server) && !upgrade.isTooOldToRoll()) {
         findings.add(
             new Finding(
                 Severity.NOTICE,
@@ -41,7 +43,14 @@ final class UpgradeFindings {
                 "continue the rolling upgrade; halcyon admin upgrade status lists all processes"));
       }
     }
-    if (old.isEmpty() && upgrade.raisesClusterVersion()) {
+    if (upgrade.isTooOldToRoll()) {
+      findings.add(
+          new Finding(
+              Severity.NOTICE,
+              "cluster",
+              "its version is %d, too old for a rolling upgrade to this release".formatted(level),
+              ClusterVersions.WAYS_FROM_OLD_VERSION));
+    } else if (old.isEmpty() && upgrade.raisesClusterVersion()) {
       findings.add(
           new Finding(
               Severity.NOTICE,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.version.Finalization;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.KeyLoad;
@@ -15,12 +16,15 @@ import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.router.admin.Finding.Severity;
 import io.halcyon.rpc.version.Build;
+import io.halcyon.rpc.version.ClusterVersions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClusterDiagnosticsTest {
   private final ClusterState.Builder state =
-      ClusterState.newBuilder().putSettings(ClusterSettings.REPLICATION, "3");
+      ClusterState.newBuilder()
+          .setLevel(Finalization.BEFORE)
+          .putSettings(ClusterSettings.REPLICATION, "3");
   private final GetClusterResponse.Builder cluster = GetClusterResponse.newBuilder();
 
   /// Three nodes with a replica of each of two shards; n1 leads.
@@ -164,14 +168,16 @@ class ClusterDiagnosticsTest {
 
   @Test
   void anUpgradeThatWasNotEndedIsNamed() {
-    state.getNodesBuilderList().forEach(node -> node.setRelease("2.0").setNewestLevel(2));
+    state
+        .getNodesBuilderList()
+        .forEach(node -> node.setRelease("2.0").setNewestLevel(Finalization.AFTER));
     assertThat(findings())
         .extracting(Finding::advice)
         .singleElement()
         .asString()
         .contains("upgrade finalize");
 
-    state.getNodesBuilder(0).setRelease("1.0").clearNewestLevel();
+    state.getNodesBuilder(0).setRelease("1.0").setNewestLevel(Finalization.BEFORE);
     assertThat(findings())
         .extracting(Finding::where, Finding::what)
         .containsExactly(tuple("n1", "still on 1.0, while other processes run a newer release"));
@@ -179,11 +185,11 @@ class ClusterDiagnosticsTest {
 
   @Test
   void aRouterThatCannotServeTheClusterVersionIsAWarning() {
-    state.setLevel(15);
-    state.getNodesBuilderList().forEach(node -> node.setRelease("0.3.0").setNewestLevel(15));
+    state.setLevel(21);
+    state.getNodesBuilderList().forEach(node -> node.setRelease("0.4.0").setNewestLevel(21));
     cluster
         .getRoutersBuilder()
-        .addRouters(Build.reported("0.3.0", 1, 15).router(1, "a:7400"))
+        .addRouters(Build.reported("0.4.0", 1, 21).router(1, "a:7400"))
         .addRouters(Build.reported("0.1.0+746411f9", 1, 10).router(2, "b:7400"));
 
     assertThat(findings())
@@ -192,7 +198,40 @@ class ClusterDiagnosticsTest {
             tuple(
                 Severity.WARNING,
                 "router b:7400",
-                "cannot serve cluster version 15: it runs 0.1.0+746411f9, which supports 1 to 10"));
+                "cannot serve cluster version 21: it runs 0.1.0+746411f9, which supports 1 to 10"));
+  }
+
+  @Test
+  void aClusterThatIsTooOldToRollIsGivenBothWays() {
+    state.setLevel(17);
+    state.getNodesBuilderList().forEach(node -> node.setRelease("0.3.0").setNewestLevel(17));
+    Finding ways =
+        new Finding(
+            Severity.NOTICE,
+            "cluster",
+            "its version is 17, too old for a rolling upgrade to this release",
+            ClusterVersions.WAYS_FROM_OLD_VERSION);
+    assertThat(findings()).containsExactly(ways);
+
+    cluster.getRoutersBuilder().addRouters(Build.reported("0.5.0", 21, 22).router(1, "new:7400"));
+    assertThat(findings()).extracting(Finding::where).containsExactly("router new:7400", "cluster");
+    assertThat(findings()).endsWith(ways);
+  }
+
+  @Test
+  void aLateNodeThatIsDownIsNotSaidToRun() {
+    state.setLevel(22);
+    state.getNodesBuilderList().forEach(node -> node.setRelease("0.5.0").setNewestLevel(22));
+    state.getNodesBuilder(2).setRelease("0.3.0").setNewestLevel(17);
+    lose(3);
+
+    assertThat(findings())
+        .contains(
+            new Finding(
+                Severity.WARNING,
+                "n3",
+                "cannot serve cluster version 22: it last ran 0.3.0, which supports 1 to 17",
+                "start it with the release that the other processes run"));
   }
 
   @Test

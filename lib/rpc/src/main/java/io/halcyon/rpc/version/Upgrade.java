@@ -15,7 +15,13 @@ public final class Upgrade {
   /// A node or router.
   ///
   /// @param name `n1`, or `router` and its address
-  public record Server(String name, Build build) {}
+  /// @param down whether it is a node that is down, whose build is that of its last registration
+  public record Server(String name, Build build, boolean down) {
+    /// Returns `runs` or `last ran`, and the build.
+    public String runsBuild() {
+      return (down ? "last ran " : "runs ") + build;
+    }
+  }
 
   private final ClusterState state;
   private final RouterList routers;
@@ -27,11 +33,15 @@ public final class Upgrade {
     List<Server> all = new ArrayList<>();
     for (NodeRecord node : state.getNodesList()) {
       if (ClusterVersions.mayRun(node)) {
-        all.add(new Server("n" + node.getId(), Build.of(node)));
+        all.add(
+            new Server(
+                "n" + node.getId(),
+                Build.of(node),
+                node.getLiveness() == NodeRecord.Liveness.DOWN));
       }
     }
     for (RouterStatus router : routers.getRoutersList()) {
-      all.add(new Server("router " + router.getAddress(), Build.of(router)));
+      all.add(new Server("router " + router.getAddress(), Build.of(router), false));
     }
     this.servers = List.copyOf(all);
   }
@@ -49,6 +59,12 @@ public final class Upgrade {
         .toList();
   }
 
+  /// Returns whether the cluster version is older than this build serves. Restarting one node after
+  /// another with this build would then lose the quorum.
+  public boolean isTooOldToRoll() {
+    return ClusterVersions.of(state) < ClusterVersions.BUILD.oldest();
+  }
+
   /// Returns whether finalizing would raise the cluster version.
   public boolean raisesClusterVersion() {
     return ClusterVersions.newestSupported(state) > ClusterVersions.of(state);
@@ -62,14 +78,15 @@ public final class Upgrade {
     }
     String names =
         old.stream()
-            .map(server -> server.name() + " runs " + server.build())
+            .map(server -> server.name() + " " + server.runsBuild())
             .collect(Collectors.joining(", "));
-    return Optional.of(
-        "the upgrade cannot be finalized: "
-            + names
-            + ". Restart "
-            + (old.size() == 1 ? "it" : "them")
-            + " with the new release; stop a router or decommission a node that is not needed");
+    String remedy =
+        isTooOldToRoll()
+            ? ClusterVersions.WAYS_FROM_OLD_VERSION
+            : "Restart "
+                + (old.size() == 1 ? "it" : "them")
+                + " with the new release; stop a router or decommission a node that is not needed";
+    return Optional.of("the upgrade cannot be finalized: " + names + ". " + remedy);
   }
 
   /// Returns the nodes that may hide an old router as an obstacle to finalizing; empty if there are

@@ -26,8 +26,18 @@ class UpgradeTest {
 
     assertThat(upgrade().oldServersRefusal().orElseThrow())
         .contains(
-            ": n2 runs 0.4.0+2bc8f801, n3 runs 0.4.0+2bc8f801, router a:1 runs 0.4.0+2bc8f801, "
+            ": n2 runs 0.4.0+2bc8f801, n3 last ran 0.4.0+2bc8f801, router a:1 runs 0.4.0+2bc8f801, "
                 + "router b:1 runs an unknown release.");
+  }
+
+  @Test
+  void theNodesOfAClusterThatIsTooOldToRollAreNotToBeRestarted() {
+    state.setLevel(17);
+    node("0.3.0", 17);
+    routers.addRouters(Build.reported(NEW, 21, 22).router(1, "a:1"));
+
+    assertThat(upgrade().oldServersRefusal().orElseThrow())
+        .endsWith("n1 runs 0.3.0. " + ClusterVersions.WAYS_FROM_OLD_VERSION);
   }
 
   @Test

@@ -38,7 +38,10 @@ final class UpgradeReport {
               .with("nodes", nodes)
               .with("routers", routers)
               .with("routersComplete", upgrade.silentNodes().isEmpty())
-              .with("old", old),
+              .with("old", old)
+              .with(
+                  "advice",
+                  upgrade.isTooOldToRoll() ? ClusterVersions.WAYS_FROM_OLD_VERSION : null),
           "");
       return;
     }
@@ -54,6 +57,10 @@ final class UpgradeReport {
   }
 
   private String nextStep(List<String> old) {
+    if (upgrade.isTooOldToRoll()) {
+      return ", too old for a rolling upgrade to this release. "
+          + ClusterVersions.WAYS_FROM_OLD_VERSION;
+    }
     if (!old.isEmpty()) {
       return "; still to upgrade: " + String.join(", ", old);
     }
