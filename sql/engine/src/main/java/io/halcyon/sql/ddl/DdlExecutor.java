@@ -24,6 +24,7 @@ import io.halcyon.sql.ddl.database.DatabaseDdlExecutor;
 import io.halcyon.sql.ddl.database.ExtensionDdlExecutor;
 import io.halcyon.sql.ddl.database.SchemaDdlExecutor;
 import io.halcyon.sql.ddl.dependency.DependencyValidator;
+import io.halcyon.sql.ddl.dependency.NamedTexts;
 import io.halcyon.sql.ddl.dependency.SessionLifetimes;
 import io.halcyon.sql.ddl.drop.CollationRemover;
 import io.halcyon.sql.ddl.drop.CustomObjectRemover;
@@ -45,7 +46,6 @@ import io.halcyon.sql.ddl.relation.CreateViewExecutor;
 import io.halcyon.sql.ddl.relation.PartitionInheritance;
 import io.halcyon.sql.ddl.relation.PartitionRules;
 import io.halcyon.sql.ddl.relation.SequenceDdlExecutor;
-import io.halcyon.sql.ddl.rename.DependentRewriter;
 import io.halcyon.sql.ddl.routine.CreateAggregateExecutor;
 import io.halcyon.sql.ddl.routine.CreateFunctionExecutor;
 import io.halcyon.sql.ddl.routine.CustomObjectEditor;
@@ -111,9 +111,10 @@ public final class DdlExecutor {
       // Later versions derive from this one, and would otherwise be bound again.
       var _ = ReferenceRecorder.complete(shared);
     }
-    CatalogSnapshot before = ReferenceRecorder.complete(editor.snapshot());
+    CatalogSnapshot found = ReferenceRecorder.complete(editor.snapshot());
+    NamedTexts texts = new NamedTexts(editor);
     String tag = dispatch(statement, autocommit);
-    new DependentRewriter(editor, before).followNames();
+    CatalogSnapshot before = texts.resolveDependents();
     PartitionInheritance.propagate(editor, statement, before);
     PartitionRules.validate(editor, before);
     boolean rewritesUsers = new FieldChanges(editor, before).propagate(statement);
@@ -124,16 +125,17 @@ public final class DdlExecutor {
         .deferredConstraints()
         .requireUnaffected(before, editor.snapshot(), tag);
     editor.cascadeEffects().report();
-    checkPrivilegesAndAssignOwners(statement, before);
+    checkPrivilegesAndAssignOwners(statement, found);
     transaction.temporary().defined(transaction.edit().requireWithinSizeLimit());
     transaction.catalogChanged();
     List<DescriptorDiff> differences = DescriptorDiff.between(before, editor.snapshot());
-    ReferenceRecorder.update(editor.snapshot(), differences);
+    var _ = ReferenceRecorder.complete(editor.snapshot());
     ColumnCountLimits.validate(differences);
     SessionLifetimes.validate(differences, editor.snapshot());
     UniqueNames.validate(before, editor.snapshot(), differences);
     RangeDdlExecutor.requireDistinctConstructors(differences, editor.snapshot());
-    new DependencyValidator(editor).validate(before, differences, onlyRenames(statement));
+    new DependencyValidator(editor).validate(before, differences);
+    texts.printUnlessFinalized();
     List<BackfillPlan> backfills =
         plans.stream()
             .map(plan -> plan.toBackfillPlan(editor.snapshot()))
@@ -143,12 +145,6 @@ public final class DdlExecutor {
     return plans.size() == 1 && backfills.size() == 1 && !rewritesUsers
         ? new DdlResult(tag, backfills.getFirst(), List.of())
         : new DdlResult(tag, null, backfills);
-  }
-
-  private static boolean onlyRenames(Statement statement) {
-    return statement instanceof ObjectStatement.Rename
-        || statement instanceof ObjectStatement.SetSchema
-        || statement instanceof ObjectStatement.RenameEnumValue;
   }
 
   /// Applies a statement to the catalog, and returns its command tag.

@@ -36,7 +36,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Opens the scan of a plan node.
-
 record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext context) {
   /// @param groups receives the partial aggregates of shards; null if the rows are not aggregated
   BatchSource open(PhysicalOperator.Scan scan, @Nullable GroupStates groups) {
@@ -97,7 +96,9 @@ record ScanOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
             && UserCalls.in(conditions).isEmpty();
     return !open
         ? planned.costInAnyOrder()
-        : AccessPathEnumerator.paths(executor.tables(), withValues(fallback.access())).stream()
+        : AccessPathEnumerator.paths(
+                executor.tables(), withValues(fallback.access()), context.session())
+            .stream()
             .filter(path -> path.index() == planned.index())
             .mapToDouble(AccessPath::costInAnyOrder)
             .min()

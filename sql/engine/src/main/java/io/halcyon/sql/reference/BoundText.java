@@ -4,10 +4,8 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.StoredText;
-import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// @param occurrences in the order of binding; only those before the error, if there is one
 /// @param literals its string literals
 /// @param systemRelations the names of the system tables and views that it reads
-/// @param nodes what its column names, calls and row constructors are bound to, by offset
 /// @param expressions the nodes of its bound form, including those of the views that it reads
 /// @param error null if it binds
 public record BoundText(
@@ -25,7 +22,6 @@ public record BoundText(
     List<Occurrence> occurrences,
     List<Literal> literals,
     Set<String> systemRelations,
-    Map<Integer, List<BoundExpression>> nodes,
     List<BoundExpression> expressions,
     @Nullable SqlError error) {
   /// A reference, and the syntax that makes it.
@@ -44,18 +40,6 @@ public record BoundText(
   /// Returns its distinct references.
   public List<Reference> references() {
     return occurrences.stream().map(Occurrence::reference).distinct().toList();
-  }
-
-  /// Returns the references of a kind that the syntax at a position makes.
-  public List<Reference> referencesAt(Position at, Reference.Kind kind) {
-    return occurrences.stream()
-        .filter(each -> each.offset() == at.offset() && each.reference().kind() == kind)
-        .map(Occurrence::reference)
-        .toList();
-  }
-
-  public List<BoundExpression> nodesAt(Position at) {
-    return nodes.getOrDefault(at.offset(), List.of());
   }
 
   /// Returns whether it has an expression of some kind.

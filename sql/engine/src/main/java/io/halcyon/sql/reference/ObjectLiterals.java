@@ -1,54 +1,87 @@
 package io.halcyon.sql.reference;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.ExplicitForms;
 import io.halcyon.sql.bind.TypeBinder;
-import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.catalog.CastDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.CustomObject;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.IdNames;
+import io.halcyon.sql.catalog.OperatorDescriptor;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.pgcatalog.SystemTables;
-import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
-import io.halcyon.sql.pgcatalog.deparse.FunctionDeparser;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The stored form of a `regtype`, `regproc` or `regprocedure` literal that names a user's object.
-/// It has the schemas, so the reader's search path does not matter. Stateless.
-public final class ObjectLiterals {
+/// The text of a literal of `regtype`, `regproc` or a similar type that names a user's object. It
+/// has the schemas, so no search path matters. Stateless.
+final class ObjectLiterals {
   private static final String IDENTIFIER = "(?:(?:\"[^\"]*+\")++|[\\w$]++)";
   private static final Pattern QUALIFIED_NAME = Pattern.compile(IDENTIFIER + "\\." + IDENTIFIER);
 
   private ObjectLiterals() {}
 
-  /// Returns the stored form of a constant; null unless it denotes a user's type or function.
-  public static @Nullable String of(BoundExpression.Constant constant, CatalogSnapshot catalog) {
-    if (!(constant.value() instanceof Long oid) || oid < CatalogSnapshot.FIRST_USER_ID) {
-      return null;
+  /// Returns the literal for an object; null if it has been dropped, or is of another kind.
+  ///
+  /// @param aliasType the name of the literal's type
+  static @Nullable String text(IdName object, String aliasType, CatalogSnapshot catalog) {
+    IdNames ids = new IdNames(catalog);
+    if (object.kind() == IdName.Kind.TYPE) {
+      return catalog.definerOf(object.id()) == null ? null : typeText(object.id(), catalog);
     }
-    return switch (constant.type().name()) {
-      case "regtype" -> ofType(oid.intValue(), catalog);
-      case "regproc" -> ofFunction(oid.intValue(), false, catalog);
-      case "regprocedure" -> ofFunction(oid.intValue(), true, catalog);
-      default -> null;
+    TableDescriptor indexed = ids.tableOfIndex(object.id());
+    if (indexed != null) {
+      return QuotedName.joined(
+          List.of(
+              catalog.schemaName(indexed.schema()), Objects.requireNonNull(ids.partName(object))));
+    }
+    return switch (catalog.find(object.id())) {
+      case FunctionDescriptor function ->
+          QuotedName.joined(ids.qualifiedName(function))
+              + (aliasType.equals("regprocedure")
+                  ? signature(function.argumentTypes(), catalog)
+                  : "");
+      case OperatorDescriptor operator ->
+          QuotedName.of(catalog.schemaName(operator.schema()))
+              + "."
+              + operator.name()
+              + (aliasType.equals("regoperator")
+                  ? signature(List.of(operator.left(), operator.right()), catalog)
+                  : "");
+      case CustomObject custom when !(custom instanceof CastDescriptor) ->
+          QuotedName.joined(ids.qualifiedName(custom));
+      case SchemaDescriptor schema -> QuotedName.of(schema.name());
+      case null, default -> null;
     };
   }
 
-  /// Returns null if there is no such type.
-  public static @Nullable String ofType(int oid, CatalogSnapshot catalog) {
-    SqlType type = catalog.findType(oid);
-    return type == null ? null : DdlDeparser.typeName(type, List.of(), catalog);
+  private static String signature(List<Integer> types, CatalogSnapshot catalog) {
+    return types.stream()
+        .map(oid -> oid == 0 ? "NONE" : typeText(oid, catalog))
+        .collect(Collectors.joining(",", "(", ")"));
   }
 
-  /// Returns null if there is no such function.
-  public static @Nullable String ofFunction(int id, boolean signature, CatalogSnapshot catalog) {
-    FunctionDeparser function = FunctionDeparser.of(id, withoutPath(catalog));
-    return function == null ? null : signature ? function.signature() : function.name();
+  private static String typeText(int oid, CatalogSnapshot catalog) {
+    SqlType type = catalog.type(oid);
+    Descriptor definer = catalog.definerOf(oid);
+    IdNames ids = new IdNames(catalog);
+    return definer == null
+        ? type.displayName()
+        : QuotedName.joined(ids.qualifiedName(definer))
+            + "[]".repeat(ids.typeName(type, ExplicitForms.GENERATED).arrayBounds().size());
   }
 
   /// Returns the type that a `regtype` literal names without a search path, or null.
@@ -69,7 +102,12 @@ public final class ObjectLiterals {
         name.lookingAt()
             ? Lists.filter(
                 withoutPath(catalog).userFunctions(QuotedName.parts(name.group())),
-                each -> literal.equals(ofFunction(each.id(), signature, catalog)))
+                each ->
+                    literal.equals(
+                        text(
+                            new IdName(IdName.Kind.OBJECT, each.id()),
+                            signature ? "regprocedure" : "regproc",
+                            catalog)))
             : List.of();
     return found.size() == 1 ? found.getFirst() : null;
   }

@@ -1,14 +1,16 @@
 package io.halcyon.sql.reference;
 
+import io.halcyon.sql.bind.ExplicitForms;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.ColumnUse;
-import io.halcyon.sql.bound.ReferenceListener;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CollationDescriptor;
+import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.IdNames;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.Reference.Kind;
@@ -18,12 +20,13 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.reference.BoundText.Literal;
 import io.halcyon.sql.reference.BoundText.Occurrence;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
-import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,19 +37,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Turns what the binder resolves into {@link Reference}s. An instance serves one text.
-final class ReferenceCollector implements ReferenceListener {
+final class ReferenceCollector implements ExplicitForms.Source {
   private final CatalogView names;
   private final CatalogSnapshot catalog;
   private final Set<Occurrence> occurrences = new LinkedHashSet<>();
-  private final Map<Integer, Literal> literals = new LinkedHashMap<>();
+  private final Map<Integer, List<Reference>> byOffset = new HashMap<>();
+  private final @Nullable ExplicitForms forms;
+  private final Map<Integer, List<Literal>> literals = new LinkedHashMap<>();
+  private final Map<Integer, List<Operator>> operators = new HashMap<>();
   private final Set<String> systemRelations = new HashSet<>();
   private final Map<Integer, List<BoundExpression>> nodes = new HashMap<>();
   private int columnsOffset;
   private boolean inOtherText;
 
-  ReferenceCollector(CatalogView names) {
+  /// @param forms null unless the text is to be stored
+  ReferenceCollector(CatalogView names, @Nullable ExplicitForms forms) {
+    this.forms = forms;
     this.names = names;
     this.catalog = names.snapshot();
   }
@@ -56,15 +65,40 @@ final class ReferenceCollector implements ReferenceListener {
   }
 
   List<Literal> literals() {
-    return List.copyOf(literals.values());
+    return literals.values().stream().map(List::getLast).toList();
+  }
+
+  /// Returns the distinct types of a literal, each with its value. The left operand of `BETWEEN` or
+  /// `IN` may have several.
+  List<BoundExpression.Constant> meaningsOf(Position at, String written) {
+    Map<SqlType, BoundExpression.Constant> byType = new LinkedHashMap<>();
+    for (Literal each : literals.getOrDefault(at.offset(), List.of())) {
+      if (each.written().equals(written)) {
+        byType.put(each.meant().type(), each.meant());
+      }
+    }
+    return List.copyOf(byType.values());
+  }
+
+  List<Reference> referencesAt(Position at) {
+    return byOffset.getOrDefault(at.offset(), List.of());
+  }
+
+  List<Operator> operatorsAt(Position at) {
+    return operators.getOrDefault(at.offset(), List.of());
+  }
+
+  List<BoundExpression> nodesAt(Position at) {
+    return nodes.getOrDefault(at.offset(), List.of());
+  }
+
+  @Override
+  public @Nullable ExplicitForms forms() {
+    return inOtherText ? null : forms;
   }
 
   Set<String> systemRelations() {
     return Set.copyOf(systemRelations);
-  }
-
-  Map<Integer, List<BoundExpression>> nodes() {
-    return Map.copyOf(nodes);
   }
 
   /// Adds a relation that the text or its descriptor has by id.
@@ -76,7 +110,10 @@ final class ReferenceCollector implements ReferenceListener {
 
   private void add(Kind kind, int id, int part, int offset) {
     if (!inOtherText && (id == 0 || catalog.find(id) != null)) {
-      occurrences.add(new Occurrence(new Reference(kind, id, part), offset));
+      Reference reference = new Reference(kind, id, part);
+      if (occurrences.add(new Occurrence(reference, offset))) {
+        byOffset.computeIfAbsent(offset, _ -> new ArrayList<>()).add(reference);
+      }
     }
   }
 
@@ -120,15 +157,51 @@ final class ReferenceCollector implements ReferenceListener {
 
   @Override
   public void field(SqlType row, int index, Position at) {
-    Descriptor definer = catalog.definerOf(row.oid());
-    if (definer != null && index < row.fields().size()) {
-      // The type of a whole-row reference may lack the numbers.
-      String name = row.fields().get(index).name();
-      for (TypeDetails.Field field : catalog.type(row.oid()).fields()) {
-        if (field.name().equals(name)) {
-          add(Kind.FIELD, definer.id(), field.number(), at.offset());
-        }
+    if (index < row.fields().size()) {
+      addField(row, row.fields().get(index).name(), at.offset());
+    }
+  }
+
+  private void addField(SqlType row, String name, int offset) {
+    IdName field = new IdNames(catalog).field(row, name);
+    if (field != null) {
+      add(Kind.FIELD, field.id(), field.part(), offset);
+    }
+  }
+
+  @Override
+  public ColumnUse fieldsOf(List<Map.Entry<SqlType, List<String>>> calls) {
+    List<Map.Entry<SqlType, String>> columns = new ArrayList<>();
+    calls.forEach(
+        call -> call.getValue().forEach(name -> columns.add(Map.entry(call.getKey(), name))));
+    return place -> {
+      if (place >= 0 && place < columns.size()) {
+        addField(columns.get(place).getKey(), columns.get(place).getValue(), columnsOffset);
       }
+    };
+  }
+
+  @Override
+  public void operator(Operator operator, Position at) {
+    if (forms() != null) {
+      operators.computeIfAbsent(at.offset(), _ -> new ArrayList<>()).add(operator);
+    }
+  }
+
+  @Override
+  public void objectLiteral(IdName object, Position at) {
+    TableDescriptor indexed = new IdNames(catalog).tableOfIndex(object.id());
+    if (object.kind() == IdName.Kind.TYPE) {
+      SqlType type = catalog.findType(object.id());
+      if (type != null) {
+        type(type, at);
+      }
+    } else if (indexed != null) {
+      add(Kind.INDEX, indexed.id(), object.id(), at.offset());
+    } else if (catalog.find(object.id()) instanceof FunctionDescriptor) {
+      add(Kind.FUNCTION, object.id(), 0, at.offset());
+    } else if (catalog.find(object.id()) instanceof CustomObject) {
+      customObject(object.id(), at);
     }
   }
 
@@ -145,7 +218,7 @@ final class ReferenceCollector implements ReferenceListener {
 
   @Override
   public void node(BoundExpression node, Position at) {
-    if (!inOtherText) {
+    if (forms() != null) {
       nodes.computeIfAbsent(at.offset(), _ -> new ArrayList<>()).add(node);
     }
   }
@@ -192,7 +265,9 @@ final class ReferenceCollector implements ReferenceListener {
   @Override
   public void literal(String written, BoundExpression.Constant meant) {
     if (!inOtherText) {
-      literals.put(meant.at().offset(), new Literal(written, meant));
+      literals
+          .computeIfAbsent(meant.at().offset(), _ -> new ArrayList<>())
+          .add(new Literal(written, meant));
       // A literal is parsed as the base type of a domain.
       addType(Kind.LITERAL, meant.type().declaredAs(null), meant.at());
     }
@@ -201,7 +276,7 @@ final class ReferenceCollector implements ReferenceListener {
   @Override
   public boolean takesObjectName(SqlType type, String name, Position at) {
     SqlType element = type.isArray() ? Types.elementOf(type) : type;
-    if (!Types.namesObjects(element) || SearchObjects.kindOf(element) != null) {
+    if (!at.stored() || !Types.namesObjects(element) || SearchObjects.kindOf(element) != null) {
       return false;
     }
     switch (type.name()) {

@@ -1,10 +1,7 @@
 package io.halcyon.sql.reference;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.DescriptorDiff;
-import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.RecordedReferences;
 import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.StoredText;
@@ -27,21 +24,6 @@ public final class ReferenceRecorder {
       record(Objects.requireNonNull(catalog.whole().find(id)), catalog);
     }
     return catalog;
-  }
-
-  /// Binds the SQL that a statement has written, and the SQL that may now resolve to a function
-  /// that it has written.
-  public static void update(CatalogSnapshot catalog, List<DescriptorDiff> differences) {
-    var _ = complete(catalog);
-    DescriptorDiff.written(differences).forEach(each -> recordCallersOfOverloads(each, catalog));
-  }
-
-  /// If an object is an overloaded function, binds the SQL that calls any function of its name.
-  private static void recordCallersOfOverloads(Descriptor object, CatalogSnapshot catalog) {
-    if (object instanceof FunctionDescriptor function
-        && catalog.routines().named(function.schema(), function.name()).size() > 1) {
-      new Dependents(catalog).ofNamesakes(function).forEach(each -> record(each, catalog));
-    }
   }
 
   /// Binds the SQL of one object. A text that does not bind keeps the references found before its

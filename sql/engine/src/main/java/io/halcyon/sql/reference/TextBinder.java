@@ -38,81 +38,88 @@ public final class TextBinder {
 
   private final StoredText text;
   private final CatalogSnapshot catalog;
-  private final ReferenceCollector collector;
   private final CatalogView names;
   private final List<BoundExpression> expressions = new ArrayList<>();
 
-  private TextBinder(StoredText text, CatalogSnapshot catalog) {
-    CatalogView plain = SystemTables.viewForStoredSql(catalog);
+  /// @param names has the text's owner
+  TextBinder(StoredText text, CatalogView names) {
     this.text = text;
-    this.catalog = catalog;
-    this.collector = new ReferenceCollector(plain);
-    this.names = plain.reportingTo(collector);
+    this.catalog = names.snapshot();
+    this.names = names;
+  }
+
+  /// Returns the names that a text sees.
+  static CatalogView namesOf(StoredText text, CatalogSnapshot catalog) {
+    return SystemTables.viewForStoredSql(catalog.in(catalog.databaseOf(text.owner())));
   }
 
   /// Binds a text. If that fails, the result has the error and the references found before it.
   ///
   /// @param catalog has the text's owner, with the same columns
   public static BoundText bind(StoredText text, CatalogSnapshot catalog) {
-    TextBinder binder = new TextBinder(text, catalog.in(catalog.databaseOf(text.owner())));
+    CatalogView plain = namesOf(text, catalog);
+    ReferenceCollector collector = new ReferenceCollector(plain, null);
+    TextBinder binder = new TextBinder(text, plain.reportingTo(collector));
     SqlError error = null;
     try {
-      binder.bind();
+      if (text.kind().hasStatements()) {
+        Parser.storedScript(text.sql()).forEach(binder::bind);
+      } else {
+        binder.bind(new Parser(ParserConfig.DEFAULT).expression(text.sql()));
+      }
     } catch (SqlError e) {
       error = e;
     }
-    binder.relationsById().forEach(binder.collector::relationById);
+    binder.relationsById().forEach(collector::relationById);
     return new BoundText(
         text,
-        binder.collector.occurrences(),
-        binder.collector.literals(),
-        binder.collector.systemRelations(),
-        binder.collector.nodes(),
+        collector.occurrences(),
+        collector.literals(),
+        collector.systemRelations(),
         List.copyOf(binder.expressions),
         error);
   }
 
-  private void bind() {
+  void bind(Statement statement) {
+    if (text.owner() instanceof FunctionDescriptor function) {
+      new BodyBinder(names, SESSION)
+          .bind(statement, Lists.map(function.argumentTypes(), catalog::type), expressions::add);
+    } else {
+      UserCalls.visit(
+          QueryBinder.bind((Query) statement, names.inside((Relation) text.owner()), SESSION),
+          expressions::add);
+    }
+  }
+
+  void bind(Expression parsed) {
     switch (text.kind()) {
-      case QUERY -> {
-        Query query = (Query) Parser.stored(text.sql());
-        UserCalls.visit(
-            QueryBinder.bind(query, names.inside((Relation) text.owner()), SESSION),
-            expressions::add);
-      }
       case COLUMN_DEFAULT -> {
         ColumnDescriptor column = table().columnById(text.slot().id());
-        add(overRow().assigned(parsed(), column.name(), column.sqlType(), column.modifier()));
+        add(overRow().assigned(parsed, column.name(), column.sqlType(), column.modifier()));
       }
-      case INDEX_EXPRESSION, PARTITION_KEY -> add(overRow().bind(parsed()));
-      case CHECK, INDEX_PREDICATE, ROW_FILTER -> add(overRow().condition(parsed()));
+      case INDEX_EXPRESSION, PARTITION_KEY -> add(overRow().bind(parsed));
+      case CHECK, INDEX_PREDICATE, ROW_FILTER -> add(overRow().condition(parsed));
       case TRIGGER_CONDITION ->
-          add(RowExpressions.over(names, SESSION, null).ofTriggers(relation()).condition(parsed()));
+          add(RowExpressions.over(names, SESSION, null).ofTriggers(relation()).condition(parsed));
       case POLICY_USING, POLICY_CHECK -> {
         CatalogView inside = names.inside(policyCondition().asView(table(), catalog));
-        add(RowExpressions.ofPolicy(inside, SESSION, relation()).condition(parsed(), "POLICY"));
+        add(RowExpressions.ofPolicy(inside, SESSION, relation()).condition(parsed, "POLICY"));
       }
       case DOMAIN_DEFAULT -> {
         DomainDescriptor domain = (DomainDescriptor) text.owner();
-        addValue(domain.name(), domain.type(), domain.modifier());
+        addValue(parsed, domain.name(), domain.type(), domain.modifier());
       }
       case DOMAIN_CHECK -> {
         DomainDescriptor domain = (DomainDescriptor) text.owner();
         SqlType base = catalog.type(domain.type());
-        add(RowExpressions.ofValue(base, domain.modifier(), names, SESSION).condition(parsed()));
+        add(RowExpressions.ofValue(base, domain.modifier(), names, SESSION).condition(parsed));
       }
       case PARAMETER_DEFAULT -> {
         FunctionDescriptor.Parameter parameter =
             ((FunctionDescriptor) text.owner()).parameters().get(text.slot().position());
-        addValue(parameter.name(), parameter.type(), -1);
+        addValue(parsed, parameter.name(), parameter.type(), -1);
       }
-      case ROUTINE_BODY -> {
-        List<SqlType> types =
-            Lists.map(((FunctionDescriptor) text.owner()).argumentTypes(), catalog::type);
-        for (Statement statement : Parser.storedScript(text.sql())) {
-          new BodyBinder(names, SESSION).bindStored(statement, types, expressions::add);
-        }
-      }
+      case QUERY, ROUTINE_BODY -> throw new IllegalArgumentException("not an expression");
     }
   }
 
@@ -131,17 +138,13 @@ public final class TextBinder {
     return ids;
   }
 
-  private void addValue(String target, int type, int modifier) {
+  private void addValue(Expression parsed, String target, int type, int modifier) {
     RowExpressions binder = RowExpressions.over(names, SESSION, null);
-    add(binder.assigned(parsed(), target, catalog.type(type), modifier));
+    add(binder.assigned(parsed, target, catalog.type(type), modifier));
   }
 
   private void add(BoundExpression bound) {
     UserCalls.visit(bound, expressions::add);
-  }
-
-  private Expression parsed() {
-    return new Parser(ParserConfig.DEFAULT).expression(text.sql());
   }
 
   private TableDescriptor table() {

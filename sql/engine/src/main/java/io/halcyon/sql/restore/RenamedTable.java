@@ -4,26 +4,16 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
-import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.lexer.Lexer;
 import io.halcyon.sql.lexer.QuotedName;
-import io.halcyon.sql.lexer.TokenKind;
-import io.halcyon.sql.lexer.TokenList;
-import io.halcyon.sql.parser.Parser;
-import io.halcyon.sql.parser.ParserConfig;
-import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.text.scalar.StringText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// A backup's catalog in which one table is renamed, so that it can be restored next to the
 /// original. Its partitions, indexes and sequences get names derived from the new name, and move
@@ -92,12 +82,7 @@ final class RenamedTable {
             .named(schema.id(), own)
             .withIndexes(
                 Lists.map(table.indexes(), index -> index.named(derived(index.name()))),
-                table.nextIndex())
-            .secured(
-                table
-                    .security()
-                    .changing(
-                        policy -> policy.changing(old -> requalified(old, policy, table, own)))));
+                table.nextIndex()));
     for (SequenceDescriptor sequence : saved.sequencesOf(table.id())) {
       changed.add(sequence.named(schema.id(), derived(sequence.name())));
     }
@@ -117,39 +102,5 @@ final class RenamedTable {
       candidate = StringText.name(suffix + whole).substring(suffix.length()) + suffix;
     }
     return candidate;
-  }
-
-  /// Rewrites the columns that a policy qualifies with its table's name. If either name could also
-  /// mean something else, the policy might admit other rows, so the rename is rejected.
-  private static Policy.Condition requalified(
-      Policy.Condition old, Policy policy, TableDescriptor table, String to) {
-    String from = table.name();
-    Spelling spelling =
-        new Spelling() {
-          @Override
-          public List<String> column(List<String> parts) {
-            boolean ofTable =
-                parts.getFirst().equals(from) && (parts.size() > 1 || table.column(from) == null);
-            return ofTable ? Stream.concat(Stream.of(to), parts.stream().skip(1)).toList() : parts;
-          }
-        };
-    var parsed = new Parser(ParserConfig.DEFAULT).expression(old.text());
-    String text = Printer.print(parsed, spelling);
-    if (text.equals(Printer.print(parsed, Spelling.AS_WRITTEN))) {
-      return old;
-    }
-    if (mentions(old.text(), to) || mentions(text, from)) {
-      throw new SqlError(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "the new name would make %s ambiguous: keep the name, and restore into another schema"
-              .formatted(policy.described(table)));
-    }
-    return new Policy.Condition(text, old.names());
-  }
-
-  private static boolean mentions(String text, String name) {
-    TokenList tokens = Lexer.scan(text);
-    return IntStream.range(0, tokens.count())
-        .anyMatch(i -> tokens.kind(i) != TokenKind.STRING && tokens.text(i).equals(name));
   }
 }

@@ -144,7 +144,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         old.check(),
         old.comment(),
         Lists.map(old.triggers(), trigger -> trigger.renumbered(this::id)),
-        collations);
+        collations,
+        old.columnComments());
   }
 
   private Map<String, Relation.Found> found(Map<String, Relation.Found> old) {
@@ -360,7 +361,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> storageIds) 
         old.deferrable(),
         old.initiallyDeferred(),
         old.declared(),
-        old.local());
+        old.local(),
+        old.settings());
   }
 
   private CheckDescriptor check(CheckDescriptor old) {

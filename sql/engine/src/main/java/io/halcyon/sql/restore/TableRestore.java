@@ -19,6 +19,7 @@ import io.halcyon.sql.catalog.store.SavedCatalog;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.reference.TextResolver;
 import io.halcyon.sql.storage.LockingAccess;
 import io.halcyon.sql.storage.Storage;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -218,6 +220,15 @@ public final class TableRestore {
           calls.requireSame(object.id());
         }
       }
+      if (Finalization.isDone(loaded.clusterVersion)) {
+        CatalogSnapshot named = edit.snapshot().whole();
+        edit.replace(
+            Lists.map(
+                objects,
+                each ->
+                    TextResolver.resolved(Objects.requireNonNull(named.find(each.id())), named)),
+            List.of());
+      }
     }
     loaded.oidRows.forEach(rows -> rows.rewrite(transaction, edit.snapshot(), renumbering));
     edit.write(transaction, loaded.clusterVersion, _ -> false);
@@ -273,12 +284,16 @@ public final class TableRestore {
 
   private TableSelection choose(
       CatalogSnapshot backup, List<String> tables, CatalogSnapshot target) {
+    CatalogSnapshot resolved = RestoredTexts.withIds(backup);
+    CatalogSnapshot cluster = RestoredTexts.withNames(RestoredTexts.withIds(target));
     if (scope.newName().isEmpty()) {
-      return new TableSelection(backup, tables, target);
+      return new TableSelection(RestoredTexts.withNames(resolved), tables, cluster);
     }
     var renamed =
-        new RenamedTable(backup, TableSelection.find(backup, tables.getFirst()), scope.newName());
-    return new TableSelection(renamed.catalog(), List.of(renamed.qualifiedName()), target);
+        new RenamedTable(
+            resolved, TableSelection.find(resolved, tables.getFirst()), scope.newName());
+    return new TableSelection(
+        RestoredTexts.withNames(renamed.catalog()), List.of(renamed.qualifiedName()), cluster);
   }
 
   /// Built-in objects, such as the initial superuser, do not prevent the restore.

@@ -323,6 +323,11 @@ final class SqlSessionServices
   }
 
   @Override
+  public <R extends @Nullable Object> R storing(Supplier<R> work) {
+    return session.callStack().<R>storing(work);
+  }
+
+  @Override
   public @Nullable Object runBody(
       Routine routine, @Nullable Object[] arguments, @Nullable TriggerContext triggerContext) {
     Supplier<@Nullable Object> body =

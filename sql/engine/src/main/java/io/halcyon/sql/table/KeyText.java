@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.DisplayNames;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
@@ -47,13 +48,15 @@ public final class KeyText {
     return "(" + String.join(", ", names) + ")=(" + texts + ")";
   }
 
-  /// Returns the display names of an index's parts.
-  public static List<String> names(TableDescriptor table, IndexDescriptor index) {
+  /// Returns the display names of the parts of an index or a partition key.
+  public static List<String> names(
+      TableDescriptor table, List<IndexDescriptor.Part> parts, EvaluationContext context) {
+    DisplayNames names = context.session().services().displayNames();
     return Lists.map(
-        index.written(),
+        parts,
         part ->
-            part.column() == 0
-                ? String.valueOf(part.expression())
-                : table.columnById(part.column()).name());
+            part.expression() == null
+                ? table.columnById(part.column()).name()
+                : names.expressionText(part.expression(), table));
   }
 }

@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.index.IndexedTable;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
@@ -154,7 +155,7 @@ public record PartitionRouter(
             layout.partitionKey(),
             part ->
                 CompiledExpression.of(part, rows.columns().size())
-                    .evaluate(rows, layout.invariantContext(context))));
+                    .evaluate(rows, layout.keyContext(IndexedTable.PARTITION_KEY, context))));
   }
 
   /// Returns the positions of the rows that violate the table's partition constraint.
@@ -187,13 +188,7 @@ public record PartitionRouter(
 
   private SqlError noPartition(TableDescriptor table, Batch rows, EvaluationContext context) {
     PartitionKey key = Objects.requireNonNull(table.partitionKey());
-    List<String> names =
-        Lists.map(
-            key.parts(),
-            part ->
-                part.expression() == null
-                    ? table.columnById(part.column()).name()
-                    : part.expression());
+    List<String> names = KeyText.names(table, key.parts(), context);
     String values =
         KeyText.of(names, key.typesIn(table), keys(table, rows, context).row(0), context);
     return violation("no partition of relation \"%s\" found for row".formatted(table.name()), table)

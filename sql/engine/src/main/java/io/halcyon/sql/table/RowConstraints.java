@@ -26,7 +26,7 @@ public final class RowConstraints {
   private final TableDescriptor table;
   private final String schema;
   private final EvaluationContext context;
-  private final EvaluationContext checkContext;
+  private final TableLayout layout;
   private final Predicate<ColumnDescriptor> columns;
   private final Map<Integer, DomainCheck> domains = new TreeMap<>();
   private final List<Check> checks = new ArrayList<>();
@@ -44,7 +44,7 @@ public final class RowConstraints {
     this.table = layout.table();
     this.schema = schema;
     this.context = context;
-    this.checkContext = layout.invariantContext(context);
+    this.layout = layout;
     this.columns = columns;
     layout
         .domains()
@@ -61,8 +61,7 @@ public final class RowConstraints {
         checks.add(
             new Check(
                 table.checks().get(i),
-                CompiledExpression.of(
-                    layout.checks().get(i), table.columns().size(), checkContext)));
+                CompiledExpression.of(layout.checks().get(i), table.columns().size(), context)));
       }
     }
   }
@@ -117,7 +116,7 @@ public final class RowConstraints {
       }
     }
     for (Check check : checks) {
-      BooleanVector met = (BooleanVector) check.condition().evaluate(rows, checkContext);
+      BooleanVector met = (BooleanVector) layout.evaluate(check.condition(), rows, context);
       for (int row = 0; row < rows.size(); row++) {
         if (!met.isNull(row) && !met.values()[row]) {
           return new RowViolation(row, check.constraint().name(), true);

@@ -8,29 +8,29 @@ import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.bytes.ValueCodec;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
-import io.halcyon.sql.catalog.SearchObjects;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.PartitionKey;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
-import io.halcyon.sql.context.DateStyle;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.encoding.RowCodec;
 import io.halcyon.sql.encoding.RowKeyMapping;
+import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.index.IndexedTable;
-import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.table.key.KeyContext;
 import io.halcyon.sql.text.TextFormats;
-import io.halcyon.sql.text.scalar.BytesText;
 import io.halcyon.sql.type.SqlType;
-import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -56,9 +57,9 @@ public final class TableLayout {
   private final Map<Integer, byte[]> rowKeyMappings = new ConcurrentHashMap<>();
   private final Map<Integer, VectorIndex> vectorIndexes = new ConcurrentHashMap<>();
   private final List<Integer> keyColumns;
-  private final boolean needsCatalog;
-  private final boolean formatsBySettings;
-  private final boolean formatsDates;
+  // By index number, for the indexes that have expressions.
+  private final Map<Integer, KeyContext> keyContexts = new HashMap<>();
+  private final boolean callsFunctions;
   // The constraints of domain-typed columns, by ordinal.
   private final Map<Integer, List<BoundExpression>> domains;
   // The `WHEN` conditions, by trigger id.
@@ -69,13 +70,18 @@ public final class TableLayout {
       List<@Nullable BoundExpression> defaults,
       List<BoundExpression> checks,
       Map<Integer, List<BoundExpression>> domains,
-      Map<Integer, BoundExpression> triggerConditions) {
+      Map<Integer, BoundExpression> triggerConditions,
+      CatalogSnapshot catalog) {
     this.triggerConditions = triggerConditions;
     this.domains = domains;
     this.table = indexed.table();
-    this.indexed = indexed;
+
     this.defaults = defaults;
     this.checks = checks;
+    List<BoundExpression> ofRows = new ArrayList<>(checks);
+    ofRows.addAll(generated());
+    this.callsFunctions = !UserCalls.in(ofRows).isEmpty();
+    this.indexed = withKeyContexts(indexed, ofRows, catalog);
     this.independentColumns = findIndependentColumns(this);
     this.keyColumns =
         indexed.indexes().stream()
@@ -85,50 +91,61 @@ public final class TableLayout {
             .map(part -> table.ordinal(part.column()))
             .distinct()
             .toList();
-    this.needsCatalog =
-        !UserCalls.in(invariants()).isEmpty()
-            || Lists.any(invariants(), SearchObjects::mayNeedCatalog);
-    this.formatsDates = Lists.any(invariants(), TableLayout::formatsDates);
-    this.formatsBySettings =
-        Lists.any(
-            invariants(),
-            each ->
-                formatsBytes(each)
-                    || BoundTrees.functions(each).stream()
-                        .anyMatch(function -> function.readsSettings()));
   }
 
-  /// Index entries and stored values must not depend on the writer's `bytea_output`.
-  private static boolean formatsBytes(BoundExpression expression) {
-    boolean formats =
-        expression instanceof BoundExpression.TextConversion
-            || (expression instanceof BoundExpression.Call call
-                && !call.function().arguments().contains(Types.BYTEA));
-    return BoundTrees.anyChild(
-        expression, child -> (formats && child.type().equals(Types.BYTEA)) || formatsBytes(child));
-  }
-
-  /// `hstore(record)` is the only immutable function that writes dates in the session's style.
-  private static boolean formatsDates(BoundExpression expression) {
-    boolean formats = expression.type().equals(Types.HSTORE);
-    return BoundTrees.anyChild(
-        expression, child -> (formats && child.type().isRow()) || formatsDates(child));
-  }
-
-  /// Returns the context in which a statement evaluates the {@link #invariants}.
-  public EvaluationContext invariantContext(EvaluationContext statement) {
-    if (needsCatalog) {
-      return statement.in(statement.session().services().functions().sandboxFor(table));
+  /// @param ofRows the checks and generated columns
+  private IndexedTable withKeyContexts(
+      IndexedTable bound, List<BoundExpression> ofRows, CatalogSnapshot catalog) {
+    List<BoundExpression> all = new ArrayList<>(ofRows);
+    domains.values().forEach(all::addAll);
+    all.addAll(bound.partitionKey());
+    bound.indexes().forEach(index -> all.addAll(index.computed()));
+    boolean sandboxed = KeyContext.needsSandbox(all);
+    for (IndexLayout each : bound.indexes()) {
+      IndexDescriptor index = each.index();
+      if (!each.computed().isEmpty()) {
+        keyContexts.put(
+            index.number(),
+            new KeyContext(table, each.computed(), index.settings(), sandboxed, catalog));
+      }
     }
-    SessionServices services = statement.session().services();
-    if (formatsDates && services.settings().dateStyle() != DateStyle.ISO) {
-      return statement.in(statement.session().with(SessionServices.NONE));
+    PartitionKey key = table.partitionKey();
+    if (key != null) {
+      keyContexts.put(
+          IndexedTable.PARTITION_KEY,
+          new KeyContext(table, bound.partitionKey(), key.settings(), sandboxed, catalog));
     }
-    return formatsBySettings
-            && ("escape".equals(services.settings().find(BytesText.SETTING))
-                || "on".equals(services.settings().find(QuotedName.QUOTE_ALL)))
-        ? statement.in(statement.session().with(SessionServices.NONE))
-        : statement;
+    Map<Integer, Predicate<SessionContext>> agreements = new HashMap<>();
+    keyContexts.forEach((number, context) -> {
+      if (context.dependsOnSettings()) {
+        agreements.put(number, context::agreesWith);
+      }
+    });
+    return new IndexedTable(table, bound.indexes(), bound.partitionKey(), agreements);
+  }
+
+  /// Returns the context in which a statement computes the keys of an index.
+  ///
+  /// @param index its number, or {@link IndexedTable#PARTITION_KEY}
+  public EvaluationContext keyContext(int index, EvaluationContext statement) {
+    KeyContext own = keyContexts.isEmpty() ? null : keyContexts.get(index);
+    return own == null ? statement : own.within(statement);
+  }
+
+  /// Returns whether a check or a generated column calls a user-defined function.
+  public boolean callsFunctions() {
+    return callsFunctions;
+  }
+
+  /// Evaluates a check or a generated column in the writer's session.
+  Vector evaluate(CompiledExpression expression, Batch rows, EvaluationContext context) {
+    return callsFunctions
+        ? context
+            .session()
+            .services()
+            .routineScope()
+            .storing(() -> expression.evaluate(rows, context))
+        : expression.evaluate(rows, context);
   }
 
   /// Returns the ordinals of the columns of the unique indexes that a foreign key can reference.
@@ -167,7 +184,10 @@ public final class TableLayout {
 
   /// @param expressions binds the expressions of the table's columns
   public static TableLayout of(
-      TableDescriptor table, RowExpressions expressions, SessionContext session) {
+      TableDescriptor table,
+      RowExpressions expressions,
+      SessionContext session,
+      CatalogSnapshot catalog) {
     @Nullable Object[] missing = new @Nullable Object[table.columns().size()];
     List<@Nullable BoundExpression> defaults = new ArrayList<>();
     for (int i = 0; i < missing.length; i++) {
@@ -199,7 +219,8 @@ public final class TableLayout {
             trigger.id(), expressions.ofTriggers(table.relation("")).condition(parse(text)));
       }
     }
-    return new TableLayout(indexed, defaults, checks, Map.copyOf(domains), Map.copyOf(conditions));
+    return new TableLayout(
+        indexed, defaults, checks, Map.copyOf(domains), Map.copyOf(conditions), catalog);
   }
 
   /// Returns the parts of the partition key; empty unless the table is partitioned.
@@ -212,27 +233,12 @@ public final class TableLayout {
     return triggerConditions.get(trigger.id());
   }
 
-  /// Returns all expressions that stored rows and index entries must stay consistent with.
-  public List<BoundExpression> invariants() {
-    List<BoundExpression> all = new ArrayList<>(checks);
-    all.addAll(invariantsBesideChecks());
-    return all;
-  }
-
-  List<BoundExpression> invariantsBesideChecks() {
-    List<BoundExpression> all = new ArrayList<>();
-    domains.values().forEach(all::addAll);
-    all.addAll(partitionKey());
-    for (IndexLayout index : indexes()) {
-      all.addAll(index.expressions());
-      Stream.ofNullable(index.predicate()).forEach(all::add);
-    }
-    for (int i = 0; i < defaults.size(); i++) {
-      if (table.columns().get(i).generated() == ColumnDescriptor.Generated.STORED) {
-        Stream.ofNullable(defaults.get(i)).forEach(all::add);
-      }
-    }
-    return all;
+  private List<BoundExpression> generated() {
+    return IntStream.range(0, defaults.size())
+        .filter(i -> table.columns().get(i).generated() == ColumnDescriptor.Generated.STORED)
+        .boxed()
+        .flatMap(i -> Stream.ofNullable(defaults.get(i)))
+        .toList();
   }
 
   private static @Nullable BoundExpression defaultOf(
@@ -325,7 +331,7 @@ public final class TableLayout {
   }
 
   /// Returns the constraints of domain-typed columns, by ordinal.
-  Map<Integer, List<BoundExpression>> domains() {
+  public Map<Integer, List<BoundExpression>> domains() {
     return domains;
   }
 
@@ -338,8 +344,10 @@ public final class TableLayout {
     TableDescriptor table = layout.table();
 
     Set<Integer> dependedOn = new HashSet<>(layout.domains().keySet());
-    layout.invariantsBesideChecks().forEach(each -> BoundTrees.addColumns(each, dependedOn));
+    layout.generated().forEach(each -> BoundTrees.addColumns(each, dependedOn));
+    layout.partitionKey().forEach(each -> BoundTrees.addColumns(each, dependedOn));
     for (IndexLayout index : layout.indexes()) {
+      index.computed().forEach(each -> BoundTrees.addColumns(each, dependedOn));
       index.subjects().forEach(each -> BoundTrees.addColumns(each, dependedOn));
       index.index().include().forEach(column -> dependedOn.add(table.ordinal(column)));
     }

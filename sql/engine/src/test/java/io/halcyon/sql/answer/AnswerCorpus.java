@@ -48,6 +48,8 @@ public final class AnswerCorpus {
   public static final List<String> SESSIONS =
       List.of(
           "user-operators",
+          "stored-forms",
+          "stored-ids",
           "search-configurations",
           "samples",
           "actions",

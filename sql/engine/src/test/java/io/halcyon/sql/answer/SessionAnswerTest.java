@@ -2,14 +2,20 @@ package io.halcyon.sql.answer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.answer.AnswerCorpus.Entry;
+import io.halcyon.sql.catalog.StoredText;
+import io.halcyon.sql.catalog.StoredTexts;
+import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Replays sessions recorded from PostgreSQL, in which each statement builds on earlier ones, such
@@ -25,7 +31,42 @@ class SessionAnswerTest {
   @ParameterizedTest
   @MethodSource("sessions")
   void answersArePostgresqls(String name, SuitePlacement placement) {
-    Function<String, Answer> session = placement.in(new SessionRunner()::ask);
+    replay(name, placement.in(new SessionRunner()::ask));
+  }
+
+  /// Until the upgrade is finalized, stored SQL has names. Afterwards it gets ids as DDL concerns
+  /// it.
+  @ParameterizedTest
+  @CsvSource({
+    "stored-forms, 1000",
+    "stored-forms, 12",
+    "stored-forms, 47",
+    "dependent-renames, 1000",
+    "dependent-renames, 35",
+    "rename-captures, 1000",
+    "rename-captures, 20",
+    "dependants, 1000",
+    "partitions, 40"
+  })
+  void soAreTheyDuringAnUpgrade(String name, int finalizedAfter) {
+    SessionRunner sql = new SessionRunner();
+    AtomicInteger statements = new AtomicInteger();
+    replay(
+        name,
+        statement -> {
+          boolean finalized = statements.getAndIncrement() >= finalizedAfter;
+          sql.storage.level = finalized ? Finalization.AFTER : Finalization.BEFORE;
+          Answer answer = sql.ask(statement);
+          if (!finalized) {
+            assertThat(sql.storage.readSnapshot(CatalogStore::load).all())
+                .flatMap(StoredTexts::of)
+                .noneMatch(StoredText::hasIds);
+          }
+          return answer;
+        });
+  }
+
+  private static void replay(String name, Function<String, Answer> session) {
     List<String> wrong = new ArrayList<>();
     for (Entry entry : AnswerCorpus.read(name)) {
       List<String> ours = session.apply(entry.sql()).lines();

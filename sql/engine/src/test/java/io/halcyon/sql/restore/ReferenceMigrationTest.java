@@ -28,7 +28,8 @@ class ReferenceMigrationTest {
     old.block(
         "create function half(n int) returns int immutable language sql as 'select n / 2'",
         "create function half(n text) returns text immutable language sql as 'select n'",
-        "create table t (id serial primary key, n int check (half(n) < 9), spare int)",
+        "create table t (id serial primary key, n int, spare int)",
+        "create index on t (half(n))",
         "create view v as select n from t");
     EarlierForms.withoutReferences(storage);
   }

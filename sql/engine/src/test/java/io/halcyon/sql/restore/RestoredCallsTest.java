@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.sql.engine.EngineRunner;
+import io.halcyon.sql.engine.SessionRunner;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class RestoredCallsTest {
     source.block(FUNCTIONS.split(";"));
     source.run("create table t (id int primary key check (id ~= 1))");
     source.run("create policy p on t using (ok(id))");
-    source.run("insert into t values (9)");
+    new SessionRunner(source.storage).run("insert into t values (9)");
     target.block(FUNCTIONS.split(";"));
   }
 

@@ -27,7 +27,7 @@ class DateStyleTest {
   }
 
   @Test
-  void generatedColumnsAreWrittenInIso() {
+  void generatedColumnsAreWrittenInTheWritersStyle() {
     session.run(
         """
         create extension hstore;
@@ -39,7 +39,7 @@ class DateStyleTest {
     session.run("set datestyle = german");
     session.run("insert into a values ('2001-02-03'); insert into b values ('(2001-02-03)')");
 
-    assertThat(session.run("select a.g, b.g from a, b")).containsExactly("2001-02-03,2001-02-03");
+    assertThat(session.run("select a.g, b.g from a, b")).containsExactly("03.02.2001,03.02.2001");
   }
 
   @Test

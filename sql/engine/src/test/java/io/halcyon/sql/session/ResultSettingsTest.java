@@ -74,13 +74,14 @@ class ResultSettingsTest {
   }
 
   @Test
-  void storedValuesDoNotDependOnHowTheWriterQuotesNames() {
+  void aGeneratedColumnQuotesNamesAsItsWriterDoes() {
     sql.run(
         "create table t (name text, quoted text generated always as (quote_ident(name)) stored)");
 
     sql.run("set quote_all_identifiers = on; insert into t values ('a')");
 
-    assertThat(sql.run("select quoted, quote_ident(name) from t")).containsExactly("a,\"a\"");
+    assertThat(sql.run("reset quote_all_identifiers; select quoted, quote_ident(name) from t"))
+        .containsExactly("\"a\",a");
   }
 
   @Test

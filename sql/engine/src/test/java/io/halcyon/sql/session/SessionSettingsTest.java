@@ -246,12 +246,12 @@ class SessionSettingsTest {
   }
 
   @Test
-  void storedExpressionsIgnoreTheWritersByteaOutput() {
+  void aGeneratedColumnHasTheWritersByteaOutputAndAnIndexItsOwn() {
     sql.run("create table t (b bytea, shown text generated always as (b::text) stored)");
     sql.run("create unique index on t ((b::text)); insert into t values ('A')");
     sql.run("set bytea_output = escape; insert into t values ('B')");
 
     assertThat(sql.ask("insert into t values ('A')").lines().getFirst()).startsWith("! 23505");
-    assertThat(sql.run("select * from t order by b")).containsExactly("A,\\x41", "B,\\x42");
+    assertThat(sql.run("select * from t order by b")).containsExactly("A,\\x41", "B,B");
   }
 }

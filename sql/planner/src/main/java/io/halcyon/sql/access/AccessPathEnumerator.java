@@ -8,6 +8,7 @@ import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.error.Position;
@@ -39,18 +40,22 @@ public final class AccessPathEnumerator {
   private AccessPathEnumerator() {}
 
   /// Returns the paths of an access, the cheapest first; at least one.
-  public static List<AccessPath> paths(TableMetadata tables, TableAccess access) {
-    return paths(tables, access, TableProfile::selectivity);
+  public static List<AccessPath> paths(
+      TableMetadata tables, TableAccess access, SessionContext session) {
+    return paths(tables, access, session, TableProfile::selectivity);
   }
 
-  /// Like {@link #paths(TableMetadata, TableAccess)}, with other estimates.
+  /// Like {@link #paths(TableMetadata, TableAccess, SessionContext)}, with other estimates.
   public static List<AccessPath> paths(
-      TableMetadata tables, TableAccess access, Function<TableProfile, Selectivity> estimates) {
+      TableMetadata tables,
+      TableAccess access,
+      SessionContext session,
+      Function<TableProfile, Selectivity> estimates) {
     if (access.relation().kind().computed()) {
       double rows = COMPUTED_ROWS / (1 + access.conditions().size());
       return List.of(new AccessPath("Seq Scan", 0, false, rows, COMPUTED_ROWS, List.of()));
     }
-    IndexedTable table = tables.indexes(access.relation());
+    IndexedTable table = tables.indexes(access.relation()).seenBy(session);
     List<AccessPath> paths =
         indexPaths(table, estimates.apply(tables.profile(access.relation())), access);
     return table.table().partitioned()
@@ -60,15 +65,17 @@ public final class AccessPathEnumerator {
 
   /// Returns the cheapest path for a scan that needs no plan and no order, such as that of a
   /// constraint check.
-  public static AccessPath cheapest(TableMetadata tables, TableAccess access) {
-    return paths(tables, access).getFirst().inAnyOrder();
+  public static AccessPath cheapest(
+      TableMetadata tables, TableAccess access, SessionContext session) {
+    return paths(tables, access, session).getFirst().inAnyOrder();
   }
 
   /// Returns the path for an unordered scan of one partition. A plan covers the partitioned table
   /// as a whole, so the engine asks for this path when it reaches the partition, which may have
   /// further indexes.
-  public static AccessPath cheapestInPartition(TableMetadata tables, TableAccess access) {
-    List<AccessPath> paths = paths(tables, access);
+  public static AccessPath cheapestInPartition(
+      TableMetadata tables, TableAccess access, SessionContext session) {
+    List<AccessPath> paths = paths(tables, access, session);
     boolean atShards =
         tables.readsFreely() && access.rowsMax() == Long.MAX_VALUE && !paths.getFirst().guessed();
     return Collections.min(
@@ -80,12 +87,12 @@ public final class AccessPathEnumerator {
   /// Returns the path through a vector index to the approximately first rows; null if no index has
   /// that order. The cost assumes the default settings of `hnsw`.
   public static @Nullable AccessPath nearestPath(
-      TableMetadata tables, TableAccess access, TopN topN) {
+      TableMetadata tables, TableAccess access, TopN topN, SessionContext session) {
     if (access.relation().kind().computed()) {
       return null;
     }
     NearestNeighbours search =
-        NearestNeighbours.of(tables.indexes(access.relation()), access, topN);
+        NearestNeighbours.of(tables.indexes(access.relation()).seenBy(session), access, topN);
     if (search == null) {
       return null;
     }

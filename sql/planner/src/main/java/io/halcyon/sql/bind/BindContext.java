@@ -37,8 +37,7 @@ final class BindContext {
   SystemColumns systemColumns = new SystemColumns(false);
   // Records the functions that calls and operators resolve to; null if they are not needed.
   @Nullable ResolvedFunctions resolutions;
-  // Set while the body of a routine is bound as its author wrote it.
-  @Nullable ExplicitForms explicitForms;
+  final IdBinder ids = new IdBinder(this);
   // Whether the variables of the routine that is running are in scope.
   boolean seesVariables = true;
 
@@ -91,15 +90,16 @@ final class BindContext {
     if (!isOwnText()) {
       return null;
     }
-    if (explicitForms != null) {
-      return required ? explicitForms.parameter(name, at) : null;
+    ExplicitForms forms = explicitForms();
+    if (forms != null) {
+      return required ? forms.parameters().find(name, at) : null;
     }
     return seesVariables ? session.services().routineScope().variable(name, required, at) : null;
   }
 
-  /// Returns the recorder for the text that is being bound; null unless that is a routine's body.
+  /// Returns the recorder for the text that is being bound; null unless that is to be stored.
   @Nullable ExplicitForms explicitForms() {
-    return view == 0 ? explicitForms : null;
+    return references instanceof ExplicitForms.Source source ? source.forms() : null;
   }
 
   /// Records the function that a call or an operator resolves to.
@@ -141,5 +141,13 @@ final class BindContext {
         null,
         expansion,
         within);
+  }
+
+  /// Tells the recorder, if there is one, what the last item of a scope is.
+  void describe(Scope scope, Function<ExplicitItems, ExplicitItems.Item> item) {
+    ExplicitForms forms = explicitForms();
+    if (forms != null) {
+      forms.describe(scope, item.apply(forms.items()));
+    }
   }
 }

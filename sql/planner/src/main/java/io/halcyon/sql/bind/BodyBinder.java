@@ -1,7 +1,6 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.core.failure.SqlState;
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
@@ -9,7 +8,6 @@ import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundDml.Target;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
-import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.RowChecks;
@@ -20,7 +18,6 @@ import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,34 +28,16 @@ public record BodyBinder(Catalog catalog, SessionContext session) {
   /// @param changes the statement's DML, including that in `WITH`
   private record Bound(@Nullable BoundQuery query, List<BoundDml> changes) {}
 
-  /// Binds a statement as its author wrote it.
-  ///
-  /// @param literals receives each literal of the statement and the constant that it is parsed as
-  /// @throws SqlError if it is invalid; 0A000 if it is not a query or DML
-  public void bindWritten(
-      Statement statement,
-      ExplicitForms forms,
-      BiConsumer<String, BoundExpression.Constant> literals) {
-    var _ =
-        SystemColumns.asNeeded(system -> {
-          BindContext context = context(Lists.map(forms.parameters(), OutputColumn::type));
-          context.systemColumns = system;
-          context.explicitForms = forms;
-          context.coercion.onLiteral((written, meant) -> {
-            if (context.view == 0) {
-              literals.accept(written, meant);
-            }
-          });
-          return bind(statement, context);
-        });
-  }
-
-  /// Binds a statement in stored form.
+  /// Binds a statement.
   ///
   /// @param visitor receives every node of its expressions
-  /// @throws SqlError if it is invalid
-  public void bindStored(
+  /// @throws SqlError if it is invalid; 0A000 if it is not a query or DML
+  public void bind(
       Statement statement, List<SqlType> parameters, Consumer<BoundExpression> visitor) {
+    if (catalog.references() instanceof ExplicitForms.Source source
+        && source.forms() instanceof ExplicitForms forms) {
+      forms.items().nextStatement();
+    }
     Bound bound =
         SystemColumns.asNeeded(system -> {
           BindContext context = context(parameters);
@@ -101,7 +80,7 @@ public record BodyBinder(Catalog catalog, SessionContext session) {
       default ->
           throw new SqlError(
               SqlState.FEATURE_NOT_SUPPORTED,
-              "it has a statement other than SELECT, INSERT, UPDATE, DELETE and MERGE");
+              "only SELECT, INSERT, UPDATE, DELETE and MERGE are supported in an unquoted SQL function body");
     }
     context.changed.forEach(each -> changes.add(each.dml()));
     return new Bound(rows, changes);

@@ -181,18 +181,21 @@ final class CallBinder {
     if (!plain) {
       return null;
     }
-    @Nullable SqlType target = catalog.type(call.function().parts());
+    List<String> name = call.function().parts();
+    // No user's type takes a stored call of a built-in function.
+    boolean builtIn = call.at().stored() && !Catalog.BUILT_IN.functions(name).isEmpty();
+    @Nullable SqlType target = (builtIn ? Catalog.BUILT_IN : catalog).type(name);
     if (target == null
         || target.isArray()
         || target.isComposite()
-        || exact(call.function(), given) != null) {
+        || hasExactMatch(call.function(), given)) {
       return null;
     }
     BoundExpression operand = given.values().getFirst();
     boolean isCast = operand.type().equals(Types.UNKNOWN);
     if (!isCast) {
       Casts.@Nullable Pathway pathway =
-          Casts.pathway(operand.type(), target, Cast.Context.EXPLICIT, coercion.custom.casts());
+          Casts.pathway(operand.type(), target, Cast.Context.EXPLICIT, coercion.casts(call.at()));
       isCast =
           pathway instanceof Casts.Pathway.Relabel
               || (pathway instanceof Casts.Pathway.InputOutput
@@ -206,13 +209,9 @@ final class CallBinder {
     return coercion.toDeclared(operand, target, modifier, Cast.Context.EXPLICIT, call.at());
   }
 
-  private @Nullable Function exact(QualifiedName name, Given given) {
-    for (Function function : functions(name)) {
-      if (function.arguments().equals(given.types())) {
-        return function;
-      }
-    }
-    return null;
+  private boolean hasExactMatch(QualifiedName name, Given given) {
+    return Lists.any(
+        candidates(functions(name), given), each -> each.arguments().equals(given.types()));
   }
 
   private Choice choose(
@@ -236,13 +235,13 @@ final class CallBinder {
     List<Candidate<Match>> matching =
         Lists.filter(candidates, each -> each.arguments().equals(actual));
     if (matching.isEmpty()) {
-      matching = CandidateChoice.matching(actual, candidates, coercion.custom.casts());
+      matching = CandidateChoice.matching(actual, candidates, coercion.casts(at));
     }
     @Nullable Candidate<Match> best =
         switch (matching.size()) {
           case 0 -> null;
           case 1 -> matching.getFirst();
-          default -> CandidateChoice.best(actual, matching, coercion.custom.casts());
+          default -> CandidateChoice.best(actual, matching, coercion.casts(at));
         };
     // Stored SQL may be older than the function that causes a tie.
     boolean stored = context.view != 0 || name.at().stored();

@@ -76,8 +76,20 @@ final class Coercion {
   }
 
   /// Returns whether a cast exists in the given context.
-  boolean possible(SqlType from, SqlType to, Cast.Context context) {
-    return Coercibility.possible(from, to, context, custom.casts());
+  boolean possible(SqlType from, SqlType to, Cast.Context context, Position at) {
+    return Coercibility.possible(from, to, context, casts(at));
+  }
+
+  /// Returns the user-defined casts that apply at a position.
+  UserCasts casts(Position at) {
+    UserCasts all = custom.casts();
+    return at.laterCasts().isEmpty()
+        ? all
+        : (source, target) ->
+            all.find(source, target) instanceof UserCasts.Defined found
+                    && !at.laterCasts().contains(found.id())
+                ? found
+                : null;
   }
 
   /// Converts to a type and modifier, or returns null if no cast exists.
@@ -89,7 +101,9 @@ final class Coercion {
             modifier,
             context == Cast.Context.EXPLICIT,
             at);
-    return possible(operand.type(), target, context) ? to.sized(typed(operand, to, context)) : null;
+    return possible(operand.type(), target, context, at)
+        ? to.sized(typed(operand, to, context))
+        : null;
   }
 
   /// Like {@link #toTarget}, but also converts the value to the target's domain, or strips its own
@@ -150,14 +164,14 @@ final class Coercion {
         Pathway pathway =
             untyped
                 ? new Pathway.InputOutput()
-                : Casts.pathway(from, type, context, custom.casts());
+                : Casts.pathway(from, type, context, casts(to.at()));
         if (pathway == null) {
           throw impossible(from, to);
         }
         UserCasts.Defined defined =
             pathway instanceof Pathway.Elements
-                ? custom.casts().find(Types.elementOf(from), Types.elementOf(type))
-                : custom.casts().find(from, type);
+                ? casts(to.at()).find(Types.elementOf(from), Types.elementOf(type))
+                : casts(to.at()).find(from, type);
         if (defined != null) {
           custom.chosen(defined.id(), to.at());
           // A cast WITH INOUT may only repeat what happens without it.
@@ -291,7 +305,8 @@ final class Coercion {
   /// Chooses the common type of several operands.
   SqlType commonType(List<BoundExpression> operands, String construct) {
     CommonType.Choice choice =
-        CommonType.choose(operands.stream().map(BoundExpression::type).toList(), custom.casts());
+        CommonType.choose(
+            operands.stream().map(BoundExpression::type).toList(), casts(operands.getFirst().at()));
     if (choice.type() == null) {
       BoundExpression other = operands.get(choice.conflicting());
       throw new SqlError(
@@ -308,7 +323,7 @@ final class Coercion {
     if (operand.type().equals(common)) {
       return Collations.apply(operand, common.collation());
     }
-    if (!possible(operand.type(), common, Cast.Context.IMPLICIT)) {
+    if (!possible(operand.type(), common, Cast.Context.IMPLICIT, operand.at())) {
       throw new SqlError(
           SqlState.CANNOT_COERCE,
           "%s could not convert type %s to %s".formatted(construct, operand.type(), common),

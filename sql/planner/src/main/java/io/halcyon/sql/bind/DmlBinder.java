@@ -1,6 +1,7 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.QualifiedName;
@@ -185,7 +186,7 @@ public final class DmlBinder {
       resolvedTarget = resolveTarget(table.name(), command);
       target = resolvedTarget.target();
       policies = policies(resolvedTarget);
-      resolvedTarget.named().addTo(scope, FromBinder.aliasName(table.alias()), target.stored());
+      addTarget(scope, resolvedTarget, table.name(), FromBinder.aliasName(table.alias()));
       joined =
           from.isEmpty()
               ? null
@@ -231,20 +232,37 @@ public final class DmlBinder {
   void onImpliedColumns(Object insert, InsertedColumns columns, int values) {
     ExplicitForms forms = context.explicitForms();
     if (forms != null) {
-      forms.onColumnList(insert, columns.names(values));
+      forms.onColumnList(insert, columns.named().named(), columns.places().subList(0, values));
     }
   }
 
-  /// Reports the target of an `ON CONFLICT` clause, which is about to be bound in `scope`.
-  void onConflictTarget(DataStatement.OnConflict conflict, ResolvedTarget table, Scope scope) {
-    String constraint = conflict.constraint();
-    if (constraint != null) {
-      context.references.constraint(table.target().relation(), constraint, conflict.at());
+  /// Makes the columns of a statement's target visible in a scope.
+  void addTarget(Scope scope, ResolvedTarget table, QualifiedName name, @Nullable String alias) {
+    table.named().addTo(scope, alias, table.target().stored());
+    context.describe(scope, items -> items.relation(table.named().named(), name.at(), alias));
+  }
+
+  /// Makes a row of the target visible in an `ON CONFLICT` clause.
+  ///
+  /// @param name null for the row of the conflict target, whose columns take no qualifier
+  void addConflictRow(Scope scope, ResolvedTarget table, @Nullable String name) {
+    table.named().addTo(scope, name, table.target().relation());
+    context.describe(scope, items -> items.row(name == null ? "" : name, table.named().named()));
+  }
+
+  /// Returns the name of the constraint of an `ON CONFLICT` clause, or null if it has none.
+  @Nullable String constraint(DataStatement.OnConflict conflict, ResolvedTarget table) {
+    if (conflict.constraint() == null) {
+      return null;
     }
-    ExplicitForms forms = context.explicitForms();
-    if (forms != null) {
-      forms.onConflictTarget(scope);
-    }
+    String constraint = context.ids.name(conflict.constraint(), conflict.at());
+    context.references.constraint(table.target().relation(), constraint, conflict.at());
+    return constraint;
+  }
+
+  /// Returns assigned columns with their names, which stored SQL has by id.
+  List<DataStatement.Target> named(List<DataStatement.Target> columns) {
+    return context.ids.targets(columns);
   }
 
   PolicyBinder policies(ResolvedTarget resolvedTarget) {
@@ -264,7 +282,13 @@ public final class DmlBinder {
       ResolvedTarget resolvedTarget,
       Scope scope,
       int first) {
-    return new SetClause(this, resolvedTarget, scope, first).bind(assignments);
+    return new SetClause(this, resolvedTarget, scope, first)
+        .bind(
+            Lists.map(
+                assignments,
+                each ->
+                    new DataStatement.Assignment(
+                        each.at(), named(each.targets()), each.row(), each.value())));
   }
 
   static BoundExpression orNull(

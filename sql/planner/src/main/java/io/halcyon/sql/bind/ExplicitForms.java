@@ -2,199 +2,318 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Accessor;
+import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.SpecialForm;
+import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.bound.BoundQuery.OutputColumn;
+import io.halcyon.sql.bound.ReferenceListener;
+import io.halcyon.sql.bound.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.IdNames;
 import io.halcyon.sql.error.Position;
-import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.lexer.IdName;
+import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What the statements of a routine's body leave implicit, as the binder resolved it: the table of
-/// a column, the number of a named parameter, and the columns of `*`, of `NATURAL` and of an
-/// `INSERT` without a list. Written out, the body keeps its meaning when a table gains a column. An
-/// instance serves one body, whose statements must be parsed from one text.
+/// What a text that is to be stored leaves implicit, as the binder resolved it: the item and the id
+/// of each column, the columns of `*`, of `USING` and of an `INSERT` without a list, and the number
+/// of a named parameter. Written out, the text keeps its meaning whatever columns come and go. An
+/// instance serves one text.
 public final class ExplicitForms {
-  /// The position of the expressions made here, so that none is replaced again.
-  private static final Position GENERATED = new Position(Integer.MAX_VALUE);
+  /// The position of the syntax made here, so that none is replaced again.
+  public static final Position GENERATED = new Position(Integer.MAX_VALUE);
 
-  private final String routine;
-  private final List<OutputColumn> parameters;
-  private final Map<Occurrence, List<Expression>> expressions = new HashMap<>();
+  private final IdNames ids;
+  private final ExplicitItems items;
+  private final NamedParameters parameters;
+  private final Map<Integer, List<Replacement>> byOffset = new HashMap<>();
+  private final Map<Integer, Expression> joinConditions = new HashMap<>();
+  private final Map<Integer, String> targets = new HashMap<>();
   private final IdentityHashMap<Object, List<String>> columnLists = new IdentityHashMap<>();
-  private @Nullable Scope ofConflictTarget;
+  private final IdentityHashMap<Accessor, String> fields = new IdentityHashMap<>();
+  private final IdentityHashMap<Accessor, Expression> prefixes = new IdentityHashMap<>();
 
-  private record Occurrence(int offset, Expression written) {
-    Occurrence(Expression written) {
-      this(written.at().offset(), written);
-    }
+  // The references that the current lookup has read.
+  private final List<Expression> read = new ArrayList<>();
+
+  /// The listener of a catalog that is used to bind a text for storing.
+  public interface Source extends ReferenceListener {
+    /// Returns null while another text is bound.
+    @Nullable ExplicitForms forms();
   }
 
-  /// @param routine its name, which may qualify a parameter
-  /// @param parameters its input parameters
-  public ExplicitForms(String routine, List<OutputColumn> parameters) {
-    this.routine = routine;
-    this.parameters = List.copyOf(parameters);
+  private record Replacement(Expression written, List<Query.Item> explicit) {}
+
+  public ExplicitForms(CatalogSnapshot catalog, NamedParameters parameters) {
+    this.ids = new IdNames(catalog);
+    this.items = new ExplicitItems(ids);
+    this.parameters = parameters;
   }
 
-  /// Returns the explicit form of an expression, which for `*` is one for each column. Returns null
-  /// if it stays as written.
-  public @Nullable List<Expression> of(Expression written) {
-    return expressions.get(new Occurrence(written));
+  public ExplicitItems items() {
+    return items;
   }
 
-  /// Returns the columns that an `INSERT`, the `INSERT` action of a `MERGE` or a `NATURAL` join
-  /// implies; null for any other node.
-  public @Nullable List<String> columnsOf(Object node) {
-    return columnLists.get(node);
-  }
-
-  /// Returns whether an item's name may come from a parameter, which `$n` would not give it.
-  public boolean needsLabel(Query.Item item) {
-    String name = ColumnNames.of(item);
-    return RowFields.starred(item.expression()) == null && indexOf(name) >= 0;
-  }
-
-  List<OutputColumn> parameters() {
+  NamedParameters parameters() {
     return parameters;
   }
 
-  /// Resolves `parameter` or `parameter.field`, optionally qualified by the routine's name.
-  @Nullable BoundExpression parameter(List<String> name, Position at) {
-    List<String> own = unqualified(name);
-    int index = indexOf(own.getFirst());
-    if (index < 0 || own.size() > 2) {
-      return null;
+  /// Returns the explicit form of an expression, which for `*` is one labelled item for each
+  /// column. Returns null if it stays as written.
+  public @Nullable List<Query.Item> of(Expression written) {
+    for (Replacement each : byOffset.getOrDefault(written.at().offset(), List.of())) {
+      if (each.written().equals(written)) {
+        return each.explicit();
+      }
     }
-    OutputColumn declared = parameters.get(index);
-    var whole = new BoundExpression.Parameter(at, declared.type(), declared.modifier(), index + 1);
-    if (own.size() == 1) {
-      return whole;
+    return null;
+  }
+
+  /// Returns a selection with the ids of its fields.
+  public Expression selection(Expression.Indirection written) {
+    List<Query.Item> base = of(written.base());
+    Expression result = base == null ? written.base() : base.getFirst().expression();
+    List<Accessor> path = new ArrayList<>();
+    for (Accessor accessor : written.path()) {
+      Expression prefix = prefixes.get(accessor);
+      if (prefix == null) {
+        path.add(accessor(accessor));
+      } else {
+        result = prefix;
+        path.clear();
+      }
     }
-    return declared.type().isComposite()
-        ? RowFields.all(whole).stream()
-            .filter(field -> field.name().equals(own.getLast()))
-            .map(Scope.Named::expression)
-            .findFirst()
-            .orElse(null)
-        : null;
+    return select(result, path);
   }
 
-  /// A parameter of a composite type hides the routine's name.
-  private List<String> unqualified(List<String> name) {
-    int namesake = indexOf(routine);
-    boolean hidden =
-        name.size() == 2 && namesake >= 0 && parameters.get(namesake).type().isComposite();
-    return name.size() > 1 && name.getFirst().equals(routine) && !hidden
-        ? name.subList(1, name.size())
-        : name;
+  private static Expression select(Expression base, List<Accessor> path) {
+    return path.isEmpty() ? base : new Expression.Indirection(GENERATED, base, List.copyOf(path));
   }
 
-  private int indexOf(String parameter) {
-    return Lists.map(parameters, OutputColumn::name).indexOf(parameter);
+  private Accessor accessor(Accessor written) {
+    String field = fields.get(written);
+    return field == null ? written : new Accessor.Field(field);
   }
 
-  /// Records that a reference has resolved to a {@link #parameter}.
-  void onParameter(Expression.ColumnRef written) {
-    replace(written, numbered(written.parts()));
+  /// Returns an assigned column with its id, and with those of its fields.
+  public DataStatement.Target target(DataStatement.Target written) {
+
+    return new DataStatement.Target(
+        written.at(),
+        targets.getOrDefault(written.at().offset(), written.column()),
+        Lists.map(written.path(), this::accessor));
   }
 
-  private Expression numbered(List<String> name) {
-    List<String> own = unqualified(name);
-    Expression whole = new Expression.Parameter(GENERATED, indexOf(own.getFirst()) + 1);
-    return own.size() == 1 ? whole : field(whole, own.getLast());
+  /// Returns the columns that an `INSERT` or the `INSERT` action of a `MERGE` implies, or null.
+  public @Nullable List<String> columnsOf(Object insert) {
+    return columnLists.get(insert);
   }
 
-  /// Announces the scope of an `ON CONFLICT` target, whose syntax has only unqualified columns.
-  void onConflictTarget(Scope scope) {
-    ofConflictTarget = scope;
+  /// Returns a join with `ON` in place of `USING` or `NATURAL`, and without an alias.
+  public TableRef.Join join(TableRef.Join join) {
+    return new TableRef.Join(
+        join.at(),
+        join.kind(),
+        false,
+        join.left(),
+        join.right(),
+        joinConditions.getOrDefault(join.at().offset(), join.on()),
+        null,
+        null);
+  }
+
+  /// Makes the lookups in the last item of a scope known.
+  void describe(Scope scope, ExplicitItems.Item item) {
+    scope.alsoReportReads(place -> read.add(reference(item.reference(place))));
+  }
+
+  /// Returns the references that a lookup reads.
+  private List<Expression> readBy(Runnable lookup) {
+    read.clear();
+    lookup.run();
+    return List.copyOf(read);
+  }
+
+  /// Returns the explicit form of a column; null if its item is none that the author has written.
+  private @Nullable Expression explicit(Scope.Named column) {
+    List<Expression> found = readBy(column.onRead());
+    return found.isEmpty() ? null : found.getFirst();
   }
 
   /// Records that a reference has resolved to a column.
-  void onColumn(Expression.ColumnRef written, BoundExpression column, Scope scope) {
-    if (scope.equals(ofConflictTarget)) {
+  ///
+  /// @param lookup finds it again
+  void onColumn(Expression.ColumnRef written, Runnable lookup) {
+    List<Expression> found = readBy(lookup);
+    if (found.isEmpty()) {
       return;
     }
     String name = written.parts().getLast();
-    List<String> items = new ArrayList<>();
-    if (column instanceof BoundExpression.Column plain) {
-      items.add(plain.table());
+    Expression column = found.getFirst();
+    boolean system = name.equals("tableoid") || SystemColumns.has(name);
+    if (system
+        && column instanceof Expression.ColumnRef(_, List<String> parts, _)
+        && parts.size() == 1
+        && !parts.contains(name)) {
+      column = reference(List.of(parts.getFirst(), name));
     }
-    for (Scope each = scope; each != null; each = each.outer()) {
-      Lists.filter(each.columns(), named -> named.name().equals(name))
-          .forEach(named -> items.add(named.source()));
-    }
-    items.stream()
-        .map(item -> List.of(item, name))
-        .filter(parts -> denotes(parts, column, scope))
-        .findFirst()
-        .ifPresent(parts -> replace(written, reference(parts)));
+    replace(written, column);
   }
 
-  /// Records the columns of `*` or `item.*`. It stays if a column has no unambiguous name.
-  void onStar(Expression.ColumnRef written, List<Scope.Named> columns, Scope scope) {
-    List<Expression> explicit = new ArrayList<>();
+  /// Records that a reference has resolved to the row of an item.
+  void onWholeRow(Expression.ColumnRef written, BoundExpression row, Runnable lookup) {
+    List<Expression> found = readBy(lookup);
+    BoundExpression.RowConstructor made = RowFields.constructor(row);
+    boolean ofJoin =
+        !Lists.any(
+            found,
+            each ->
+                each instanceof Expression.ColumnRef column
+                    && column.parts().getLast().equals(IdName.WHOLE_ROW));
+    if (!ofJoin) {
+      replace(written, found.getFirst());
+    } else if (made != null && made.names().size() == found.size()) {
+      replace(written, JoinForms.row(found, made.names(), !made.equals(row)));
+    }
+  }
+
+  /// Records the columns of `*` or `item.*`.
+  void onStar(Expression.ColumnRef written, List<Scope.Named> columns) {
+    List<Query.Item> all = new ArrayList<>();
     for (Scope.Named column : columns) {
-      List<String> qualified = List.of(column.source(), column.name());
-      List<String> parts =
-          denotes(qualified, column.expression(), scope) ? qualified : List.of(column.name());
-      if (!denotes(parts, column.expression(), scope)) {
+      Expression explicit = explicit(column);
+      if (explicit == null) {
         return;
       }
-      explicit.add(reference(parts));
+      all.add(new Query.Item(GENERATED, explicit, column.name()));
     }
-    expand(written, explicit);
+    expand(written, all);
   }
 
   /// Records the fields of `(row).*` or `parameter.*`.
-  void onFields(Expression written, List<Scope.Named> fields) {
+  void onFields(Expression written, SqlType type, List<Scope.Named> columns) {
     Expression row =
         written instanceof Expression.ColumnRef parameter
-            ? numbered(parameter.parts())
+            ? parameters.numbered(parameter.parts())
             : RowFields.starred(written);
-    List<String> names = Lists.map(fields, Scope.Named::name);
+    List<String> names = Lists.map(columns, Scope.Named::name);
     if (row != null && names.stream().distinct().count() == names.size()) {
-      expand(written, Lists.map(names, name -> field(row, name)));
+      expand(
+          written,
+          Lists.map(names, name -> new Query.Item(GENERATED, field(row, type, name), name)));
     }
   }
 
-  /// Records that a key of `GROUP BY` names an output column, which an input column would hide.
-  void onOutputName(Expression written, int index) {
-    replace(written, new Expression.IntegerLiteral(GENERATED, index + 1));
+  private Expression field(Expression row, SqlType type, String name) {
+    IdName id = ids.field(type, name);
+    return select(row, List.of(new Accessor.Field(id == null ? name : id.name())));
   }
 
-  void onColumnList(Object node, List<String> columns) {
-    columnLists.put(node, columns);
+  /// Records the type of the row whose field is selected or assigned.
+  void onField(Accessor field, SqlType row) {
+    IdName id = ids.field(row, ((Accessor.Field) field).name());
+    if (id != null) {
+      fields.put(field, id.name());
+    }
   }
 
+  /// Records that a selection, up to one of its fields, is a column of an item or a call.
+  void onPrefix(Accessor field, Expression meant) {
+    prefixes.put(field, meant);
+  }
+
+  /// Records that a reference has resolved to a parameter, or to a field of one.
+  void onParameter(Expression.ColumnRef written) {
+    Expression.Parameter whole = parameters.numbered(written.parts());
+    replace(
+        written,
+        parameters.selectsField(written.parts())
+            ? field(whole, parameters.types().get(whole.number() - 1), written.parts().getLast())
+            : whole);
+  }
+
+  /// Records that a sort or grouping key names an output column.
+  ///
+  /// @param item the item of the select list that gives it; null for a set operation
+  void onOutputName(Expression written, int index, @Nullable Expression item) {
+    boolean namesake =
+        item instanceof Expression.ColumnRef(_, List<String> parts, boolean star)
+            && !star
+            && written instanceof Expression.ColumnRef name
+            && parts.getLast().equals(name.parts().getLast());
+    List<Query.Item> column = item != null && namesake ? of(item) : null;
+    replace(
+        written,
+        column != null && column.getFirst().expression() instanceof Expression.ColumnRef plain
+            ? plain
+            : new Expression.IntegerLiteral(GENERATED, index + 1));
+  }
+
+  /// Records one column of `USING`.
+  ///
+  /// @param kept the side that gives the merged column; null for the first that is not NULL
+  /// @return reports a read of the merged column
+  Runnable onUsing(
+      TableRef.Join join,
+      int index,
+      List<Scope.Named> sides,
+      OperatorName equals,
+      Scope.@Nullable Named kept,
+      SqlType common) {
+    List<Expression> both = Lists.map(sides, side -> Objects.requireNonNull(explicit(side)));
+    Expression before = index == 0 ? null : joinConditions.get(join.at().offset());
+    joinConditions.put(join.at().offset(), JoinForms.condition(before, equals, both));
+    Expression side =
+        kept == null
+            ? new Expression.SpecialCall(GENERATED, SpecialForm.COALESCE, both)
+            : Objects.requireNonNull(explicit(kept));
+    Expression merged =
+        kept == null || kept.expression().type().equals(common)
+            ? side
+            : new Expression.Cast(GENERATED, side, ids.typeName(common, GENERATED));
+    return () -> read.add(merged);
+  }
+
+  /// Records that a `NATURAL` join has no common column.
+  void onNoCommonColumn(TableRef.Join join) {
+    joinConditions.put(join.at().offset(), new Expression.BooleanLiteral(GENERATED, true));
+  }
+
+  void onTarget(DataStatement.Target written, RelationDescriptor relation, int place) {
+    targets.put(written.at().offset(), columns(relation, List.of(place)).getFirst());
+  }
+
+  void onColumnList(Object insert, RelationDescriptor relation, List<Integer> places) {
+    columnLists.put(insert, columns(relation, places));
+  }
+
+  private List<String> columns(RelationDescriptor relation, List<Integer> places) {
+    return Lists.map(places, place -> Objects.requireNonNull(ids.column(relation, place)).name());
+  }
+
+  /// The binder may also bind the row of an expanded `*`, which does not replace its columns.
   void replace(Expression written, Expression explicit) {
-    expand(written, List.of(explicit));
-  }
-
-  private void expand(Expression written, List<Expression> explicit) {
-    if (!explicit.isEmpty()) {
-      expressions.put(new Occurrence(written), explicit);
+    if (of(written) == null) {
+      expand(written, List.of(new Query.Item(GENERATED, explicit, null)));
     }
   }
 
-  private static boolean denotes(List<String> parts, BoundExpression column, Scope scope) {
-    try {
-      return !parts.contains("") && column.equals(scope.find(parts, GENERATED));
-    } catch (SqlError ambiguous) {
-      return false;
-    }
+  private void expand(Expression written, List<Query.Item> explicit) {
+    byOffset
+        .computeIfAbsent(written.at().offset(), _ -> new ArrayList<>())
+        .addFirst(new Replacement(written, explicit));
   }
 
-  private static Expression reference(List<String> parts) {
+  static Expression.ColumnRef reference(List<String> parts) {
     return new Expression.ColumnRef(GENERATED, parts, false);
-  }
-
-  private static Expression field(Expression row, String name) {
-    return new Expression.Indirection(GENERATED, row, List.of(new Accessor.Field(name)));
   }
 }

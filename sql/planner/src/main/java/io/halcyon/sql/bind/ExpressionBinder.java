@@ -9,10 +9,12 @@ import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.ContextValue;
 import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.text.scalar.NumericText;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.InformationDomains;
@@ -151,7 +153,7 @@ final class ExpressionBinder {
           context.references.node(column.expression(), reference.at());
         }
         if (forms != null) {
-          forms.onStar(reference, columns, scope);
+          forms.onStar(reference, columns);
         }
         return columns;
       }
@@ -168,7 +170,7 @@ final class ExpressionBinder {
       context.references.field(row.type(), i, written.at());
     }
     if (forms != null) {
-      forms.onFields(written, fields);
+      forms.onFields(written, row.type(), fields);
     }
     return fields;
   }
@@ -224,6 +226,9 @@ final class ExpressionBinder {
           new BoundExpression.Constant(at, Types.UNKNOWN, -1, value);
       case Expression.BitLiteral(Position at, String digits, boolean hex) ->
           new BoundExpression.Constant(at, Types.BIT, -1, new BitString(bits(at, digits, hex)));
+      case Expression.TypedLiteral literal
+          when IdName.of(literal.type().name().last()) instanceof IdName id ->
+          context.ids.literal(id, literal);
       case Expression.TypedLiteral(Position at, var type, Position valueAt, String value) -> {
         BoundExpression literal = new BoundExpression.Constant(valueAt, Types.UNKNOWN, -1, value);
         yield cast(literal, context.types.bindForCast(type), at);
@@ -307,6 +312,9 @@ final class ExpressionBinder {
     for (Expression cell : row) {
       Expression starred = RowFields.starred(cell);
       if (starred != null) {
+        if (context.explicitForms() != null) {
+          var _ = expanded(cell);
+        }
         for (Scope.Named field : RowFields.all(bind(starred))) {
           cells.add(
               new Expression.Indirection(
@@ -343,6 +351,10 @@ final class ExpressionBinder {
           throw SqlError.unsupported("WHERE CURRENT OF", current.at());
       case Expression.SpecialCall call -> values.special(call);
       case Expression.ContextValue value -> contextValue(value);
+      case Expression.Call call
+          when IdName.of(call.function().last()) instanceof IdName id
+              && id.kind() == IdName.Kind.CONSTRUCTOR ->
+          bind(context.ids.row(id, call));
       case Expression.Call call -> calls.bind(call);
     };
   }
@@ -371,9 +383,21 @@ final class ExpressionBinder {
   private BoundExpression column(Expression.ColumnRef reference) {
     List<String> parts = reference.parts();
     Position at = reference.at();
+
+    if (!parts.isEmpty() && parts.getFirst().equals(IdName.OWNER)) {
+      return ofOwner(reference);
+    }
+    if (!parts.isEmpty() && IdName.is(parts.getLast())) {
+      return column(context.ids.named(reference));
+    }
+    ExplicitForms forms = context.explicitForms();
     context.references.resolvingColumns(at);
     if (reference.star() && parts.size() == 2 && scope.star(parts, at) != null) {
-      return column(new Expression.ColumnRef(at, List.of(parts.getLast()), true));
+      var unqualified = new Expression.ColumnRef(at, List.of(parts.getLast()), true);
+      if (forms != null) {
+        forms.replace(reference, unqualified);
+      }
+      return column(unqualified);
     }
     if (reference.star() && parts.size() != 1) {
       throw new SqlError(
@@ -392,10 +416,9 @@ final class ExpressionBinder {
               at)
           .withDetail("It could refer to either a PL/pgSQL variable or a table column.");
     }
-    ExplicitForms forms = context.explicitForms();
     if (column != null) {
       if (forms != null) {
-        forms.onColumn(reference, column, scope);
+        forms.onColumn(reference, () -> scope.find(parts, at));
       }
       return context.expansion.countCopy(column);
     }
@@ -411,11 +434,17 @@ final class ExpressionBinder {
             ? scope.systemColumn(parts, context.systemColumns, at)
             : null;
     if (system != null) {
+      if (forms != null) {
+        forms.onColumn(reference, () -> scope.systemColumn(parts, context.systemColumns, at));
+      }
       return system;
     }
     if (parts.size() == 1) {
       @Nullable BoundExpression whole = scope.wholeRow(parts.getFirst(), at);
       if (whole != null) {
+        if (forms != null) {
+          forms.onWholeRow(reference, whole, () -> scope.wholeRow(parts.getFirst(), at));
+        }
         return context.expansion.countCopy(whole);
       }
       if (reference.star()) {
@@ -427,8 +456,12 @@ final class ExpressionBinder {
       String item = parts.get(parts.size() - 2);
       BoundExpression row = scope.wholeRow(item, at);
       if (row != null && takesRow(parts.getLast(), row)) {
-        return computedField(
-            reference, new Expression.ColumnRef(at, List.of(item), true), parts.getLast());
+        Expression.Call call =
+            computedField(at, new Expression.ColumnRef(at, List.of(item), true), parts.getLast());
+        if (forms != null) {
+          forms.replace(reference, call);
+        }
+        return calls.bind(call);
       }
     }
     String name = parts.size() == 1 ? "\"" + parts.getFirst() + "\"" : String.join(".", parts);
@@ -440,26 +473,29 @@ final class ExpressionBinder {
         : error.withHint("Perhaps you meant to reference the column \"" + suggestion + "\".");
   }
 
-  /// Binds `row.function`, a call with the row as its argument.
+  /// Binds a reference to the table that has the expression, whose name any other item may have.
+  private BoundExpression ofOwner(Expression.ColumnRef reference) {
+    Scope own = scope.outermost();
+    List<String> parts = new ArrayList<>(reference.parts());
+    parts.set(0, own.lastName());
+    return BoundTrees.raise(
+        new ExpressionBinder(context, own, clause, queries)
+            .column(new Expression.ColumnRef(reference.at(), parts, reference.star())),
+        scope.depth());
+  }
+
+  /// Returns the call that `row.function` stands for.
   ///
-  /// @throws SqlError 0A000 in SQL that is stored as text, which must name the function's schema
-  BoundExpression computedField(Expression written, Expression row, String function) {
-    Position at = written.at();
-    if (!context.isOwnText()) {
-      throw SqlError.unsupported(
-              "a call of function \"%s\" in field notation in stored SQL".formatted(function), at)
-          .withHint("Write it as %s(row).".formatted(function));
+  /// @throws SqlError 42703 in stored SQL, which has such calls written out
+  static Expression.Call computedField(Position at, Expression row, String function) {
+    if (at.stored()) {
+      throw new SqlError(
+          SqlState.UNDEFINED_COLUMN, "column \"%s\" does not exist".formatted(function), at);
     }
     var arguments =
         new Expression.Arguments(
             Expression.CallQuantifier.NONE, List.of(row), false, List.of(), false);
-    var call =
-        new Expression.Call(at, new QualifiedName(at, List.of(function)), arguments, null, null);
-    ExplicitForms forms = context.explicitForms();
-    if (forms != null) {
-      forms.replace(written, call);
-    }
-    return calls.bind(call);
+    return new Expression.Call(at, new QualifiedName(at, List.of(function)), arguments, null, null);
   }
 
   /// Returns whether a function of this name takes a row as its only argument.
@@ -478,6 +514,10 @@ final class ExpressionBinder {
 
   /// Returns whether an expression is a whole-row reference to a `FROM` item.
   boolean namesItem(Expression expression) {
+    if (expression instanceof Expression.ColumnRef whole
+        && whole.parts().contains(IdName.WHOLE_ROW)) {
+      return true;
+    }
     context.references.resolvingColumns(expression.at());
     return expression instanceof Expression.ColumnRef(Position at, List<String> parts, boolean star)
         && parts.size() == 1

@@ -1,6 +1,7 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
@@ -17,10 +18,12 @@ import io.halcyon.sql.bound.WholeRow;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -187,7 +190,9 @@ final class FromBinder {
         if (common instanceof BoundQuery.CommonTable table) {
           context.expansion.read(table.definition());
         }
-        scope.add(known, null, named(common.columns(), relation.alias(), known));
+        List<OutputColumn> named = named(common.columns(), relation.alias(), known);
+        scope.add(known, null, named);
+        describe(known, items -> items.derived(relation.name().at(), known, named));
         if (common instanceof BoundQuery.WorkTable working) {
           scope.limitStar(working.declared());
         }
@@ -220,6 +225,7 @@ final class FromBinder {
     ColumnUse reads = context.catalog.columnUse(found, context.view, Command.SELECT);
     context.references.relation(found, relation.name().at());
     scope.reportReads(context.references.columnsOf(found, reads));
+    describe(known, items -> items.relation(found, relation.name().at(), alias));
     RowLock lock = locking.of(known);
     if (lock != null) {
       context.catalog.locked(found, context.view);
@@ -255,6 +261,17 @@ final class FromBinder {
         : new SampleBinder(context, queries, scope).sampled(rows, found, sample, reads);
   }
 
+  private void describe(
+      String known, java.util.function.Function<ExplicitItems, ExplicitItems.Item> item) {
+    context.describe(
+        scope,
+        items -> {
+          ExplicitItems.Item described = item.apply(items);
+          locking.naming(known).forEach(name -> items.onLocked(name, described));
+          return described;
+        });
+  }
+
   private BoundQuery subquery(TableRef.Subquery subquery) {
     TableRef.@Nullable Alias alias = subquery.alias();
     if (alias == null || alias.name() == null) {
@@ -271,7 +288,11 @@ final class FromBinder {
     Query query = locking.pushInto(subquery.query(), alias.name());
     BoundQuery bound = queries.query(query, subquery.lateral() ? scope : scope.outer());
     List<OutputColumn> named = named(bound.columns(), alias, alias.name());
-    scope.add(alias.name(), null, named);
+    String known = alias.name();
+    scope.add(known, null, named);
+    if (!known.equals(QueryBinder.VALUES_ALIAS)) {
+      describe(known, items -> items.derived(subquery.at(), known, named));
+    }
     return bound;
   }
 
@@ -284,6 +305,7 @@ final class FromBinder {
     List<BoundExpression> calls = new ArrayList<>();
     List<OutputColumn> columns = new ArrayList<>();
     String name = ColumnNames.of(functions.items().getFirst().call());
+    List<Map.Entry<SqlType, List<String>>> results = new ArrayList<>();
     List<TableRef.FunctionItem> items = apart(ColumnDefinitions.items(functions));
     for (TableRef.FunctionItem item : items) {
       BoundExpression call = expressions.bind(item.call());
@@ -291,20 +313,35 @@ final class FromBinder {
       calls.add(call);
       @Nullable String single = items.size() == 1 ? aliasName(alias) : null;
       String columnName = single == null ? ColumnNames.of(item.call()) : single;
-      columns.addAll(columnsOf(call, columnName, item.call()));
+      List<OutputColumn> own = columnsOf(call, columnName, item.call());
+      columns.addAll(own);
+      results.add(Map.entry(call.type(), Lists.map(own, OutputColumn::name)));
     }
     if (functions.ordinality()) {
       columns.add(new OutputColumn("ordinality", Types.INT8, -1));
+      results.add(Map.entry(Types.INT8, List.of("ordinality")));
     }
     String known = alias == null || alias.name() == null ? name : alias.name();
     locking.refuse(known, "a function");
-    List<OutputColumn> named = named(columns, alias, known);
+    List<OutputColumn> named = named(columns, withCurrentFields(alias), known);
     boolean value =
         named.size() == 1 && !(calls.getFirst().type().details() instanceof TypeDetails.Fields);
     scope.add(known, null, named, value ? FromItem.Shape.VALUE : FromItem.Shape.ROW);
     scope.typeRows(
         calls.size() > 1 || functions.ordinality() ? null : WholeRow.of(calls.getFirst().type()));
+    scope.reportReads(context.references.fieldsOf(results));
+    describe(known, all -> all.functions(functions.at(), known, named, results));
     return new BoundQuery.FunctionScan(named, List.copyOf(calls), functions.ordinality());
+  }
+
+  private TableRef.@Nullable Alias withCurrentFields(TableRef.@Nullable Alias alias) {
+    return alias == null
+        ? null
+        : new TableRef.Alias(
+            alias.name(),
+            CurrentFields.aliases(
+                alias.columns(), id -> context.catalog.type(List.of(id.name())), _ -> ""),
+            alias.typedColumns());
   }
 
   /// Rewrites `unnest` of several arrays into one `unnest` per array, evaluated side by side.

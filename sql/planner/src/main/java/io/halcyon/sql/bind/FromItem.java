@@ -93,6 +93,15 @@ record FromItem(
     traits.reads = reads;
   }
 
+  void alsoReportReads(ColumnUse reads) {
+    ColumnUse first = traits.reads;
+    traits.reads =
+        place -> {
+          first.add(place);
+          reads.add(place);
+        };
+  }
+
   /// @param place a column's index, or one of the constants of {@link ColumnUse}
   void markRead(int place) {
     traits.reads.add(place);

@@ -39,7 +39,8 @@ final class InsertBinder {
     Target target = resolvedTarget.target();
     InsertedColumns ordinals =
         InsertedColumns.of(
-            PartialColumnInsert.wholeColumns(insert.columns()), resolvedTarget.named());
+            PartialColumnInsert.wholeColumns(dmlBinder.named(insert.columns())),
+            resolvedTarget.named());
     BoundQuery source = source(insert, resolvedTarget, ordinals);
     if (source.columns().size() > ordinals.size()) {
       throw new SqlError(
@@ -106,9 +107,9 @@ final class InsertBinder {
     return new BoundQuery.Rows(row.columns(), List.of(cells));
   }
 
-  private static Scope scope(DataStatement.Insert insert, ResolvedTarget resolvedTarget) {
+  private Scope scope(DataStatement.Insert insert, ResolvedTarget resolvedTarget) {
     Scope scope = new Scope(null);
-    resolvedTarget.named().addTo(scope, insert.alias(), resolvedTarget.target().stored());
+    dmlBinder.addTarget(scope, resolvedTarget, insert.table(), insert.alias());
     return scope;
   }
 
@@ -120,7 +121,8 @@ final class InsertBinder {
     }
     if (PartialColumnInsert.isUsedBy(insert)) {
       PartAssignment parts = dmlBinder.parts(new Scope(null), Clause.VALUES);
-      return new PartialColumnInsert(insert.columns(), resolvedTarget.named(), parts)
+      return new PartialColumnInsert(
+              dmlBinder.named(insert.columns()), resolvedTarget.named(), parts)
           .assemble(query, queries);
     }
     return isPlain(query)
@@ -231,7 +233,8 @@ final class InsertBinder {
   List<@Nullable BoundExpression> values(
       DataStatement.MergeInsert insert, ResolvedTarget resolvedTarget, Scope scope) {
     Target target = resolvedTarget.target();
-    InsertedColumns named = InsertedColumns.of(insert.columns(), resolvedTarget.named());
+    InsertedColumns named =
+        InsertedColumns.of(dmlBinder.named(insert.columns()), resolvedTarget.named());
     List<Integer> ordinals = named.first(named.size());
     List<Expression> given = insert.values();
     if (given.size() > ordinals.size()) {
@@ -318,9 +321,9 @@ final class InsertBinder {
           "there is no unique or exclusion constraint matching the ON CONFLICT specification");
     }
     Scope own = new Scope(null);
-    dmlBinder.onConflictTarget(conflict, resolvedTarget, own);
+
     // Index expressions refer to the table by its real name.
-    resolvedTarget.named().addTo(own, null, resolvedTarget.target().relation());
+    dmlBinder.addConflictRow(own, resolvedTarget, null);
     if (insert.alias() != null && !own.hasSource(insert.alias())) {
       own.alias(insert.alias());
     }
@@ -345,7 +348,7 @@ final class InsertBinder {
         conflict.at(),
         List.copyOf(elements),
         elementsWhere == null ? null : ofTable.condition(elementsWhere, "WHERE"),
-        conflict.constraint(),
+        dmlBinder.constraint(conflict, resolvedTarget),
         update);
   }
 
@@ -354,7 +357,7 @@ final class InsertBinder {
       DataStatement.OnConflict conflict,
       ResolvedTarget resolvedTarget) {
     Scope scope = scope(insert, resolvedTarget);
-    resolvedTarget.named().addTo(scope, "excluded", resolvedTarget.target().relation());
+    dmlBinder.addConflictRow(scope, resolvedTarget, "excluded");
     Expression where = conflict.where();
     return new BoundDml.ConflictUpdate(
         dmlBinder.assignments(conflict.assignments(), resolvedTarget, scope, 0),

@@ -50,11 +50,6 @@ record InsertedColumns(TargetRelation named, List<Integer> places) {
     return named.ordinal(places.get(value), "insert into");
   }
 
-  /// Returns the column names for the first `values` values.
-  List<String> names(int values) {
-    return places.stream().limit(values).map(at -> named.named().columns().get(at).name()).toList();
-  }
-
   /// Returns the column ordinals for the first `values` values.
   List<Integer> first(int values) {
     List<Integer> ordinals = new ArrayList<>(values);

@@ -9,7 +9,9 @@ import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.Join.Kind;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.OuterReferences;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -107,8 +109,8 @@ record JoinBinder(
                 .toList()
             : join.using().columns();
     ExplicitForms forms = context.explicitForms();
-    if (forms != null && join.natural()) {
-      forms.onColumnList(join, names);
+    if (forms != null && names.isEmpty()) {
+      forms.onNoCommonColumn(join);
     }
     List<BoundExpression> conditions = new ArrayList<>();
     for (String name : names) {
@@ -123,9 +125,22 @@ record JoinBinder(
       SqlType common = context.coercion.commonType(both, "JOIN/USING");
       conditions.add(
           context.operators.call(OperatorName.of("="), both.getFirst(), both.getLast(), join.at()));
-      BoundExpression one = merged(kind, both.getFirst(), both.getLast(), common);
+      List<BoundExpression> converted = context.coercion.allToCommon(both, common, "JOIN/USING");
+      int modifier = Coercion.commonModifier(converted);
+      int side = keptSide(kind, both.getFirst(), both.getLast(), common, modifier);
+      BoundExpression one =
+          side < 0
+              ? new BoundExpression.Coalesce(join.at(), common, modifier, converted)
+              : context.coercion.implicit(both.get(side), common);
       context.references.resolvingColumns(join.at());
-      scope.merge(conditions.size() - 1, leftColumn, rightColumn, one);
+      int index = conditions.size() - 1;
+      List<Scope.Named> sides = List.of(leftColumn, rightColumn);
+      Runnable onRead =
+          forms == null
+              ? () -> {}
+              : forms.onUsing(
+                  join, index, sides, equalsOf(both), side < 0 ? null : sides.get(side), common);
+      scope.merge(index, leftColumn, rightColumn, one, onRead);
     }
     if (join.using() != null && join.using().alias() != null) {
       scope.nameMerged(join.using().alias(), names.size());
@@ -144,23 +159,29 @@ record JoinBinder(
         : column.expression();
   }
 
-  /// Returns the merged column of `USING`. Except in a full join, it is one of the two input
-  /// columns and has that column's collation.
-  private BoundExpression merged(
-      Kind kind, BoundExpression left, BoundExpression right, SqlType common) {
-    Coercion coercion = context.coercion;
-    List<BoundExpression> both = coercion.allToCommon(List.of(left, right), common, "JOIN/USING");
-    int modifier = Coercion.commonModifier(both);
+  /// Returns the name of the operator that compares two columns, as stored SQL has it.
+  private OperatorName equalsOf(List<BoundExpression> both) {
+    OperatorName equals = OperatorName.of("=");
+    int id = context.operators.resolve(equals, both, join.at()).operator().id();
+    return id < CatalogSnapshot.FIRST_USER_ID
+        ? equals
+        : new OperatorName(List.of(new IdName(IdName.Kind.OBJECT, id).name()), "=", true);
+  }
+
+  /// Returns which input column of `USING` is the merged one, whose collation it has: 0 for the
+  /// left, 1 for the right, and -1 in a full join.
+  private static int keptSide(
+      Kind kind, BoundExpression left, BoundExpression right, SqlType common, int modifier) {
     return switch (kind) {
-      case LEFT -> coercion.implicit(left, common);
-      case RIGHT -> coercion.implicit(right, common);
-      case FULL -> new BoundExpression.Coalesce(join.at(), common, modifier, both);
+      case LEFT -> 0;
+      case RIGHT -> 1;
+      case FULL -> -1;
       case INNER -> {
         // PostgreSQL prefers the side that needs no conversion. The choice is observable only in
         // these cases.
         boolean differ = !left.type().collatesLike(right.type()) || common.equals(Types.NUMERIC);
         boolean onlyRightFits = !fits(left, common, modifier) && fits(right, common, modifier);
-        yield coercion.implicit(differ && onlyRightFits ? right : left, common);
+        yield differ && onlyRightFits ? 1 : 0;
       }
     };
   }

@@ -28,6 +28,14 @@ record LockingClauses(List<Query.Locking> clauses) {
     return found;
   }
 
+  /// Returns the names by which the clauses refer to an item.
+  List<QualifiedName> naming(String item) {
+    return clauses.stream()
+        .flatMap(clause -> clause.tables().stream())
+        .filter(name -> name.last().equals(item))
+        .toList();
+  }
+
   /// Merges two clauses. The stronger lock wins; `NOWAIT` takes precedence over `SKIP LOCKED`, and
   /// that over waiting.
   private static RowLock both(RowLock one, RowLock other) {

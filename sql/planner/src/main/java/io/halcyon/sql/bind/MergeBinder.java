@@ -63,9 +63,8 @@ final class MergeBinder {
     Scope both = new Scope(null);
     both.addAll(sourceScope);
     List<OutputColumn> columns = target.stored().outputs();
-    resolvedTarget
-        .named()
-        .addTo(both, FromBinder.aliasName(merge.table().alias()), target.stored());
+    dmlBinder.addTarget(
+        both, resolvedTarget, merge.table().name(), FromBinder.aliasName(merge.table().alias()));
     sourceScope.hide(name);
     BoundExpression on =
         new ExpressionBinder(context, both, Clause.ON, queries).condition(merge.on(), "JOIN/ON");

@@ -16,6 +16,7 @@ import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.function.UserCasts;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -95,6 +96,7 @@ final class OperatorBinder {
       throw SqlError.unsupported("operator " + described(name.symbol(), types), at);
     }
     listener.accept(function, at);
+    coercion.references.operator(operator, at);
     return switch (Polymorphism.solve(types, declared, operator.result())) {
       case Polymorphism.Solution(List<SqlType> arguments, SqlType result) ->
           new Resolved(operator, function, arguments, result);
@@ -114,14 +116,23 @@ final class OperatorBinder {
     // Stored SQL text may name the schema that an extension was in when the text was written.
     boolean ofExtension = Lists.any(types, Extension::has) || name.symbol().matches("%|<->");
     boolean builtIn = name.schema().isEmpty() || name.schema().getFirst().equals("pg_catalog");
-    if (!builtIn && !catalog.hasSchema(name.schema().getFirst()) && !ofExtension) {
+    if (!builtIn
+        && !IdName.is(name.schema().getFirst())
+        && !catalog.hasSchema(name.schema().getFirst())
+        && !ofExtension) {
       throw new SqlError(
           SqlState.INVALID_SCHEMA_NAME,
           "schema \"" + name.schema().getFirst() + "\" does not exist",
           at);
     }
+    boolean byId =
+        !builtIn
+            && IdName.of(name.schema().getFirst()) instanceof IdName id
+            && id.kind() == IdName.Kind.OBJECT;
     List<Operator> system =
-        plausible(ExtensionOperators.candidates(catalog, name, types, at), types);
+        byId
+            ? List.of()
+            : plausible(ExtensionOperators.candidates(catalog, name, types, at), types);
     // Unless its schema is named, an untrusted role's operator takes only the calls that no other
     // operator accepts.
     List<Operator> fitting =
@@ -131,9 +142,10 @@ final class OperatorBinder {
                 Lists.filter(
                     offered, each -> each.isTrustedWith(types) || !name.schema().isEmpty()),
                 types),
-            types);
+            types,
+            at);
     if (fitting.isEmpty() && !offered.isEmpty()) {
-      fitting = fitting(merged(system, offered, types), types);
+      fitting = fitting(merged(system, offered, types), types, at);
     }
     if (fitting.size() != 1) {
       throw notFound(name.symbol(), types, !fitting.isEmpty(), at);
@@ -179,13 +191,13 @@ final class OperatorBinder {
   }
 
   /// Returns the best candidate, all that accept the types if none is best, or none.
-  private List<Operator> fitting(List<Operator> candidates, List<SqlType> types) {
+  private List<Operator> fitting(List<Operator> candidates, List<SqlType> types, Position at) {
     @Nullable Operator exact =
         types.size() == 1 ? exact(candidates, types) : exactAssumingAlike(candidates, types);
     if (exact != null) {
       return List.of(exact);
     }
-    UserCasts casts = coercion.custom.casts();
+    UserCasts casts = coercion.casts(at);
     List<Candidate<Operator>> matching =
         CandidateChoice.matching(
             types, Lists.map(candidates, each -> new Candidate<>(each, operands(each))), casts);

@@ -65,6 +65,9 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
                 : isSlice(step) ? -subscripts.size() : subscripts.size();
         if (isField(step)) {
           context.references.field(part, head, column.at());
+          if (context.explicitForms() instanceof ExplicitForms forms) {
+            forms.onField(step.path().getFirst(), part);
+          }
         }
         arguments.add(new BoundExpression.Constant(column.at(), Types.INT4, -1, head));
         arguments.addAll(subscripts);

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -30,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Binds queries; the entry point of the package. One binder binds one statement; not thread-safe.
 public final class QueryBinder {
+  /// The name of the `FROM` item that a sorted `VALUES` list is bound as.
+  static final String VALUES_ALIAS = "*VALUES*";
+
   private final BindContext context;
   private CommonTables commonTables = CommonTables.NONE;
   // Whether the binder is below the top level of the statement.
@@ -50,24 +52,11 @@ public final class QueryBinder {
   ///
   /// @throws SqlError if the query is semantically invalid
   public static BoundQuery bind(Query query, Catalog catalog, SessionContext session) {
-    return bind(query, catalog, session, (_, _) -> {});
-  }
 
-  /// @param literals receives each literal in the query's own text and the constant that it is
-  ///   parsed as
-  public static BoundQuery bind(
-      Query query,
-      Catalog catalog,
-      SessionContext session,
-      BiConsumer<String, BoundExpression.Constant> literals) {
     return SystemColumns.asNeeded(system -> {
       BindContext context = new BindContext(catalog, session, List.of(), true);
       context.systemColumns = system;
-      context.coercion.onLiteral((written, meant) -> {
-        if (context.view == 0) {
-          literals.accept(written, meant);
-        }
-      });
+
       return new QueryBinder(context).query(query, null);
     });
   }
@@ -152,7 +141,7 @@ public final class QueryBinder {
           ordered(query, rows(values, new Scope(outer)), outer);
       case Query.Values values -> {
         Query list = new Query(values.at(), null, values, List.of(), null, List.of());
-        TableRef.Alias name = new TableRef.Alias("*VALUES*", List.of(), List.of());
+        TableRef.Alias name = new TableRef.Alias(VALUES_ALIAS, List.of(), List.of());
         TableRef item = new TableRef.Subquery(values.at(), false, list, name);
         yield select(query, allOf(item, values.at()), outer);
       }
@@ -261,6 +250,9 @@ public final class QueryBinder {
           .withDetail("Only result column names can be used, not expressions or functions.")
           .withHint(
               "Add the expression/function to every SELECT, or move the UNION into a FROM clause.");
+    }
+    if (context.explicitForms() instanceof ExplicitForms forms) {
+      forms.onOutputName(written, index, null);
     }
     OutputColumn column = columns.get(index);
     return new BoundExpression.Column(

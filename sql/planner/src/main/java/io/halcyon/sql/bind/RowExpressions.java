@@ -13,6 +13,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Cast;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.type.Domain;
@@ -43,13 +44,14 @@ public final class RowExpressions {
   /// @param relation null if no columns may be referenced
   public static RowExpressions over(
       Catalog catalog, SessionContext session, @Nullable RelationDescriptor relation) {
+    BindContext context = new BindContext(catalog, session, List.of(), true);
     Scope scope = new Scope(null);
     if (relation != null) {
       scope.add(relation.name(), relation.schema(), relation.outputs());
       scope.reportReads(catalog.references().columnsOf(relation, ColumnUse.UNCHECKED));
+      context.describe(scope, items -> items.ownRow("", relation));
     }
-    return new RowExpressions(
-        new BindContext(catalog, session, List.of(), true), scope, Clause.VALUES);
+    return new RowExpressions(context, scope, Clause.VALUES);
   }
 
   /// Returns a binder for the `USING` expression that converts a column to another type.
@@ -71,6 +73,7 @@ public final class RowExpressions {
     Scope scope = new Scope(null);
     scope.addTable(table.name(), table.schema(), table.outputs(), table.id());
     scope.reportReads(context.references.columnsOf(table, ColumnUse.UNCHECKED));
+    context.describe(scope, items -> items.row(IdName.OWNER, table));
     return new RowExpressions(context, scope, Clause.POLICY);
   }
 
@@ -81,6 +84,7 @@ public final class RowExpressions {
     for (String row : List.of("old", "new")) {
       both.add(row, null, relation.outputs());
       both.reportReads(context.references.columnsOf(relation, ColumnUse.UNCHECKED));
+      context.describe(both, items -> items.ownRow(row, relation));
     }
     return new RowExpressions(context, both, clause);
   }

@@ -50,7 +50,7 @@ public final class RowFields {
   }
 
   /// Returns the row of `item.*` or `(row).*`; null for any other expression.
-  static @Nullable Expression starred(Expression expression) {
+  public static @Nullable Expression starred(Expression expression) {
     if (expression instanceof Expression.Indirection(Position at, Expression base, var path)
         && path.getLast() instanceof Accessor.AllFields) {
       return path.size() == 1

@@ -7,6 +7,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.Position;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.type.Types;
@@ -49,9 +50,9 @@ final class RowMarks {
             query,
             new Spelling() {
               @Override
-              public List<Query.Item> items(Query.Select select) {
+              public List<Query.Item> items(List<Query.Item> written) {
                 return Lists.filter(
-                    select.items(),
+                    written,
                     item -> !(item.expression() instanceof Expression.ColumnRef all && all.star()));
               }
 
@@ -60,6 +61,9 @@ final class RowMarks {
                 if (expression instanceof Expression.ColumnRef(_, List<String> parts, boolean star)
                     && (parts.size() == 1 || (star && !parts.isEmpty()))) {
                   names.add(parts.getLast());
+                } else if (expression instanceof Expression.ColumnRef whole
+                    && whole.parts().contains(IdName.WHOLE_ROW)) {
+                  names.add(whole.parts().getFirst());
                 }
                 return null;
               }

@@ -111,6 +111,11 @@ public final class Scope {
     return width;
   }
 
+  /// Returns the scope that encloses all others.
+  Scope outermost() {
+    return outer == null ? this : outer.outermost();
+  }
+
   /// Returns the number of enclosing scopes.
   int depth() {
     return outer == null ? 0 : outer.depth() + 1;
@@ -140,6 +145,11 @@ public final class Scope {
   /// Sets the callback for reads of the last added item's columns.
   void reportReads(ColumnUse reads) {
     sources.getLast().reportReads(reads);
+  }
+
+  /// Adds a second callback for reads of the last added item's columns.
+  void alsoReportReads(ColumnUse reads) {
+    sources.getLast().alsoReportReads(reads);
   }
 
   /// Records that the last added item has the columns of a table, and then its stored row values.
@@ -273,12 +283,12 @@ public final class Scope {
   /// Merges the two input columns of a `USING` column.
   ///
   /// @param at the output position; merged columns come first, in order
-  void merge(int at, Named left, Named right, BoundExpression expression) {
+  void merge(int at, Named left, Named right, BoundExpression expression, Runnable onRead) {
     left.onRead().run();
     right.onRead().run();
     shown.remove(left);
     shown.remove(right);
-    shown.add(at, new Named(left.name(), expression, ""));
+    shown.add(at, new Named(left.name(), expression, "", onRead, true));
   }
 
   /// Marks the items whose columns lie in a range as being on the nullable side of an outer join.
@@ -498,7 +508,6 @@ public final class Scope {
     if (parts.isEmpty()) {
       return read(Lists.map(shown, named -> named.as(BoundTrees.placed(named.expression(), at))));
     }
-    String name = parts.getLast();
     FromItem source = item(parts, at);
     if (source != null) {
       return read(
@@ -510,9 +519,7 @@ public final class Scope {
     List<Named> around = outer == null ? null : outer.star(parts, at);
     return around == null
         ? null
-        : around.stream()
-            .map(named -> new Named(named.name(), BoundTrees.raise(named.expression(), 1), name))
-            .toList();
+        : around.stream().map(named -> named.as(BoundTrees.raise(named.expression(), 1))).toList();
   }
 
   /// Returns the most similar column of the query's own items as `item.column`, or null if none is

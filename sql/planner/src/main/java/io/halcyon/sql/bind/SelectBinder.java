@@ -210,8 +210,8 @@ final class SelectBinder {
     boolean hides = input != null && (written.at().stored() || !OuterReferences.in(input));
     BoundExpression output = hides ? null : list.find(written, clause);
     ExplicitForms forms = context.explicitForms();
-    if (forms != null && output != null && clause == Clause.GROUP_BY) {
-      forms.onOutputName(written, list.indexOf(output));
+    if (forms != null && output != null && written instanceof Expression.ColumnRef) {
+      forms.onOutputName(written, list.indexOf(output), list.written(list.indexOf(output)));
     }
     return output == null ? expressions(clause).bind(written) : output;
   }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class SelectList {
   private final List<OutputColumn> columns = new ArrayList<>();
   private final List<BoundExpression> expressions = new ArrayList<>();
+  private final List<Expression> written = new ArrayList<>();
   private boolean separate;
 
   /// Binds the items and expands each `*`.
@@ -26,6 +27,7 @@ final class SelectList {
     for (Query.Item item : items) {
       for (Scope.Named column : columnsOf(item, binder, scope)) {
         list.add(column.name(), column.expression());
+        list.written.add(item.expression());
       }
       Limits.requireSelectList(list.size(), item.at());
     }
@@ -57,6 +59,11 @@ final class SelectList {
   /// values.
   void separateEqualColumns() {
     separate = true;
+  }
+
+  /// Returns the item of the select list that gives a column.
+  Expression written(int index) {
+    return written.get(index);
   }
 
   int size() {

@@ -99,11 +99,13 @@ final class SetClause {
   private void assign(DataStatement.Target column, Expression value) {
     int ordinal = ordinal(column);
     if (column.path().isEmpty() && value instanceof Expression.Default) {
-      if (target.kinds().get(ordinal) != Target.Kind.GENERATED) {
-        bound.put(
-            ordinal,
-            DmlBinder.orNull(target.defaults().get(ordinal), target, ordinal, column.at()));
-      }
+      // The writer computes a generated column because it is assigned.
+      boolean generated = target.kinds().get(ordinal) == Target.Kind.GENERATED;
+      bound.put(
+          ordinal,
+          generated
+              ? stored(ordinal, column.at())
+              : DmlBinder.orNull(target.defaults().get(ordinal), target, ordinal, column.at()));
       return;
     }
     requirePlain(ordinal);

@@ -160,6 +160,10 @@ record TargetRelation(
       if (all.get(i).name().equals(column.column()) && !all.get(i).hidden()) {
         catalog.references().resolvingColumns(column.at());
         catalog.references().columnsOf(named, ColumnUse.UNCHECKED).add(i);
+        if (catalog.references() instanceof ExplicitForms.Source source
+            && source.forms() instanceof ExplicitForms forms) {
+          forms.onTarget(column, named, i);
+        }
         return i;
       }
     }

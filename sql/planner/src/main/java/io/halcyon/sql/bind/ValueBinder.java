@@ -204,10 +204,11 @@ final class ValueBinder {
   }
 
   /// Binds subscripts.
-  BoundExpression indirection(Expression.Indirection indirection) {
+  BoundExpression indirection(Expression.Indirection written) {
     // Splits the path at field accesses: the prefix and the field are each bound as a separate
     // value.
-    List<Accessor> path = indirection.path();
+    List<Accessor> path = context.ids.named(written.path(), written.at());
+    var indirection = new Expression.Indirection(written.at(), written.base(), path);
     for (int cut = path.size() - 1; cut > 0; cut--) {
       if (path.get(cut) instanceof Accessor.Field || path.get(cut - 1) instanceof Accessor.Field) {
         Expression first =
@@ -217,13 +218,21 @@ final class ValueBinder {
       }
     }
     BoundExpression base = expressions.bind(indirection.base());
+    ExplicitForms forms = context.explicitForms();
+    if (forms != null && path.getFirst() instanceof Accessor.Field) {
+      forms.onField(path.getFirst(), base.type());
+    }
     BoundExpression.RowConstructor row = RowFields.constructor(base);
     if (row != null
         && path.getFirst() instanceof Accessor.Field(String column)
         && indirection.base() instanceof Expression.ColumnRef item
         && expressions.namesItem(item)) {
-      return expressions.bind(
-          new Expression.ColumnRef(item.at(), List.of(item.parts().getFirst(), column), false));
+      var named =
+          new Expression.ColumnRef(item.at(), List.of(item.parts().getFirst(), column), false);
+      if (forms != null) {
+        forms.onPrefix(path.getFirst(), named);
+      }
+      return expressions.bind(named);
     }
     if (row != null
         && indirection.path().size() == 1
@@ -244,7 +253,12 @@ final class ValueBinder {
     }
     if (path.getFirst() instanceof Accessor.Field(String function)
         && expressions.takesRow(function, base)) {
-      return expressions.computedField(indirection, indirection.base(), function);
+      Expression.Call call =
+          ExpressionBinder.computedField(indirection.at(), indirection.base(), function);
+      if (forms != null) {
+        forms.onPrefix(path.getFirst(), call);
+      }
+      return expressions.calls().bind(call);
     }
     List<Accessor> subscripts = new ArrayList<>();
     for (Accessor accessor : indirection.path()) {
@@ -351,7 +365,7 @@ final class ValueBinder {
       BoundExpression step = expressions.bind(expression);
       boolean toInteger = isInteger(step.type());
       SqlType wanted = toInteger ? Types.INT4 : Types.TEXT;
-      if (!coercion.possible(step.type(), wanted, Cast.Context.IMPLICIT)) {
+      if (!coercion.possible(step.type(), wanted, Cast.Context.IMPLICIT, step.at())) {
         throw new SqlError(
                 SqlState.DATATYPE_MISMATCH,
                 "subscript type " + step.type() + " is not supported",

@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An index, with its expressions bound to the table's columns.
@@ -26,6 +27,11 @@ public record IndexLayout(
     EntryLayout entries, List<BoundExpression> expressions, @Nullable BoundExpression predicate) {
   public IndexDescriptor index() {
     return entries.index();
+  }
+
+  /// Returns its expressions and its predicate.
+  public List<BoundExpression> computed() {
+    return Stream.concat(expressions.stream(), Stream.ofNullable(predicate)).toList();
   }
 
   /// Returns all index parts as expressions, including plain columns.

@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.RowCodec;
 import io.halcyon.sql.lexer.QuotedName;
@@ -13,17 +14,51 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// One version of a table with its index and partition key expressions bound. Together with
 /// statistics, it is all that the planner needs to enumerate access paths. Immutable.
 ///
 /// @param indexes all indexes, the primary one first
 /// @param partitionKey the parts of the partition key; empty unless the table is partitioned
+/// @param agreements for each key that depends on settings, by index number, whether a session
+///   computes the same values
 public record IndexedTable(
-    TableDescriptor table, List<IndexLayout> indexes, List<BoundExpression> partitionKey) {
+    TableDescriptor table,
+    List<IndexLayout> indexes,
+    List<BoundExpression> partitionKey,
+    Map<Integer, Predicate<SessionContext>> agreements) {
+  /// Stands for the partition key among the numbers of indexes.
+  public static final int PARTITION_KEY = 0;
+
   public IndexedTable {
     indexes = List.copyOf(indexes);
     partitionKey = List.copyOf(partitionKey);
+    agreements = Map.copyOf(agreements);
+  }
+
+  /// Returns the numbers of the keys that a session's settings keep its queries from using.
+  public Set<Integer> unusableIn(SessionContext session) {
+    return agreements.entrySet().stream()
+        .filter(each -> !each.getValue().test(session))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  /// Returns the table without the keys that are {@link #unusableIn} a session.
+  public IndexedTable seenBy(SessionContext session) {
+    if (agreements.isEmpty()) {
+      return this;
+    }
+    Set<Integer> unusable = unusableIn(session);
+    return new IndexedTable(
+        table,
+        Lists.filter(indexes, each -> !unusable.contains(each.index().number())),
+        unusable.contains(PARTITION_KEY) ? List.of() : partitionKey,
+        Map.of());
   }
 
   /// Binds the expressions that a descriptor stores as text.
@@ -35,7 +70,8 @@ public record IndexedTable(
         table,
         Lists.map(
             table.indexes(), index -> bind(new EntryLayout(table, index, codec), expressions)),
-        bindPartitionKey(table, expressions));
+        bindPartitionKey(table, expressions),
+        Map.of());
   }
 
   private static IndexLayout bind(EntryLayout entries, RowExpressions expressions) {

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// Finds the partitions that may contain rows that satisfy the predicates. The predicates are still
 /// checked on each row, so ignoring one is always safe.
 ///
-/// @param key the partition key, normalized by {@link Comparison#subject}
+/// @param key the partition key, normalized by {@link Comparison#subject}; empty if the session
+///   would compute other values than those that routed the rows
 /// @param context evaluates parameters and subqueries; null during planning, when only constants
 ///   are used
 public record PartitionPruner(
@@ -34,6 +35,9 @@ public record PartitionPruner(
 
   /// Returns the positions of the remaining partitions in the scheme.
   public BitSet prune(List<BoundExpression> predicates) {
+    if (key.isEmpty()) {
+      return scheme.all();
+    }
     List<BoundExpression> conjuncts = new ArrayList<>();
     predicates.forEach(each -> flatten(each, conjuncts));
     BitSet found = byComparisons(Lists.filter(Comparison.among(conjuncts), this::isKnown));
@@ -76,7 +80,8 @@ public record PartitionPruner(
   /// Returns whether a comparison restricts a part of the key.
   public boolean restricts(Comparison comparison, int part) {
     SqlType type = scheme.types().get(part);
-    return comparison.subject().equals(key.get(part))
+    return !key.isEmpty()
+        && comparison.subject().equals(key.get(part))
         && comparison.kind() != Comparison.Kind.NOT_NULL
         && comparison.kind() != Comparison.Kind.DESCENDANT
         && IndexMatch.comparable(type, comparison.valueType())

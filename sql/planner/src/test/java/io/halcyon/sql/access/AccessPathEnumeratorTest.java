@@ -6,6 +6,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.plan.CatalogFixture;
@@ -40,7 +41,9 @@ class AccessPathEnumeratorTest {
   }
 
   private static List<AccessPath> forwardPaths(TableAccess access) {
-    return Lists.filter(AccessPathEnumerator.paths(CATALOG, access), path -> !path.reverse());
+    return Lists.filter(
+        AccessPathEnumerator.paths(CATALOG, access, SessionContext.FOR_TEXTS),
+        path -> !path.reverse());
   }
 
   private static List<String> names(String... predicates) {
@@ -92,7 +95,9 @@ class AccessPathEnumeratorTest {
 
     assertThat(
             AccessPathEnumerator.boundingPredicates(
-                CATALOG, access, AccessPathEnumerator.cheapest(CATALOG, access)))
+                CATALOG,
+                access,
+                AccessPathEnumerator.cheapest(CATALOG, access, SessionContext.FOR_TEXTS)))
         .containsExactly(access.conditions().getFirst());
   }
 }

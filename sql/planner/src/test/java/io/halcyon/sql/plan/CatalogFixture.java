@@ -175,6 +175,7 @@ public final class CatalogFixture implements TableMetadata {
             null,
             null,
             List.of(),
+            Map.of(),
             Map.of()));
   }
 

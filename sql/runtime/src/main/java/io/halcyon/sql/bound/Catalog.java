@@ -9,6 +9,7 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.PredefinedCollations;
 import io.halcyon.sql.type.SqlType;
@@ -99,6 +100,11 @@ public interface Catalog {
   /// Returns the name of a collation, for messages.
   default String collationName(int oid) {
     return Objects.requireNonNullElse(PredefinedCollations.name(oid), Integer.toString(oid));
+  }
+
+  /// Returns the current name of a column, a field or an index; null if it has been dropped.
+  default @Nullable String partName(IdName part) {
+    return null;
   }
 
   /// Returns the collation of the database; null if that orders by code point.
@@ -196,7 +202,10 @@ public interface Catalog {
         }
 
         private static boolean isBuiltIn(List<String> name) {
-          return name.size() == 1 || (name.size() == 2 && name.getFirst().equals("pg_catalog"));
+          return name.size() == 1
+              || (name.size() == 2
+                  && (name.getFirst().equals("pg_catalog")
+                      || name.getFirst().equals(IdName.BUILT_IN)));
         }
       };
 }

@@ -2,8 +2,12 @@ package io.halcyon.sql.bound;
 
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /// Receives each name that the binder resolves in one SQL text, with its position. The binder may
@@ -28,6 +32,16 @@ public interface ReferenceListener {
   /// @param at the position of the indirection that selects it
   default void field(SqlType row, int index, Position at) {}
 
+  /// Returns a callback for the columns of a function in `FROM`, which may be fields of its result.
+  ///
+  /// @param calls the result type of each call, with the names of its columns
+  default ColumnUse fieldsOf(List<Map.Entry<SqlType, List<String>>> calls) {
+    return ColumnUse.UNCHECKED;
+  }
+
+  /// Called for a literal that has a user's object by its id, as `regproc` and similar types do.
+  default void objectLiteral(IdName object, Position at) {}
+
   /// Called for `ON CONFLICT ON CONSTRAINT`.
   ///
   /// @param at the position of the `ON CONFLICT` clause
@@ -42,6 +56,9 @@ public interface ReferenceListener {
 
   /// Called for a call by name, but not for the function of an operator or a cast.
   default void function(Function function, Position at) {}
+
+  /// Called for each operator, built in or not.
+  default void operator(Operator operator, Position at) {}
 
   /// Called for a user-defined operator, cast or text search object.
   default void customObject(int id, Position at) {}

@@ -14,6 +14,7 @@ import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.RangeConstructors;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
@@ -194,6 +195,9 @@ public final class CatalogView implements Catalog {
 
   @Override
   public @Nullable RelationDescriptor relation(List<String> name) {
+    if (IdName.is(name.getLast())) {
+      return byId(name) instanceof Relation found ? snapshot.described(found) : null;
+    }
     RelationDescriptor used = inside == null ? null : used(inside, name);
     if (used != null) {
       return used;
@@ -215,12 +219,24 @@ public final class CatalogView implements Catalog {
         : null;
   }
 
+  private @Nullable Descriptor byId(List<String> name) {
+    return new IdNames(snapshot).object(name);
+  }
+
+  @Override
+  public @Nullable String partName(IdName part) {
+    return new IdNames(snapshot).partName(part);
+  }
+
   private @Nullable Relation stored(String schemaName, String name) {
     SchemaDescriptor schema = snapshot.schema(schemaName);
     return schema == null ? null : snapshot.relation(schema.id(), name);
   }
 
   private List<String> schemas(List<String> name) {
+    if (name.getFirst().equals(IdName.BUILT_IN)) {
+      return List.of();
+    }
     return switch (name.size()) {
       case 1 -> searchPath;
       case 2 -> List.of(name.getFirst());
@@ -296,6 +312,10 @@ public final class CatalogView implements Catalog {
 
   @Override
   public @Nullable SqlType type(List<String> name) {
+    IdName id = IdName.of(name.getLast());
+    if (id != null) {
+      return id.kind() == IdName.Kind.OBJECT ? null : snapshot.findType(id.id());
+    }
     SqlType builtIn = Catalog.BUILT_IN.type(name);
     // User-defined types with these names may predate the built-in ones.
     if (builtIn != null
@@ -353,6 +373,9 @@ public final class CatalogView implements Catalog {
 
   /// Returns the user-defined collation with this name, or null.
   public @Nullable CollationDescriptor userCollation(List<String> name) {
+    if (IdName.is(name.getLast())) {
+      return byId(name) instanceof CollationDescriptor found ? found : null;
+    }
     if (Catalog.BUILT_IN.collation(name) != null) {
       return null;
     }
@@ -390,6 +413,9 @@ public final class CatalogView implements Catalog {
 
   /// Returns the user-defined type with this name, or null.
   public @Nullable UserDefinedType userType(List<String> name) {
+    if (IdName.is(name.getLast())) {
+      return byId(name) instanceof UserDefinedType found ? found : null;
+    }
     for (String schemaName : schemas(name)) {
       SchemaDescriptor schema = snapshot.schema(schemaName);
       UserDefinedType found =
@@ -490,6 +516,9 @@ public final class CatalogView implements Catalog {
   }
 
   private List<FunctionDescriptor> alongPath(List<String> name) {
+    if (IdName.is(name.getLast())) {
+      return byId(name) instanceof FunctionDescriptor function ? List.of(function) : List.of();
+    }
     List<FunctionDescriptor> found = new ArrayList<>();
     for (String schemaName : schemas(name)) {
       SchemaDescriptor schema = snapshot.schema(schemaName);

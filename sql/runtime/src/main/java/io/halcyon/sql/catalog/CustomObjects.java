@@ -126,7 +126,7 @@ public final class CustomObjects implements UserCasts {
   }
 
   private List<CustomObject> search(FunctionDescriptor function) {
-    UnboundNames names = UnboundNames.of(function);
+    UnboundNames names = UnboundNames.of(function, catalog);
     List<SqlType> types = new ArrayList<>(signatureOf(function));
     for (String name : names.names()) {
       for (Descriptor named : catalog.lookUp(Lookup.UNQUALIFIED_NAME, name)) {

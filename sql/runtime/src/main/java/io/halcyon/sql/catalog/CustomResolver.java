@@ -6,6 +6,7 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.UserCasts;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -52,6 +53,12 @@ public record CustomResolver(
     CatalogSnapshot catalog = view.snapshot();
     if (catalog.customObjects().operators().isEmpty()) {
       return List.of();
+    }
+    if (!schema.isEmpty() && IdName.is(schema.getFirst())) {
+      return new IdNames(catalog).object(schema) instanceof OperatorDescriptor operator
+              && operator.name().equals(symbol)
+          ? List.of(operator)
+          : List.of();
     }
     return (schema.isEmpty() ? view.searchPath() : List.of(schema.getLast()))
         .stream()

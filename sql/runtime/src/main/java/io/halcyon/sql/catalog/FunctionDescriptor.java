@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///   bodies; false if it predates that feature, since indexes may store those functions' results
 /// @param aggregate null unless it is an aggregate, which has no body
 /// @param bound whether the body is a `RETURN` or `BEGIN ATOMIC` body in stored form, whose names
-///   were resolved when it was created (docs/internals/catalog-and-ddl.md#bound-bodies)
+///   were resolved when it was created (docs/internals/stored-sql.md)
 public record FunctionDescriptor(
     int id,
     int schema,

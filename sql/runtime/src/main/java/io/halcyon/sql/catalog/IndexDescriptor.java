@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// @param declared the columns of a primary key in declaration order, if `DISTRIBUTE BY` has
 ///   reordered its parts; otherwise empty
 /// @param local whether it was created `WITH (local)`, and so is local whatever its parts are
+/// @param settings those that its expressions depend on; null if it has no expression, or is older
+///   than cluster version 22
 public record IndexDescriptor(
     int id,
     int number,
@@ -54,7 +56,8 @@ public record IndexDescriptor(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean deferrable,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean initiallyDeferred,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> declared,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean local)
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean local,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<RecordedSetting> settings)
     implements Deferrable {
   public static final int PRIMARY = 1;
 
@@ -62,6 +65,7 @@ public record IndexDescriptor(
     parts = List.copyOf(parts);
     include = List.copyOf(include);
     declared = List.copyOf(Objects.requireNonNullElse(declared, List.of()));
+    settings = settings == null ? null : List.copyOf(settings);
   }
 
   /// Creates an index whose entries use the table's storage id.
@@ -97,7 +101,8 @@ public record IndexDescriptor(
         false,
         false,
         List.of(),
-        false);
+        false,
+        null);
   }
 
   /// The state of the index during an online schema change.
@@ -363,7 +368,8 @@ public record IndexDescriptor(
         deferrable,
         initiallyDeferred,
         declared,
-        local);
+        local,
+        settings);
   }
 
   /// Returns how many columns of the shard key follow its parts in a key, even those that are among
@@ -488,7 +494,8 @@ public record IndexDescriptor(
         deferrable,
         initiallyDeferred,
         declared,
-        local);
+        local,
+        settings);
   }
 
   /// Returns a copy that backs a constraint.
@@ -511,7 +518,8 @@ public record IndexDescriptor(
         mayWait,
         waits,
         declared,
-        local);
+        local,
+        settings);
   }
 
   /// Returns whether keys are unique at all times, even within a transaction.
@@ -541,7 +549,8 @@ public record IndexDescriptor(
         deferrable,
         initiallyDeferred,
         Lists.map(declared, columns::applyAsInt),
-        local);
+        local,
+        settings);
   }
 
   public IndexDescriptor inState(State newState) {
@@ -563,6 +572,7 @@ public record IndexDescriptor(
         deferrable,
         initiallyDeferred,
         declared,
-        local);
+        local,
+        settings);
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.type.Collation;
@@ -9,9 +10,15 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// `PARTITION BY`: the columns and expressions that decide which partition stores a row.
-public record PartitionKey(Strategy strategy, List<IndexDescriptor.Part> parts) {
+///
+/// @param settings as {@link IndexDescriptor#settings}
+public record PartitionKey(
+    Strategy strategy,
+    List<IndexDescriptor.Part> parts,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<RecordedSetting> settings) {
   /// Id of a partitioned table's hidden column that names a row's partition.
   public static final int TABLE_OID = -6;
 
@@ -20,6 +27,11 @@ public record PartitionKey(Strategy strategy, List<IndexDescriptor.Part> parts) 
 
   public PartitionKey {
     parts = List.copyOf(parts);
+    settings = settings == null ? null : List.copyOf(settings);
+  }
+
+  PartitionKey withParts(List<IndexDescriptor.Part> others) {
+    return new PartitionKey(strategy, others, settings);
   }
 
   /// How keys map to partitions.
@@ -51,8 +63,7 @@ public record PartitionKey(Strategy strategy, List<IndexDescriptor.Part> parts) 
   }
 
   PartitionKey respelled(UnaryOperator<String> respelled) {
-    return new PartitionKey(
-        strategy,
+    return withParts(
         Lists.map(
             parts,
             part ->
@@ -63,7 +74,7 @@ public record PartitionKey(Strategy strategy, List<IndexDescriptor.Part> parts) 
 
   /// Returns a copy with other ids for its types and collations.
   public PartitionKey renumbered(IntUnaryOperator ids) {
-    return new PartitionKey(strategy, Lists.map(parts, part -> renumbered(part, ids)))
+    return withParts(Lists.map(parts, part -> renumbered(part, ids)))
         .respelled(text -> RegclassIds.withRelations(text, ids));
   }
 

@@ -65,9 +65,9 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
         .anyMatch(type -> type.kind() == SqlType.Kind.PSEUDO || type.isRow());
   }
 
-  private static boolean mayUse(FunctionDescriptor function, UserDefinedType type) {
+  private boolean mayUse(FunctionDescriptor function, UserDefinedType type) {
     return function.has(type)
-        || (!function.bound() && UnboundNames.of(function).hasType(type.name()));
+        || (!function.bound() && UnboundNames.of(function, catalog).hasType(type.name()));
   }
 
   private List<FunctionDescriptor> pinnedBy(StoredResult result) {
@@ -97,9 +97,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
   }
 
   /// Returns what determines a result. The names of the objects that it refers to do not.
-  ///
-  /// @param renamed whether the catalogs differ only in names, and in the SQL that follows them
-  private Set<Object> fingerprint(TableDescriptor table, StoredResult result, boolean renamed) {
+  private Set<Object> fingerprint(TableDescriptor table, StoredResult result) {
     Set<Object> parts = new HashSet<>();
     List<FunctionDescriptor> functions = pinnedBy(result);
     for (FunctionDescriptor each : functions) {
@@ -111,7 +109,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
               each.volatility(),
               each.settings(),
               Lists.map(each.parameters(), FunctionDescriptor.Parameter::name),
-              renamed ? List.of() : StoredTexts.sqlOf(each),
+              StoredTexts.sqlOf(each),
               each.bound() ? ofBoundBody(each) : ofQuotedBody(each)));
     }
     for (CustomObject used : result.searchObjects(table, catalog, result::refersTo)) {
@@ -123,7 +121,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
   /// Returns what a bound body refers to.
   private List<Object> ofBoundBody(FunctionDescriptor function) {
     List<Reference> references = catalog.references().of(function);
-    boolean computed = UnboundNames.of(function).computesConfiguration();
+    boolean computed = UnboundNames.of(function, catalog).computesConfiguration();
     CustomObjects custom = catalog.customObjects();
     List<CustomObject> searchObjects =
         Lists.filter(
@@ -137,7 +135,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
 
   /// Returns a quoted body with all that its names may resolve to.
   private List<Object> ofQuotedBody(FunctionDescriptor function) {
-    UnboundNames names = UnboundNames.of(function);
+    UnboundNames names = UnboundNames.of(function, catalog);
     List<Descriptor> named = new ArrayList<>(calleesOf(function));
     named.addAll(Lists.filter(typesAndCollations(), type -> names.hasType(type.name())));
     // A body may qualify its parameters with the function's name.
@@ -208,7 +206,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
 
   /// Returns the composite types that a function takes, returns or may name.
   List<CompositeDescriptor> composites(FunctionDescriptor function) {
-    UnboundNames names = UnboundNames.of(function);
+    UnboundNames names = UnboundNames.of(function, catalog);
     return Lists.filter(
         catalog.ofKind(CompositeDescriptor.class),
         type -> function.has(type) || names.hasType(type.name()));
@@ -257,20 +255,16 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
 
   /// Describes a stored result that exists in both catalogs but would be computed differently in
   /// `other`; null if there is none. The references of both must have been recorded.
-  ///
-  /// @param renamed whether they differ only in names, and in the SQL that follows them
-  public @Nullable String outdatedIn(CatalogSnapshot other, boolean renamed) {
+  public @Nullable String outdatedIn(CatalogSnapshot other) {
     List<Descriptor> functions =
         DescriptorDiff.between(catalog, other).stream()
             .<Descriptor>flatMap(this::functionsChangedBy)
             .toList();
-    return outdatedIn(other, new Dependents(catalog).transitive(functions), renamed);
+    return outdatedIn(other, new Dependents(catalog).transitive(functions));
   }
 
-  /// As {@link #outdatedIn(CatalogSnapshot, boolean)}, for the tables among some objects of this
-  /// catalog.
-  public @Nullable String outdatedIn(
-      CatalogSnapshot other, Collection<Descriptor> objects, boolean renamed) {
+  /// As {@link #outdatedIn(CatalogSnapshot)}, for the tables among some objects of this catalog.
+  public @Nullable String outdatedIn(CatalogSnapshot other, Collection<Descriptor> objects) {
     PinnedFunctions theirs = new PinnedFunctions(other);
     for (Descriptor object : objects) {
       if (object instanceof TableDescriptor table
@@ -279,9 +273,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
         StoredResult.of(same, other).forEach(each -> kept.put(each.id(), each));
         for (StoredResult each : StoredResult.of(table, catalog)) {
           StoredResult now = kept.get(each.id());
-          if (now != null
-              && !fingerprint(table, each, renamed)
-                  .equals(theirs.fingerprint(same, now, renamed))) {
+          if (now != null && !fingerprint(table, each).equals(theirs.fingerprint(same, now))) {
             return each.described();
           }
         }

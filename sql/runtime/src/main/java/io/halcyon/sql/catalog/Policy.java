@@ -41,8 +41,23 @@ public record Policy(
       names = Map.copyOf(names);
     }
 
-    /// Returns a view that filters the table by this predicate, so that the predicate can be bound,
-    /// compared and printed like a view. The view is not in any catalog.
+    /// Returns a predicate that has these relations by id, or by their schemas and present names.
+    public static Condition reading(String text, List<Integer> relations, CatalogSnapshot catalog) {
+      Map<String, Used> names = new HashMap<>();
+      Relation.named(relations, catalog)
+          .forEach((name, found) ->
+              names.put(
+                  name,
+                  new Used(
+                      found.id(),
+                      catalog.find(found.id()) instanceof TableDescriptor table
+                          ? table.nextColumn()
+                          : found.columns())));
+      return new Condition(text, names);
+    }
+
+    /// Returns a view that filters the table by this predicate, so that the predicate can be bound
+    /// like a view. The view is not in any catalog.
     public ViewDescriptor asView(TableDescriptor table, CatalogSnapshot catalog) {
       List<String> own = List.of(catalog.schemaName(table.schema()), table.name());
       Map<String, Relation.Found> found = new HashMap<>();
@@ -63,6 +78,7 @@ public record Policy(
           null,
           null,
           List.of(),
+          Map.of(),
           Map.of());
     }
 

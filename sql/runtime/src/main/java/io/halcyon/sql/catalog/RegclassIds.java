@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.sql.lexer.IdName;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
@@ -35,9 +36,11 @@ public final class RegclassIds {
     return "CAST(" + relation + " AS pg_catalog.regclass)";
   }
 
-  /// Returns the query of a view with other ids in its {@linkplain #mention mentions}.
+  /// Returns the query of a view with other ids in its {@linkplain #mention mentions} and {@link
+  /// IdName}s.
   public static String renumbered(String query, IntUnaryOperator ids) {
-    return replace(query, MENTIONED, (id, _) -> mention(ids.applyAsInt(id)));
+    return replace(
+        IdName.renumbered(query, ids), MENTIONED, (id, _) -> mention(ids.applyAsInt(id)));
   }
 
   /// Converts the {@linkplain #mention mentions} in a printed expression to the stored form.
@@ -100,9 +103,13 @@ public final class RegclassIds {
     return ids(expression, STORED).filter(id -> id >= CatalogSnapshot.FIRST_USER_ID).toList();
   }
 
-  /// Returns an expression with other ids for its {@linkplain #relationsIn relations}.
+  /// Returns an expression with other ids for its {@linkplain #relationsIn relations} and {@link
+  /// IdName}s.
   public static String withRelations(String expression, IntUnaryOperator ids) {
-    return replace(expression, STORED, (id, found) -> ids.applyAsInt(id) + found.group("cast"));
+    return replace(
+        IdName.renumbered(expression, ids),
+        STORED,
+        (id, found) -> ids.applyAsInt(id) + found.group("cast"));
   }
 
   /// Returns the ids of the relations that a query {@linkplain #mention mentions}.

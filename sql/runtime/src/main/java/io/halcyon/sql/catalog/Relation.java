@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,15 +42,30 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
   /// @param columns its column count at that time; the query does not see columns added later
   record Found(int id, int columns) {}
 
-  /// Returns {@link #uses} by their names in its query, as {@link #written}.
+  /// Returns {@link #uses} by their names in its query, as {@link #written}. A query that has ids
+  /// needs none.
   default Map<String, Found> names() {
     return Map.of();
   }
 
-  /// Returns a copy with `change` applied to each resolved relation of its query.
-  default Relation finding(UnaryOperator<Found> change) {
-    Map<String, Found> others = new HashMap<>(names());
-    others.replaceAll((_, found) -> change.apply(found));
+  /// Returns the {@link #names} of a query that has some relations by their schemas and present
+  /// names.
+  static Map<String, Found> named(List<Integer> relations, CatalogSnapshot catalog) {
+    Map<String, Found> names = new HashMap<>();
+    for (int id : relations) {
+      if (catalog.find(id) instanceof Relation relation) {
+        int columns =
+            Lists.filter(catalog.described(relation).columns(), each -> !each.hidden()).size();
+        names.put(
+            written(List.of(catalog.schemaName(relation.schema()), relation.name())),
+            new Found(id, columns));
+      }
+    }
+    return names;
+  }
+
+  /// Returns a copy with other {@link #names}.
+  default Relation finding(Map<String, Found> others) {
     return switch (this) {
       case ViewDescriptor view -> view.naming(others);
       case TableDescriptor table -> {

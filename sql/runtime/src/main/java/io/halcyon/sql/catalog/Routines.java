@@ -34,6 +34,7 @@ public final class Routines {
   private final Map<Integer, Routine> resolved = new ConcurrentHashMap<>();
   private final Map<Integer, List<Integer>> inConditions = new ConcurrentHashMap<>();
   private final Map<Integer, List<Integer>> inPartitions = new ConcurrentHashMap<>();
+  private final Map<Integer, List<Integer>> inRows = new ConcurrentHashMap<>();
 
   Routines(CatalogSnapshot catalog) {
     this.catalog = catalog;
@@ -141,22 +142,65 @@ public final class Routines {
         .anyMatch(each -> each.calls().stream().anyMatch(names::contains));
   }
 
-  /// Returns the ids of the functions that a table's triggers may call between row writes: in
-  /// `BEFORE` row triggers and in `WHEN` conditions.
+  /// Returns the ids of the functions that a table may call between row writes: in `BEFORE` row
+  /// triggers and `WHEN` conditions, and those of its checks and generated columns that use tables.
   public List<Integer> betweenRows(TableDescriptor table) {
     return table.partitioned()
         ? inPartitions.computeIfAbsent(
             table.id(),
             _ ->
-                catalog.partitions().withTriggers(table).stream()
-                    .flatMap(each -> ofRowTriggers(each).stream())
+                catalog.partitions().subtree(table).stream()
+                    .flatMap(each -> betweenOwnRows(each).stream())
                     .distinct()
                     .toList())
-        : ofRowTriggers(table);
+        : betweenOwnRows(table);
   }
 
-  private List<Integer> ofRowTriggers(TableDescriptor table) {
+  /// Returns the ids of the functions that the checks and generated columns of a table and of its
+  /// partitions call.
+  public List<Integer> ofRowExpressions(TableDescriptor table) {
+    return isEmpty()
+        ? List.of()
+        : inRows.computeIfAbsent(
+            table.id(),
+            _ ->
+                catalog.partitions().subtree(table).stream()
+                    .flatMap(this::inRowExpressions)
+                    .map(Descriptor::id)
+                    .distinct()
+                    .toList());
+  }
+
+  /// Returns the role that evaluates a table's checks and generated columns on behalf of its owner.
+  /// See {@link CatalogSnapshot#callerFor}.
+  public RoleDescriptor callerOfRowExpressions(TableDescriptor table) {
+    RoleDescriptor owner = catalog.owner(table.id());
+    for (int function : ofRowExpressions(table)) {
+      RoleDescriptor caller = catalog.callerFor(table.id(), function);
+      if (caller.id() != owner.id()) {
+        return caller;
+      }
+    }
+    return owner;
+  }
+
+  private Stream<FunctionDescriptor> inRowExpressions(TableDescriptor table) {
+    return StoredTexts.of(table).stream()
+        .filter(text ->
+            text.kind() == StoredText.Kind.CHECK
+                || (text.kind() == StoredText.Kind.COLUMN_DEFAULT
+                    && table.columnById(text.slot().id()).generated()
+                        == ColumnDescriptor.Generated.STORED))
+        .flatMap(text -> calledIn(table, text.slot(), text.sql()).stream());
+  }
+
+  private List<Integer> betweenOwnRows(TableDescriptor table) {
     List<Integer> ids = new ArrayList<>();
+    for (int id : ofRowExpressions(table)) {
+      if (of(id).reach() != Reach.NONE) {
+        ids.add(id);
+      }
+    }
     for (TriggerDescriptor trigger : Lists.filter(table.triggers(), TriggerDescriptor::eachRow)) {
       if (trigger.before()) {
         ids.add(trigger.function());
@@ -166,20 +210,26 @@ public final class Routines {
         ids.addAll(
             inConditions.computeIfAbsent(
                 trigger.id(),
-                _ -> Lists.map(inCondition(table, trigger.id(), condition), Descriptor::id)));
+                _ ->
+                    Lists.map(
+                        calledIn(
+                            table,
+                            StoredText.Slot.of(StoredText.Kind.TRIGGER_CONDITION, trigger.id()),
+                            condition),
+                        Descriptor::id)));
       }
     }
     return ids;
   }
 
   /// DML must not wait for a table's references to be recorded, so until then it judges by name.
-  private List<FunctionDescriptor> inCondition(TableDescriptor table, int trigger, String sql) {
+  private List<FunctionDescriptor> calledIn(
+      TableDescriptor table, StoredText.Slot slot, String sql) {
     RecordedReferences recorded = catalog.references().current(table.id());
     if (recorded != null) {
-      return calledThrough(
-          recorded.in(StoredText.Slot.of(StoredText.Kind.TRIGGER_CONDITION, trigger)));
+      return calledThrough(recorded.in(slot));
     }
-    UnboundNames names = new UnboundNames(List.of(sql));
+    UnboundNames names = new UnboundNames(List.of(new IdNames(catalog).words(sql)));
     CustomObjects custom = catalog.customObjects();
     List<FunctionDescriptor> called =
         new ArrayList<>(custom.functionsOf(Lists.filter(custom.operators(), names::hasOperator)));
@@ -293,13 +343,20 @@ public final class Routines {
     CustomObjects custom = catalog.customObjects();
     return function.aggregate() == null
         ? Stream.concat(
-                function.calls().stream(),
+                calls(function).stream(),
                 custom.functionsOf(custom.usedBy(function)).stream().map(Descriptor::name))
             .toList()
         : function.supportFunctions().stream()
             .flatMap(id -> Stream.ofNullable(catalog.find(id)))
             .map(Descriptor::name)
             .toList();
+  }
+
+  /// A bound body has the users' functions by id.
+  private Set<String> calls(FunctionDescriptor function) {
+    return function.bound()
+        ? FunctionBodySummary.of(new IdNames(catalog).words(function.body())).calls()
+        : function.calls();
   }
 
   /// Returns the type of each argument that a `VARIADIC` parameter collects; null if the type

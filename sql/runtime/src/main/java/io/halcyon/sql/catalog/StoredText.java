@@ -1,5 +1,7 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.sql.lexer.IdName;
+
 /// One SQL text that the catalog stores. {@link StoredTexts} lists them.
 ///
 /// @param owner the relation, domain or function whose descriptor has the text
@@ -38,6 +40,10 @@ public record StoredText(Descriptor owner, Slot slot, String sql) {
       return this == POLICY_USING || this == POLICY_CHECK;
     }
 
+    public boolean hasStatements() {
+      return this == QUERY || this == ROUTINE_BODY;
+    }
+
     public boolean isIndex() {
       return this == INDEX_EXPRESSION || this == INDEX_PREDICATE;
     }
@@ -55,6 +61,12 @@ public record StoredText(Descriptor owner, Slot slot, String sql) {
 
   public Kind kind() {
     return slot.kind();
+  }
+
+  /// Returns whether it has objects by id. Otherwise it names no user's object, or has the form of
+  /// release 0.4.0 (docs/internals/stored-sql.md#earlier-releases).
+  public boolean hasIds() {
+    return !IdName.in(sql).isEmpty();
   }
 
   /// Returns whether another text is this one, perhaps in another catalog version.

@@ -78,7 +78,7 @@ public final class StoredTexts {
     List<IndexDescriptor> indexes = Lists.map(table.indexes(), this::index);
     PartitionKey key = table.partitionKey();
     if (key != null) {
-      key = new PartitionKey(key.strategy(), parts(Kind.PARTITION_KEY, 0, key.parts()));
+      key = key.withParts(parts(Kind.PARTITION_KEY, 0, key.parts()));
     }
     TableReplication replication =
         table.replication().withFilters((id, sql) -> text(Slot.of(Kind.ROW_FILTER, id), sql));

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.lexer.Lexer;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.lexer.TokenKind;
@@ -38,8 +39,9 @@ final class UnboundNames {
   }
 
   /// Returns the names in a function's body, parameter defaults and settings.
-  static UnboundNames of(FunctionDescriptor function) {
-    List<String> texts = new ArrayList<>(StoredTexts.sqlOf(function));
+  static UnboundNames of(FunctionDescriptor function, CatalogSnapshot catalog) {
+    List<String> texts =
+        new ArrayList<>(Lists.map(StoredTexts.sqlOf(function), new IdNames(catalog)::words));
     texts.add(function.body());
     UnboundNames found = new UnboundNames(texts);
     function.settings().values().forEach(found::addString);

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// @param check its `CHECK OPTION`; null for none
 /// @param triggers its row-level `INSTEAD OF` triggers, sorted by name
 /// @param collations of the columns that have one, by position
+/// @param columnComments by position
 public record ViewDescriptor(
     int id,
     int schema,
@@ -44,7 +45,8 @@ public record ViewDescriptor(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CheckOption check,
     @Nullable String comment,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Collation> collations)
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Collation> collations,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, String> columnComments)
     implements Descriptor, Relation {
   /// The option that hides the view's filtered-out rows from its reader's predicates.
   public static final String BARRIER = "security_barrier";
@@ -61,6 +63,7 @@ public record ViewDescriptor(
     names = Map.copyOf(Objects.requireNonNullElse(names, Map.of()));
     options = Map.copyOf(Objects.requireNonNullElse(options, Map.of()));
     collations = Map.copyOf(Objects.requireNonNullElse(collations, Map.of()));
+    columnComments = Map.copyOf(Objects.requireNonNullElse(columnComments, Map.of()));
     triggers =
         triggers == null
             ? List.of()
@@ -96,7 +99,8 @@ public record ViewDescriptor(
         checked,
         comment,
         triggers,
-        collations);
+        collations,
+        columnComments);
   }
 
   /// Returns a copy with other column names or an equivalent query text.
@@ -115,7 +119,8 @@ public record ViewDescriptor(
         check,
         comment,
         triggers,
-        collations);
+        collations,
+        columnComments);
   }
 
   /// Returns a copy with another schema and name.
@@ -134,7 +139,8 @@ public record ViewDescriptor(
         check,
         comment,
         triggers,
-        collations);
+        collations,
+        columnComments);
   }
 
   public ViewDescriptor commented(@Nullable String text) {
@@ -152,7 +158,30 @@ public record ViewDescriptor(
         check,
         text,
         triggers,
-        collations);
+        collations,
+        columnComments);
+  }
+
+  /// @param place the column's position
+  public ViewDescriptor commenting(int place, @Nullable String text) {
+    Map<Integer, String> all = new HashMap<>(columnComments);
+    all.compute(place, (_, _) -> text);
+    return new ViewDescriptor(
+        id,
+        schema,
+        name,
+        columns,
+        types,
+        modifiers,
+        query,
+        uses,
+        names,
+        options,
+        check,
+        comment,
+        triggers,
+        collations,
+        all);
   }
 
   /// Returns a copy with trigger `old` replaced by `now`; either may be null.
@@ -175,7 +204,8 @@ public record ViewDescriptor(
         check,
         comment,
         others,
-        collations);
+        collations,
+        columnComments);
   }
 
   /// Returns the `INSTEAD OF` triggers for an event.
@@ -198,7 +228,8 @@ public record ViewDescriptor(
         check,
         comment,
         triggers,
-        collations);
+        collations,
+        columnComments);
   }
 
   /// Returns the view as the binder sees it.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.context;
 
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
@@ -30,6 +31,11 @@ public interface DisplayNames {
 
   /// Returns the name of the schema that holds an extension's objects.
   String extensionSchema(Extension extension);
+
+  /// Returns an expression of a table as SQL with names.
+  default String expressionText(String stored, TableDescriptor table) {
+    return stored;
+  }
 
   /// Has no catalog: knows only the built-in types.
   DisplayNames NONE =

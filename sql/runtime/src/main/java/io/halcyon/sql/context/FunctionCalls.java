@@ -1,5 +1,6 @@
 package io.halcyon.sql.context;
 
+import io.halcyon.sql.catalog.RecordedSetting;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
@@ -20,9 +21,11 @@ public interface FunctionCalls {
       @Nullable Object[] arguments,
       @Nullable TriggerContext triggerContext);
 
-  /// Returns the context in which a table's checks, indexes and generated columns call user-defined
-  /// functions. There the results do not depend on the user or the time.
-  SessionContext sandboxFor(TableDescriptor table);
+  /// Returns the context in which an index or a partition key calls user-defined functions. There
+  /// the results do not depend on the writer or the time.
+  ///
+  /// @param settings those that the key has recorded, if any
+  SessionContext sandboxFor(TableDescriptor table, @Nullable List<RecordedSetting> settings);
 
   /// Returns the nesting depth of the running triggers.
   int triggerDepth();
@@ -40,7 +43,8 @@ public interface FunctionCalls {
         }
 
         @Override
-        public SessionContext sandboxFor(TableDescriptor table) {
+        public SessionContext sandboxFor(
+            TableDescriptor table, @Nullable List<RecordedSetting> settings) {
           throw SqlError.unsupported("a user's function outside of a session");
         }
 

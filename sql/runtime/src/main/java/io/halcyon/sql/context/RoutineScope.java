@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The function, procedure or block whose body contains the statement.
@@ -32,6 +33,13 @@ public interface RoutineScope {
   /// Runs the body of a function that is {@linkplain FunctionCalls#call called}.
   @Nullable Object runBody(
       Routine routine, @Nullable Object[] arguments, @Nullable TriggerContext triggerContext);
+
+  /// Runs work whose results a table stores, or which decides what it stores. No exception handler
+  /// within it catches a refusal or a lack of resources, since the handler's value is not the one
+  /// that PostgreSQL would compute.
+  default <R extends @Nullable Object> R storing(Supplier<R> work) {
+    return work.get();
+  }
 
   /// Is in no routine, and refuses to run one.
   RoutineScope NONE =

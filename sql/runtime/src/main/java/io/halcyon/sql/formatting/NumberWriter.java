@@ -22,8 +22,9 @@ public final class NumberWriter {
     if (!value.isFinite()) {
       if (template.has(NumberSymbol.ROMAN)) {
         throw new SqlError(
-            SqlState.FEATURE_NOT_SUPPORTED,
-            "cannot convert %s to integer".formatted(value.isNan() ? "NaN" : "infinity"));
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "cannot convert %s to integer".formatted(value.isNan() ? "NaN" : "infinity"))
+            .from(SqlError.Origin.CONVERSION);
       }
       return notFinite(value.doubleValue(), template, Integer.MAX_VALUE);
     }

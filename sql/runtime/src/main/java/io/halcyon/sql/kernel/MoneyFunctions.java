@@ -77,8 +77,9 @@ public final class MoneyFunctions {
   private static long ofNumeric(Numeric amount) {
     if (!amount.isFinite()) {
       throw new SqlError(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "cannot convert %s to bigint".formatted(amount.isNan() ? "NaN" : "infinity"));
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "cannot convert %s to bigint".formatted(amount.isNan() ? "NaN" : "infinity"))
+          .from(SqlError.Origin.CONVERSION);
     }
     BigDecimal rounded = amount.decimal().setScale(MoneyText.SCALE, RoundingMode.HALF_UP);
     return exact("bigint", () -> rounded.unscaledValue().longValueExact());

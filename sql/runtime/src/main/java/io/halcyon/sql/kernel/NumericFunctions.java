@@ -190,8 +190,9 @@ final class NumericFunctions {
   static long integer(Numeric value, int bits, String typeName) {
     if (!value.isFinite()) {
       throw new SqlError(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "cannot convert " + (value.isNan() ? "NaN" : "infinity") + " to " + typeName);
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "cannot convert " + (value.isNan() ? "NaN" : "infinity") + " to " + typeName)
+          .from(SqlError.Origin.CONVERSION);
     }
     BigDecimal decimal = value.decimal();
     // Avoid expanding a number that is far out of range.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.error;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Where a node begins: UTF-16 units from the start of the text.
@@ -10,9 +11,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param stored whether the text is one that the catalog keeps, and not a statement's own: such a
 ///   text means what it meant when it was accepted, whatever has been created or forbidden since
-public record Position(int offset, boolean stored) {
+/// @param laterCasts the ids of the casts that were created after a stored text, and that would
+///   change its meaning
+public record Position(int offset, boolean stored, List<Integer> laterCasts) {
   public Position(int offset) {
-    this(offset, false);
+    this(offset, false, List.of());
   }
 
   @Override

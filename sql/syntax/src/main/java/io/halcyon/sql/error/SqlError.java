@@ -29,6 +29,10 @@ public final class SqlError extends RuntimeException {
     CHANGED_RESULT_TYPE,
     /// A value cannot be assigned to a column of another type.
     ASSIGNMENT,
+    /// Halcyon refuses what PostgreSQL would do, with another state than 0A000.
+    REFUSAL,
+    /// A value cannot be converted, for which PostgreSQL has the state 0A000 too.
+    CONVERSION,
     OTHER
   }
 

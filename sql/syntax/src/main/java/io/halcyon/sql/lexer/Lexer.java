@@ -30,11 +30,13 @@ public final class Lexer {
 
   private final String sql;
   private final int length;
+  private final boolean stored;
   private final TokenList out;
   private final StringScanner strings;
   private int at;
 
-  private Lexer(String sql) {
+  private Lexer(String sql, boolean stored) {
+    this.stored = stored;
     this.sql = sql;
     this.length = sql.length();
     this.out = new TokenList(sql);
@@ -43,7 +45,15 @@ public final class Lexer {
 
   /// Returns the tokens of `sql`.
   public static TokenList scan(String sql) {
-    Lexer lexer = new Lexer(sql);
+    return scan(new Lexer(sql, false));
+  }
+
+  /// Returns the tokens of a text of the catalog, which may have {@link IdName}s.
+  public static TokenList scanStored(String sql) {
+    return scan(new Lexer(sql, true));
+  }
+
+  private static TokenList scan(Lexer lexer) {
     int start = 0;
     try {
       while (true) {
@@ -116,6 +126,9 @@ public final class Lexer {
       name(start, strings.value());
     } else if (c == '$') {
       dollar(start);
+    } else if (c == '{' && stored && sql.indexOf('}', start) > 0) {
+      at = sql.indexOf('}', start) + 1;
+      out.add(TokenKind.IDENTIFIER, IdName.MARK + sql.substring(start + 1, at - 1), start, at);
     } else {
       symbol(start, c);
     }
@@ -228,6 +241,10 @@ public final class Lexer {
   }
 
   private void name(int start, String value) {
+    if (IdName.is(value)) {
+      throw SyntaxError.at(
+          SqlState.SYNTAX_ERROR, "an identifier cannot contain the zero character", sql, start);
+    }
     String kept = value;
     if (value.length() * 3 > NAME_BYTES_MAX) {
       kept = truncated(value);

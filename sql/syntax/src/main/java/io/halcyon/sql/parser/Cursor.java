@@ -16,14 +16,15 @@ import org.jspecify.annotations.Nullable;
 final class Cursor {
   private final TokenList tokens;
   private final int nestingMax;
-  private final boolean stored;
+  // The start of the text, which says what kind of text it is.
+  private final Position origin;
   private int index = -1;
   private TokenKind kind = TokenKind.END;
   private String text = "";
   private int depth;
 
-  Cursor(TokenList tokens, int nestingMax, boolean stored) {
-    this.stored = stored;
+  Cursor(TokenList tokens, int nestingMax, Position origin) {
+    this.origin = origin;
     this.tokens = tokens;
     this.nestingMax = nestingMax;
     advance();
@@ -46,7 +47,7 @@ final class Cursor {
   }
 
   Position position() {
-    return new Position(tokens.start(index), stored);
+    return new Position(tokens.start(index), origin.stored(), origin.laterCasts());
   }
 
   /// Steps on; throws the lexer's error if it stands there.

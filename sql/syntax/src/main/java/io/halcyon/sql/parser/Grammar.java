@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.sql.error.Position;
 import io.halcyon.sql.lexer.TokenList;
 
 /// The parsers of the productions that all statements need, sharing one cursor. Other parsers are
@@ -15,8 +16,8 @@ final class Grammar {
   final ClauseParser clauses;
   final StatementParser statements;
 
-  Grammar(TokenList tokens, ParserConfig config, boolean stored) {
-    cursor = new Cursor(tokens, config.nestingMax(), stored);
+  Grammar(TokenList tokens, ParserConfig config, Position origin) {
+    cursor = new Cursor(tokens, config.nestingMax(), origin);
     names = new Names(cursor);
     types = new TypeParser(this);
     expressions = new ExpressionParser(this);

@@ -4,10 +4,10 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.error.Position;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.lexer.Lexer;
 import io.halcyon.sql.lexer.Normalizer;
 import io.halcyon.sql.lexer.SyntaxError;
-import io.halcyon.sql.lexer.TokenList;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -98,7 +98,13 @@ public final class Parser {
           0,
           "Split the statement, or load the data with COPY.");
     }
-    TokenList tokens = Lexer.scan(sql);
-    return new Grammar(tokens, config, stored);
+    if (!stored) {
+      return new Grammar(Lexer.scan(sql), config, new Position(0));
+    }
+    String casts = IdName.laterCastsOf(sql);
+    return new Grammar(
+        Lexer.scanStored(sql.substring(0, sql.length() - casts.length())),
+        config,
+        new Position(0, true, IdName.in(casts).stream().map(IdName::id).toList()));
   }
 }

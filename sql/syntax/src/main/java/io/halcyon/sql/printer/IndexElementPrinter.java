@@ -17,7 +17,10 @@ final class IndexElementPrinter {
 
   void print(IndexElement element) {
     expression(element.expression());
-    out.name(" COLLATE ", element.collation()).name(" ", element.operatorClass());
+    if (element.collation() != null) {
+      out.name(" COLLATE ", out.spelling().collation(element.collation()));
+    }
+    out.name(" ", element.operatorClass());
     options.assigned(" (", element.classOptions());
     expressions.direction(element.direction());
     expressions.nulls(element.nulls());

@@ -87,6 +87,7 @@ final class QueryPrinter {
   }
 
   private void commonTable(Query.CommonTable table) {
+    out.spelling().onCommonTable(table);
     out.name(table.name()).names(" (", table.columns()).raw(" AS ");
     if (table.materialized() != null) {
       out.raw(table.materialized() ? "MATERIALIZED " : "NOT MATERIALIZED ");
@@ -150,7 +151,7 @@ final class QueryPrinter {
     if (select.distinct().distinct()) {
       out.raw(" DISTINCT").listIn(" ON (", select.distinct().on(), expressions::print);
     }
-    out.when(!select.items().isEmpty(), " ").list(out.spelling().items(select), this::item);
+    out.when(!select.items().isEmpty(), " ").list(out.spelling().items(select.items()), this::item);
     if (select.into() != null) {
       out.raw(" INTO ").raw(persistence(select.into().persistence())).raw("TABLE ");
       out.name(select.into().name());
@@ -189,12 +190,12 @@ final class QueryPrinter {
 
   void item(Query.Item item) {
     expressions.print(item.expression());
-    out.name(" AS ", out.spelling().label(item));
+    out.name(" AS ", item.label());
   }
 
   void returning(List<Query.Item> items) {
     if (!items.isEmpty()) {
-      out.raw(" RETURNING ").list(items, this::item);
+      out.raw(" RETURNING ").list(out.spelling().items(items), this::item);
     }
   }
 
@@ -210,8 +211,7 @@ final class QueryPrinter {
   }
 
   void table(TableRef table) {
-    boolean stored = table instanceof TableRef.Relation named && !isCommon(named.name());
-    switch (stored ? out.spelling().table((TableRef.Relation) table) : table) {
+    switch (table) {
       case TableRef.Relation relation -> source(relation);
       case TableRef.Subquery subquery -> {
         out.when(subquery.lateral(), "LATERAL ");
@@ -219,11 +219,12 @@ final class QueryPrinter {
         alias(out.spelling().alias(subquery, subquery.alias()));
       }
       case TableRef.Functions functions -> functions(functions);
-      case TableRef.Join join -> {
+      case TableRef.Join written -> {
+        TableRef.Join join = out.spelling().join(written);
         out.when(join.alias() != null, "(");
-        join(out.spelling().join(join));
+        join(join);
         out.when(join.alias() != null, ")");
-        alias(out.spelling().alias(join, join.alias()));
+        alias(join.alias());
       }
     }
   }
@@ -291,7 +292,8 @@ final class QueryPrinter {
     out.when(join.natural(), " NATURAL");
     out.raw(join.kind() == TableRef.JoinKind.INNER ? "" : " " + join.kind().name());
     out.raw(" JOIN ");
-    boolean nested = join.right() instanceof TableRef.Join right && right.alias() == null;
+    boolean nested =
+        join.right() instanceof TableRef.Join right && out.spelling().join(right).alias() == null;
     out.when(nested, "(");
     table(join.right());
     out.when(nested, ")");

@@ -42,17 +42,15 @@ public interface Spelling {
     return name;
   }
 
-  /// Returns the replacement for a table or view in `FROM`. Not called for CTEs.
-  default TableRef table(TableRef.Relation relation) {
-    return relation;
-  }
+  /// Called with each CTE.
+  default void onCommonTable(Query.CommonTable table) {}
 
   /// Returns the name of a table or view that a statement reads or writes. Not called for CTEs.
   default QualifiedName relation(QualifiedName name) {
     return name;
   }
 
-  /// Returns the alias of an item of `FROM`, or null for none.
+  /// Returns the alias of an item of `FROM` other than a join, or null for none.
   default TableRef.@Nullable Alias alias(TableRef item, TableRef.@Nullable Alias written) {
     return written;
   }
@@ -77,11 +75,6 @@ public interface Spelling {
     return name;
   }
 
-  /// Returns the `AS` label of a select list item, or null for none.
-  default @Nullable String label(Query.Item item) {
-    return item.label();
-  }
-
   /// Returns the qualified name of a column.
   default List<String> column(List<String> parts) {
     return parts;
@@ -92,7 +85,7 @@ public interface Spelling {
     return body;
   }
 
-  /// Returns the replacement for a join, which must have the same alias.
+  /// Returns the replacement for a join.
   default TableRef.Join join(TableRef.Join join) {
     return join;
   }
@@ -103,8 +96,8 @@ public interface Spelling {
     return written;
   }
 
-  /// Returns the select list of a query.
-  default List<Query.Item> items(Query.Select select) {
-    return select.items();
+  /// Returns the items of a select list or of `RETURNING`.
+  default List<Query.Item> items(List<Query.Item> written) {
+    return written;
   }
 }

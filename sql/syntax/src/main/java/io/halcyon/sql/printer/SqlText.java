@@ -3,6 +3,7 @@ package io.halcyon.sql.printer;
 import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoleSpec;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.lexer.Keywords;
 import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
@@ -74,6 +75,8 @@ final class SqlText {
   SqlText name(String name) {
     if (isPlain(name)) {
       text.append(name);
+    } else if (IdName.is(name)) {
+      text.append(IdName.of(name));
     } else {
       quotedName(name);
     }

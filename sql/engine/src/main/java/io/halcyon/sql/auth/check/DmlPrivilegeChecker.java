@@ -14,6 +14,7 @@ import io.halcyon.sql.bound.ColumnUse;
 import io.halcyon.sql.bound.CustomNames;
 import io.halcyon.sql.bound.Policies;
 import io.halcyon.sql.bound.Policies.Command;
+import io.halcyon.sql.bound.ReferenceListener;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CastDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -22,8 +23,6 @@ import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.CustomResolver;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.catalog.OperatorDescriptor;
-import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -34,13 +33,12 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -69,9 +67,6 @@ public final class DmlPrivilegeChecker implements Catalog {
   private final Set<Integer> tables = new TreeSet<>();
   private final List<PartValue<Integer>> lockedTables = new ArrayList<>();
   private final Set<Integer> written = new TreeSet<>();
-  private final Map<String, Relation.Found> names = new HashMap<>();
-  private final Map<Integer, Integer> calls = new HashMap<>();
-  private final Map<Integer, List<OperatorDescriptor>> chosenOperators = new HashMap<>();
 
   /// The role whose policies apply; null if no policies are applied.
   private @Nullable PrivilegeChecker policyRole;
@@ -207,8 +202,6 @@ public final class DmlPrivilegeChecker implements Catalog {
     }
     if (found != null) {
       read.add(parts.attach(found));
-      int columns = (int) found.columns().stream().filter(column -> !column.hidden()).count();
-      names.put(Relation.written(name), new Relation.Found((int) found.id(), columns));
     }
     return found;
   }
@@ -312,11 +305,6 @@ public final class DmlPrivilegeChecker implements Catalog {
       tables.add(table.id());
     }
     return found;
-  }
-
-  /// Returns {@link #relations}, keyed by the names under which they were written.
-  public Map<String, Relation.Found> names() {
-    return Map.copyOf(names);
   }
 
   /// Returns the sorted, distinct ids of the stored relations referenced so far.
@@ -524,18 +512,12 @@ public final class DmlPrivilegeChecker implements Catalog {
       privilegeChecker.require(Privilege.USAGE, resolved.schema());
     }
     recordCall(resolved);
-    calls.put(at.offset(), resolved.schema());
   }
 
   @Override
   public void aggregated(io.halcyon.sql.function.Function aggregate) {
     indirect.add(
         parts.attach(new IndirectAccess(privilegeChecker, Privilege.EXECUTE, aggregate.id())));
-  }
-
-  /// Returns the schema id of each called user-defined function, keyed by the call's source offset.
-  public Map<Integer, Integer> calls() {
-    return Map.copyOf(calls);
   }
 
   @Override
@@ -564,15 +546,7 @@ public final class DmlPrivilegeChecker implements Catalog {
     }
     if (!at.stored() && !(object instanceof CastDescriptor)) {
       privilegeChecker.require(Privilege.USAGE, object.namespace());
-      if (object instanceof OperatorDescriptor operator) {
-        chosenOperators.computeIfAbsent(at.offset(), _ -> new ArrayList<>()).add(operator);
-      }
     }
-  }
-
-  /// Returns the user-defined operators of the statement's own text, by source offset.
-  public Map<Integer, List<OperatorDescriptor>> chosenOperators() {
-    return Map.copyOf(chosenOperators);
   }
 
   @Override
@@ -584,5 +558,15 @@ public final class DmlPrivilegeChecker implements Catalog {
   public List<io.halcyon.sql.function.Function> functionsOfView(List<String> name) {
     catalog.userFunctions(name).stream().findFirst().ifPresent(this::recordCall);
     return catalog.functions(name);
+  }
+
+  @Override
+  public @Nullable String partName(IdName part) {
+    return catalog.partName(part);
+  }
+
+  @Override
+  public ReferenceListener references() {
+    return catalog.references();
   }
 }

@@ -18,6 +18,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.pgcatalog.SystemTables;
@@ -195,5 +196,10 @@ record PolicyNameResolver(
   @Override
   public boolean hasSchema(String name) {
     return names.hasSchema(name);
+  }
+
+  @Override
+  public @Nullable String partName(IdName part) {
+    return names.partName(part);
   }
 }

@@ -221,8 +221,8 @@ public final class CatalogEdit {
         throw SchemaConflicts.changedMeanwhile();
       }
       // One change may have stored results of a function that the other has modified.
-      if (new PinnedFunctions(own.catalog()).outdatedIn(both, false) != null
-          || new PinnedFunctions(committed).outdatedIn(both, theirs, false) != null) {
+      if (new PinnedFunctions(own.catalog()).outdatedIn(both) != null
+          || new PinnedFunctions(committed).outdatedIn(both, theirs) != null) {
         throw SchemaConflicts.changedMeanwhile();
       }
       return new State(both, own.shared(), own.temporary(), own.steps(), both);

@@ -16,7 +16,6 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SkipNotices;
-import io.halcyon.sql.ddl.dependency.DependentViews;
 import io.halcyon.sql.ddl.drop.DropExecutor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
@@ -311,7 +310,6 @@ public final class AlterTableExecutor {
     }
     changed = changed.withChecks(checks);
 
-    new DependentViews(editor, changed).updateForDroppedColumn(changed.columnById(column.id()));
     List<ForeignKeyDescriptor> keys =
         changed.foreignKeys().stream().filter(key -> !key.columns().contains(column.id())).toList();
     List<ColumnDescriptor> columns = new ArrayList<>(changed.columns());

@@ -24,9 +24,10 @@ import io.halcyon.sql.ddl.drop.FieldDependents;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ColumnRules;
 import io.halcyon.sql.ddl.edit.TableRewritePlan;
-import io.halcyon.sql.ddl.rename.DependentRewriter;
+import io.halcyon.sql.encoding.MissingValueTexts;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.reference.DroppedFieldSpelling;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
@@ -82,8 +83,12 @@ public record FieldChanges(CatalogEditor editor, CatalogSnapshot before) {
         .run(
             _ -> {},
             () -> {
-              tables.forEach(id -> editor.put(editor.snapshot().table(id)));
-              new DependentRewriter(editor, before).followFields(changed);
+              tables.forEach(id ->
+                  editor.put(
+                      new DroppedFieldSpelling(editor.snapshot())
+                          .inDefaultsOf(
+                              MissingValueTexts.follow(
+                                  editor.snapshot().table(id), before, editor.snapshot()))));
               if (cascades(statement)) {
                 new FieldDependents(editor).removeBroken(changed, before);
                 editor.transaction().catalogChanged();
@@ -187,7 +192,7 @@ public record FieldChanges(CatalogEditor editor, CatalogSnapshot before) {
     }
     // The plan reads the rows with the new type, so its layout must be valid.
     new DependencyValidator(editor)
-        .validate(before, DescriptorDiff.between(before, editor.snapshot()), false);
+        .validate(before, DescriptorDiff.between(before, editor.snapshot()));
     TableRewritePlan plan = editor.rewritePlanFor(table);
     for (ColumnDescriptor column : affected) {
       if (column.generated() != ColumnDescriptor.Generated.STORED) {

@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.ddl.database.SchemaDdlExecutor;
@@ -22,6 +23,7 @@ import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.edit.DefaultObjectNames;
 import io.halcyon.sql.ddl.edit.ObjectLookup;
+import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.routine.CustomObjectEditor;
 import io.halcyon.sql.ddl.routine.FunctionEditor;
 import io.halcyon.sql.ddl.type.CollationDdlExecutor;
@@ -35,8 +37,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Executes `ALTER … RENAME`, `SET SCHEMA` and `COMMENT`. {@link DependentRewriter} adapts the
-/// stored SQL afterwards.
+/// Executes `ALTER … RENAME`, `SET SCHEMA` and `COMMENT`.
 public final class Renamer {
   private static final Set<ObjectKind> RELATIONS =
       Set.of(ObjectKind.TABLE, ObjectKind.VIEW, ObjectKind.MATERIALIZED_VIEW, ObjectKind.SEQUENCE);
@@ -174,7 +175,10 @@ public final class Renamer {
             if (column == null) {
               throw DdlErrors.noColumn(table, name);
             }
-            yield table.changing(column.id(), known -> known.named(newName));
+            yield (Relation)
+                StoredTexts.rewritten(
+                    table.changing(column.id(), known -> known.named(newName)),
+                    text -> StoredSql.withColumnRenamed(text, name, newName));
           }
           case ViewDescriptor view when view.columns().contains(name) ->
               view.spelled(
@@ -389,6 +393,12 @@ public final class Renamer {
     if (editor.view().find(of.parts()) == null
         && editor.view().userType(of.parts()) instanceof CompositeDescriptor type) {
       new CompositeTypeDdlExecutor(editor).comment(type, name.last(), text);
+      return;
+    }
+    if (editor.view().find(of.parts()) instanceof ViewDescriptor view) {
+      int place = view.columnNumber(name.last()) - 1;
+      editor.storage().requireFinalized("a comment on a column of a view");
+      put(view.commenting(place, text));
       return;
     }
     TableDescriptor table = ObjectLookup.tableOrMaterializedView(editor.view(), of);

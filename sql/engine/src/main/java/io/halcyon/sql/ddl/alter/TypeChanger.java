@@ -10,6 +10,7 @@ import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CollationDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
@@ -18,6 +19,7 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.StoredText;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.dependency.DependentPolicies;
 import io.halcyon.sql.ddl.dependency.DependentViews;
@@ -41,6 +43,8 @@ import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.reference.TextPrinter;
+import io.halcyon.sql.reference.TextResolver;
 import io.halcyon.sql.table.dml.ForeignKeyTypes;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
@@ -133,6 +137,11 @@ final class TypeChanger {
       TableDescriptor changed = withTypedIndexes(editor.snapshot().table(table.id()));
       var _ = new CreateTableExecutor(editor).resolveExpressions(changed, _ -> false);
       editor.put(changed);
+      editor
+          .transaction()
+          .edit()
+          .put(TextResolver.resolved(editor.snapshot().table(table.id()), editor.snapshot()));
+      editor.transaction().catalogChanged();
     } catch (SqlError e) {
       // The error position refers to stored SQL, not to this statement.
       throw e.withoutPosition();
@@ -309,14 +318,32 @@ final class TypeChanger {
             type,
             modifier,
             column.notNull(),
-            defaultText(),
+            null,
             column.generated(),
             column.hidden(),
             missing,
             column.comment());
-    TableDescriptor changed = of.changing(column.id(), _ -> made);
+    TableDescriptor changed =
+        ((TableDescriptor) StoredTexts.rewritten(of, this::withNames))
+            .changing(column.id(), known -> made.withDefault(defaultText(known), made.generated()));
     return changed.withChecks(
-        Lists.map(of.checks(), check -> check.respelled(condition(check.condition(), changed))));
+        Lists.map(
+            changed.checks(), check -> check.respelled(condition(check.condition(), changed))));
+  }
+
+  /// As in PostgreSQL, the expressions that read the column choose their functions and operators
+  /// again. The column's default gets a cast. {@link #finish} gives them ids.
+  private String withNames(StoredText text) {
+    boolean concerned =
+        switch (text.kind()) {
+          case CHECK, INDEX_EXPRESSION, INDEX_PREDICATE -> text.hasIds() && uses(text.sql());
+          case COLUMN_DEFAULT -> text.slot().id() == column.id();
+          default -> false;
+        };
+    CatalogView reader = TextPrinter.withSchemas(editor.snapshot()).reader();
+    return concerned
+        ? new TextPrinter(reader, text.kind() == StoredText.Kind.COLUMN_DEFAULT).print(text)
+        : text.sql();
   }
 
   /// Returns a check's condition with casts added to literals that would otherwise resolve to a
@@ -403,8 +430,8 @@ final class TypeChanger {
 
   /// Returns the column's default, whose uncoerced expression must be assignable to the new type. A
   /// string literal has the old type.
-  private @Nullable String defaultText() {
-    String text = column.defaultText();
+  private @Nullable String defaultText(ColumnDescriptor named) {
+    String text = named.defaultText();
     boolean sameType = type.equals(column.sqlType());
     if (text == null || sameType || column.generated() == ColumnDescriptor.Generated.STORED) {
       return text;

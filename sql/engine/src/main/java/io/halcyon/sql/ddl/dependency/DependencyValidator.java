@@ -18,7 +18,6 @@ import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.catalog.Relation;
-import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
@@ -39,17 +38,16 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Rejects DDL that would break dependent objects. The catalog stores expressions and queries as
-/// text; if one no longer bound, its table or view could not even be read.
+/// Rejects DDL that would break dependent objects. If a stored expression or query no longer bound,
+/// its table or view could not even be read.
 public record DependencyValidator(CatalogEditor editor) {
   /// Requires that all stored SQL that bound in the earlier catalog still binds, and that new
   /// stored SQL binds too.
   ///
-  /// @param renamed whether the statement only renames or moves an object
   /// @throws SqlError 2BP01 if it does not
-  public void validate(CatalogSnapshot before, List<DescriptorDiff> differences, boolean renamed) {
+  public void validate(CatalogSnapshot before, List<DescriptorDiff> differences) {
     CatalogSnapshot after = editor.snapshot();
-    String outdated = new PinnedFunctions(before).outdatedIn(after, renamed);
+    String outdated = new PinnedFunctions(before).outdatedIn(after);
     if (outdated != null) {
       throw new SqlError(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
@@ -64,7 +62,7 @@ public record DependencyValidator(CatalogEditor editor) {
       if (change.oldDescriptor() instanceof TableDescriptor was
           && change.newDescriptor() instanceof TableDescriptor is
           && was.primary().id() != is.primary().id()) {
-        requireNoGroupingBy(was, after);
+        requireNoGroupingBy(was, before, after);
       }
     }
     for (Descriptor now : toRebind(differences)) {
@@ -73,13 +71,7 @@ public record DependencyValidator(CatalogEditor editor) {
       if (broken == null && !after.routines().isEmpty() && now instanceof TableDescriptor table) {
         requireFunctionsPinnable(table, after);
       }
-      if (broken == null
-          && now instanceof Relation view
-          && view.query() != null
-          && now.equals(old)
-          && bindError(now, before) == null) {
-        requireSameColumns(view, bind(view, before).columns(), bind(view, after).columns());
-      }
+
       if (broken != null && (old == null || bindError(old, before) == null)) {
         throw new SqlError(
                 SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
@@ -92,11 +84,12 @@ public record DependencyValidator(CatalogEditor editor) {
   }
 
   /// Requires that the SQL which grouped a table by its former primary key binds without it.
-  private void requireNoGroupingBy(TableDescriptor old, CatalogSnapshot after) {
+  private void requireNoGroupingBy(
+      TableDescriptor old, CatalogSnapshot before, CatalogSnapshot after) {
     String key = editor.names().part("constraint", old.primary().name(), old);
     List<String> lines = new ArrayList<>();
     for (StoredText text : after.references().textsUsing(old.id())) {
-      if (Lists.any(after.references().of(text), each -> each.kind() == Reference.Kind.PRIMARY_KEY)
+      if (Lists.any(before.references().of(text), each -> each.kind() == Reference.Kind.PRIMARY_KEY)
           && TextBinder.bind(text, after).error() != null) {
         lines.add(editor.names().of(text.owner()) + " depends on " + key);
       }
@@ -108,13 +101,7 @@ public record DependencyValidator(CatalogEditor editor) {
 
   /// Returns the objects whose stored SQL may bind differently after the given changes.
   private Collection<Descriptor> toRebind(List<DescriptorDiff> differences) {
-    if (Lists.any(
-        differences,
-        each ->
-            each.oldDescriptor() instanceof SchemaDescriptor was
-                && !was.name().equals(each.latest().name()))) {
-      return editor.snapshot().all();
-    }
+
     if (!Lists.any(
         differences,
         each ->
@@ -147,13 +134,11 @@ public record DependencyValidator(CatalogEditor editor) {
     };
   }
 
-  /// A view may qualify a column with its table's schema, name a table's row type, or get it from a
-  /// function or a column.
+  /// A view may name a table's row type, or get it from a function or a column.
   private boolean affectsViews(@Nullable Descriptor old, @Nullable Descriptor now) {
-    return old instanceof Relation was
+    return old instanceof Relation
         && now instanceof Relation is
-        && (was.schema() != is.schema()
-            || !editor.snapshot().tablesUsing(now).isEmpty()
+        && (!editor.snapshot().tablesUsing(now).isEmpty()
             || editor.snapshot().references().namesType(is.id())
             || Lists.any(
                 editor.snapshot().dependents(is.id()),
@@ -162,24 +147,7 @@ public record DependencyValidator(CatalogEditor editor) {
                         && function.relations().contains(is.id())));
   }
 
-  /// A view maps its query's columns by position, so new columns may appear only at the end.
-  private static void requireSameColumns(
-      Relation view, List<OutputColumn> was, List<OutputColumn> is) {
-    int taken = view instanceof ViewDescriptor plain ? plain.columns().size() : was.size();
-    for (int i = 0; i < Math.min(taken, was.size()); i++) {
-      if (i >= is.size()
-          || was.get(i).type().oid() != is.get(i).type().oid()
-          || (was.size() != is.size() && !was.get(i).name().equals(is.get(i).name()))) {
-        throw new SqlError(
-                SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-                "cannot make this change because %s would get other columns"
-                    .formatted(view.described()))
-            .withHint("Drop the view and recreate it afterwards.");
-      }
-    }
-  }
-
-  private @Nullable SqlError bindError(Descriptor object, CatalogSnapshot catalog) {
+  @Nullable SqlError bindError(Descriptor object, CatalogSnapshot catalog) {
     try {
       if (object instanceof TableDescriptor table) {
         var _ = layout(table, catalog);
@@ -199,7 +167,7 @@ public record DependencyValidator(CatalogEditor editor) {
     SessionContext session = SessionContext.FOR_TEXTS;
     CatalogView names = SystemTables.viewForStoredSql(catalog);
     RelationDescriptor relation = table.relation(catalog.schemaName(table.schema()));
-    return TableLayout.of(table, RowExpressions.over(names, session, relation), session);
+    return TableLayout.of(table, RowExpressions.over(names, session, relation), session, catalog);
   }
 
   private void requireFunctionsPinnable(TableDescriptor table, CatalogSnapshot catalog) {

@@ -100,9 +100,12 @@ public final class ColumnRules {
       CatalogEditor editor, String text, String column, SqlType type, int modifier) {
     Expression written = withoutRowTypeCast(StoredSql.parseUnresolved(text), type, editor);
     try {
-      RowExpressions overNothing = RowExpressions.over(editor.view(), editor.session(), null);
       return StoredSql.of(
-          written, overNothing.assigned(written, column, type, modifier), editor.view());
+          written,
+          editor.view(),
+          (names, each) ->
+              RowExpressions.over(names, editor.session(), null)
+                  .assigned(each, column, type, modifier));
     } catch (SqlError e) {
       throw e.sqlState().equals(SqlState.UNDEFINED_COLUMN)
           ? new SqlError(

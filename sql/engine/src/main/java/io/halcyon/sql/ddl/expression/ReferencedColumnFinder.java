@@ -52,7 +52,7 @@ public final class ReferencedColumnFinder {
     return RowExpressions.over(catalog, session.with(AnyRelationServices.INSTANCE), relation);
   }
 
-  private static List<String> names(BoundExpression bound) {
+  public static List<String> names(BoundExpression bound) {
     Set<String> found = new LinkedHashSet<>();
     collect(bound, found);
     return new ArrayList<>(found);

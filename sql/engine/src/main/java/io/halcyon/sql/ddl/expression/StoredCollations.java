@@ -3,7 +3,6 @@ package io.halcyon.sql.ddl.expression;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint;
-import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.CatalogView;
@@ -107,20 +106,5 @@ public record StoredCollations(CatalogView view) {
 
   private static @Nullable Collation refreshed(@Nullable Collation collation) {
     return collation == null ? null : collation.refreshed();
-  }
-
-  /// Returns a collation name for stored SQL, schema-qualified if the collation is user-defined,
-  /// and with {@link Collation#ASCII_MARK} if it is a predefined one that knows only ASCII letters.
-  static QualifiedName withSchema(QualifiedName name, CatalogView view) {
-    CollationDescriptor own = view.userCollation(name.parts());
-    Collation found = view.collation(name.parts());
-    if (own == null && found != null && found.asciiOnly() && !name.at().stored()) {
-      String marked = view.collationName(found.oid()) + Collation.ASCII_MARK;
-      return new QualifiedName(name.at(), List.of("pg_catalog", marked));
-    }
-    return own == null
-        ? name
-        : new QualifiedName(
-            name.at(), List.of(view.snapshot().schemaName(own.schema()), own.name()));
   }
 }

@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.InvalidIndexes;
 import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.catalog.RecordedSetting;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.VectorIndexOptions;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
@@ -28,14 +29,15 @@ import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.storage.LocalOption;
 import io.halcyon.sql.ddl.storage.TablePlacement;
 import io.halcyon.sql.encoding.KeyTypes;
-import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.table.key.SettingAnalyzer;
 import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Executes the catalog change of `CREATE INDEX`. A {@link
 /// io.halcyon.sql.table.backfill.BackfillPlan} backfills the entries.
@@ -166,9 +168,13 @@ public final class CreateIndexExecutor {
     RowExpressions expressions = RowExpressions.over(editor.view(), editor.session(), relation);
     List<IndexDescriptor.Part> parts = new ArrayList<>();
     List<String> names = new ArrayList<>();
+    List<BoundExpression> computed = new ArrayList<>();
     for (IndexElement element : create.elements()) {
       parts.add(collatedPart(element, table, expressions));
       names.add(nameOf(element));
+      if (parts.getLast().expression() != null) {
+        computed.add(expressions.bind(element.expression()));
+      }
     }
     List<SqlType> types = Lists.map(parts, part -> part.typeIn(table));
     boolean gist = !excludes && DeclaredClasses.isGist(create, types);
@@ -203,10 +209,12 @@ public final class CreateIndexExecutor {
       names.add(name);
     }
     Expression where = create.where();
-    String predicate =
-        where == null
-            ? null
-            : immutableSql(where, expressions.condition(where), "predicate", where.at());
+    String predicate = null;
+    if (where != null) {
+      computed.add(expressions.condition(where));
+      requireImmutable(computed.getLast(), "predicate");
+      predicate = StoredSql.ofCondition(where, table, editor.view(), editor.session());
+    }
     String given = create.name();
     IndexDescriptor index =
         withShardKey(
@@ -233,9 +241,18 @@ public final class CreateIndexExecutor {
                 false,
                 List.of(),
                 // An inverted index is always local.
-                LocalOption.of(create) && method == IndexMethod.BTREE));
+                LocalOption.of(create) && method == IndexMethod.BTREE,
+                settingsFor(editor, computed)));
     requireKeyTypes(table, index);
     return index;
+  }
+
+  /// Returns the settings that a new index or partition key records for its expressions.
+  public static @Nullable List<RecordedSetting> settingsFor(
+      CatalogEditor editor, List<BoundExpression> expressions) {
+    return expressions.isEmpty() || !editor.storage().isFinalized()
+        ? null
+        : SettingAnalyzer.of(expressions, editor.snapshot()).valuesIn(editor.session());
   }
 
   private IndexDescriptor.Part collatedPart(
@@ -279,18 +296,17 @@ public final class CreateIndexExecutor {
       return new IndexDescriptor.Part(column.id(), null, 0, descending, nullsFirst);
     }
     BoundExpression bound = expressions.bind(key);
-    String text = immutableSql(key, bound, "expression", element.at());
+    requireImmutable(bound, "expression");
+    String text = StoredSql.ofKey(key, table, editor.view(), editor.session());
     return new IndexDescriptor.Part(0, text, 0, descending, nullsFirst)
         .typed(editor.snapshot().current(bound.type()));
   }
 
-  /// Returns the stored text of an index expression. It must be immutable, because entries are
-  /// found by recomputing it.
-  private String immutableSql(Expression written, BoundExpression bound, String what, Position at) {
+  /// Entries are found by recomputing an index's expressions.
+  private static void requireImmutable(BoundExpression bound, String what) {
     if (!ImmutableExpressions.isImmutable(bound)) {
       throw new SqlError(SqlState.INVALID_OBJECT_DEFINITION, notImmutable(what));
     }
-    return StoredSql.of(written, bound, editor.view());
   }
 
   /// @param what `expression` or `predicate`
@@ -363,6 +379,7 @@ public final class CreateIndexExecutor {
         index.deferrable(),
         index.initiallyDeferred(),
         List.of(),
-        index.local());
+        index.local(),
+        index.settings());
   }
 }

@@ -38,7 +38,9 @@ record RowFilter(String text, List<Integer> columns) {
             .condition(written, "PUBLICATION WHERE");
     Set<Integer> columns = new TreeSet<>();
     check(bound, table, columns);
-    return new RowFilter(StoredSql.of(written, bound, editor.view()), List.copyOf(columns));
+    return new RowFilter(
+        StoredSql.ofCondition(written, table, editor.view(), editor.session()),
+        List.copyOf(columns));
   }
 
   private static void check(BoundExpression part, TableDescriptor table, Set<Integer> columns) {

@@ -196,7 +196,8 @@ public final class ConstraintBuilder {
             false,
             false,
             declared,
-            false);
+            false,
+            null);
     List<IndexDescriptor> indexes = new ArrayList<>(table.indexes());
     indexes.addFirst(primary);
     table = table.withIndexes(indexes, table.nextIndex());
@@ -319,7 +320,7 @@ public final class ConstraintBuilder {
         new CheckDescriptor(
             editor.newId(),
             name,
-            StoredSql.of(condition, bound, editor.view()),
+            StoredSql.ofCondition(condition, table, editor.view(), editor.session()),
             validated,
             ids(columns));
     List<CheckDescriptor> checks = new ArrayList<>(table.checks());

@@ -441,25 +441,20 @@ public final class CreateTableExecutor {
       if (text == null || column.hidden()) {
         continue;
       }
-      if (!written.test(column) && column.generated() != Generated.STORED) {
+      if (!written.test(column)) {
+        Expression kept = StoredSql.parse(text);
         var _ =
-            overRow.assigned(
-                StoredSql.parse(text), column.name(), column.sqlType(), column.modifier());
+            column.generated() == Generated.STORED
+                ? requireGenerationExpression(table, column, kept, stored)
+                : overRow.assigned(kept, column.name(), column.sqlType(), column.modifier());
         continue;
       }
       String kept =
           column.generated() == Generated.STORED
-              ? resolveGenerationExpression(
-                  table,
-                  column,
-                  written.test(column) ? StoredSql.parseUnresolved(text) : StoredSql.parse(text),
-                  written.test(column) ? editor.view() : stored)
+              ? resolveGenerationExpression(table, column, StoredSql.parseUnresolved(text))
               : ColumnRules.resolveDefault(
                   editor, text, column.name(), column.sqlType(), column.modifier());
-      if (written.test(column)) {
-        settled =
-            settled.changing(column.id(), known -> known.withDefault(kept, known.generated()));
-      }
+      settled = settled.changing(column.id(), known -> known.withDefault(kept, known.generated()));
     }
     for (CheckDescriptor check : table.checks()) {
       var _ = overRow.condition(StoredSql.parse(check.condition()));
@@ -468,12 +463,20 @@ public final class CreateTableExecutor {
   }
 
   private String resolveGenerationExpression(
+      TableDescriptor table, ColumnDescriptor column, Expression written) {
+    return StoredSql.of(
+        written,
+        editor.view(),
+        (names, each) -> requireGenerationExpression(table, column, each, names));
+  }
+
+  private BoundExpression requireGenerationExpression(
       TableDescriptor table, ColumnDescriptor column, Expression written, CatalogView names) {
     RelationDescriptor relation = table.relation(editor.snapshot().schemaName(table.schema()));
     RowExpressions overRow = RowExpressions.over(names, editor.session(), relation);
     BoundExpression bound =
         overRow.assigned(written, column.name(), column.sqlType(), column.modifier());
-    for (String name : new ReferencedColumnFinder(table, names).find(written)) {
+    for (String name : ReferencedColumnFinder.names(bound)) {
       if (Objects.requireNonNull(table.column(name)).generated() == Generated.STORED) {
         throw new SqlError(
                 SqlState.INVALID_OBJECT_DEFINITION,
@@ -486,6 +489,6 @@ public final class CreateTableExecutor {
       throw new SqlError(
           SqlState.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
     }
-    return StoredSql.of(written, bound, names);
+    return bound;
   }
 }

@@ -21,9 +21,8 @@ import io.halcyon.sql.ddl.edit.ColumnRules;
 import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.edit.OptionText;
 import io.halcyon.sql.ddl.edit.RelationSchemas;
-import io.halcyon.sql.ddl.expression.ResolvedLiterals;
 import io.halcyon.sql.ddl.expression.StoredCollations;
-import io.halcyon.sql.ddl.expression.ViewQuery;
+import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.storage.StorageParameter;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
@@ -47,14 +46,13 @@ public record CreateViewExecutor(CatalogEditor editor) {
 
     DmlPrivilegeChecker dmlChecker =
         new DmlPrivilegeChecker(editor.view(), editor.session()).withoutPolicies();
-    ResolvedLiterals literals = new ResolvedLiterals();
-    List<OutputColumn> columns =
-        QueryBinder.bind(query, dmlChecker, editor.session(), literals::add).columns();
+
+    List<OutputColumn> columns = QueryBinder.bind(query, dmlChecker, editor.session()).columns();
     List<String> names = ColumnRules.columnNames(columns, create.columns());
     for (int i = 0; i < names.size(); i++) {
       ColumnRules.requireNoPseudoType(columns.get(i).type(), names.get(i));
     }
-    String text = ViewQuery.text(query, literals, dmlChecker, editor.view(), editor.session());
+    String text = StoredSql.ofQuery(query, editor.view(), editor.session());
     SchemaDescriptor place = place(create, dmlChecker.readsTemporary());
     ViewDescriptor replaced = replaced(create, place);
     boolean checks = create.checkOption() != CheckOption.NONE;
@@ -72,12 +70,13 @@ public record CreateViewExecutor(CatalogEditor editor) {
             columns.stream().map(OutputColumn::modifier).toList(),
             text,
             dmlChecker.relations(),
-            dmlChecker.names(),
+            Map.of(),
             Map.of(),
             checks ? create.checkOption() : null,
             replaced == null ? null : replaced.comment(),
             replaced == null ? List.of() : replaced.triggers(),
-            new StoredCollations(editor.view()).ofView(names, columns));
+            new StoredCollations(editor.view()).ofView(names, columns),
+            replaced == null ? Map.of() : replaced.columnComments());
     if (replaced != null) {
       new DependencyValidator(editor).requireReplaceable(replaced, names, columns, created.uses());
     }

@@ -18,15 +18,15 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.ddl.dependency.NamedTexts;
 import io.halcyon.sql.ddl.dependency.SessionLifetimes;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.ColumnRules;
 import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.edit.DdlTransaction;
 import io.halcyon.sql.ddl.edit.RelationSchemas;
-import io.halcyon.sql.ddl.expression.ResolvedLiterals;
 import io.halcyon.sql.ddl.expression.StoredCollations;
-import io.halcyon.sql.ddl.expression.ViewQuery;
+import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.publication.ReplicaIdentityChanger;
 import io.halcyon.sql.ddl.publication.UnloggedTables;
 import io.halcyon.sql.error.Position;
@@ -43,6 +43,7 @@ import io.halcyon.sql.value.BatchSource;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -97,17 +98,19 @@ public final class Materializer {
                 create.materializedView() ? view(create) : null);
     table = new UnloggedTables(editor).declared(table, create.persistence());
     CatalogSnapshot before = transaction.snapshot();
+    NamedTexts texts = new NamedTexts(editor);
     transaction.edit().put(table);
     DdlPrivilegeChecker.checkAndAssignOwners(session, create, before, transaction.edit());
     SessionLifetimes.validate(
         DescriptorDiff.between(before, transaction.snapshot()),
         ReferenceRecorder.complete(transaction.snapshot()));
     transaction.catalogChanged();
+    texts.printUnlessFinalized();
     Audit.changed(SecurityContext.of(session).describe(), tag, before, transaction.snapshot());
     if (!create.withData()) {
       return Outcome.of(tag);
     }
-    return Outcome.of("SELECT " + fill(table, source, context));
+    return Outcome.of("SELECT " + fill(transaction.snapshot().table(table.id()), source, context));
   }
 
   private Materialized view(TableStatement.CreateTableAs create) {
@@ -119,17 +122,17 @@ public final class Materializer {
     }
     DmlPrivilegeChecker dmlChecker =
         new DmlPrivilegeChecker(editor.view(), session).withoutPolicies();
-    ResolvedLiterals literals = new ResolvedLiterals();
-    var _ = QueryBinder.bind(query, dmlChecker, session, literals::add);
+
+    var _ = QueryBinder.bind(query, dmlChecker, session);
     if (dmlChecker.readsTemporary()) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED,
           "materialized views must not use temporary tables or views");
     }
     return new Materialized(
-        ViewQuery.text(query, literals, dmlChecker, editor.view(), editor.session()),
+        StoredSql.ofQuery(query, editor.view(), editor.session()),
         dmlChecker.relations(),
-        dmlChecker.names(),
+        Map.of(),
         create.withData());
   }
 

@@ -4,7 +4,6 @@ import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.QualifiedName;
-import io.halcyon.sql.bind.ColumnNames;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.InvalidIndexes;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -12,10 +11,11 @@ import io.halcyon.sql.ddl.drop.DropExecutor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.edit.DefaultObjectNames;
-import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.ddl.index.CreateIndexExecutor;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.reference.TextPrinter;
+import io.halcyon.sql.settings.FixedSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -75,8 +75,7 @@ public record PartitionIndexes(CatalogEditor editor) {
                 part ->
                     part.expression() == null
                         ? child.columnById(part.column()).name()
-                        : ColumnNames.of(StoredSql.parse(part.expression()))
-                            .replace("?column?", "expr")));
+                        : TextPrinter.columnName(part.expression(), child, editor.snapshot())));
     words.addAll(names(child, copy.include()));
     IndexDescriptor own =
         CreateIndexExecutor.withShardKey(
@@ -110,6 +109,7 @@ public record PartitionIndexes(CatalogEditor editor) {
         index.deferrable(),
         index.local(),
         index.include(),
+        new FixedSettings(index.settings()).unusual(),
         index.respelled(_ -> "").parts(),
         Lists.map(index.texts(), pair::meaning));
   }

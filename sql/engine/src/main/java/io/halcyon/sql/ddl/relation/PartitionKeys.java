@@ -18,6 +18,7 @@ import io.halcyon.sql.ddl.expression.ImmutableExpressions;
 import io.halcyon.sql.ddl.expression.ReferencedColumnFinder;
 import io.halcyon.sql.ddl.expression.StoredCollations;
 import io.halcyon.sql.ddl.expression.StoredSql;
+import io.halcyon.sql.ddl.index.CreateIndexExecutor;
 import io.halcyon.sql.encoding.KeyTypes;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.pgcatalog.SystemTables;
@@ -48,7 +49,13 @@ record PartitionKeys(CatalogEditor editor, TableDescriptor table) {
     if (strategy == PartitionKey.Strategy.LIST && written.keys().size() > 1) {
       throw invalid("cannot use \"list\" partition strategy with more than one column");
     }
-    PartitionKey key = new PartitionKey(strategy, Lists.map(written.keys(), this::part));
+    List<IndexDescriptor.Part> parts = Lists.map(written.keys(), this::part);
+    List<BoundExpression> computed =
+        Lists.filter(
+            Lists.map(written.keys(), this::bind),
+            each -> !(each instanceof BoundExpression.Column));
+    PartitionKey key =
+        new PartitionKey(strategy, parts, CreateIndexExecutor.settingsFor(editor, computed));
     for (SqlType type : key.typesIn(table)) {
       KeyTypes.require(type);
       if (strategy == PartitionKey.Strategy.HASH && type.isNondeterministic()) {
@@ -62,13 +69,17 @@ record PartitionKeys(CatalogEditor editor, TableDescriptor table) {
     return key;
   }
 
+  private BoundExpression bind(IndexElement element) {
+    return RowExpressions.over(editor.view(), editor.session(), table.relation(""))
+        .bind(element.expression());
+  }
+
   private IndexDescriptor.Part part(IndexElement element) {
     if (element.operatorClass() != null || element.collation() != null) {
       throw SqlError.unsupported("an operator class or COLLATE in a partition key", element.at());
     }
     Expression written = element.expression();
-    BoundExpression bound =
-        RowExpressions.over(editor.view(), editor.session(), table.relation("")).bind(written);
+    BoundExpression bound = bind(element);
     StoredSql.requireNoSubquery(bound, "partition key expression");
     List<String> columns = new ReferencedColumnFinder(table, editor.view()).find(written);
     if (Lists.any(
@@ -90,7 +101,11 @@ record PartitionKeys(CatalogEditor editor, TableDescriptor table) {
       throw invalid("cannot use constant expression as partition key");
     }
     return new IndexDescriptor.Part(
-            0, StoredSql.of(written, bound, editor.view()), bound.type().oid(), false, false)
+            0,
+            StoredSql.ofKey(written, table, editor.view(), editor.session()),
+            bound.type().oid(),
+            false,
+            false)
         .collated(pinned(bound.type()));
   }
 

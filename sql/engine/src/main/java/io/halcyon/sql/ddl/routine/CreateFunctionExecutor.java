@@ -29,8 +29,9 @@ import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
-import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.reference.TextResolver;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -137,7 +138,7 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
     }
     return create.body() == null
         ? Objects.requireNonNull(attributes.body)
-        : StandardBody.text(create.body(), Spelling.AS_WRITTEN);
+        : StandardBody.text(create.body());
   }
 
   List<Parameter> parameters() {
@@ -217,11 +218,20 @@ public record CreateFunctionExecutor(CatalogEditor editor, RoutineStatement.Crea
       throw SqlError.unsupported(
           "a user-defined function in the default of a parameter", value.at());
     }
-    String text = StoredSql.of(value, bound, editor.view());
-    SqlType own = expressions.bind(value).type();
-    return own.equals(type)
-        ? text
-        : "(%s)::%s".formatted(text, DdlDeparser.typeName(type, List.of(), editor.snapshot()));
+    Expression typed =
+        expressions.bind(value).type().equals(type)
+            ? value
+            : new Expression.Cast(
+                value.at(),
+                value,
+                Scripts.typeName(DdlDeparser.typeName(type, List.of(), editor.snapshot())));
+    StoredSql.requireNoSubquery(bound, "DEFAULT expression");
+    return TextResolver.expression(
+        typed,
+        editor.view(),
+        (names, each) -> {
+          var _ = RowExpressions.over(names, editor.session(), null).assigned(each, "", type, -1);
+        });
   }
 
   private SqlType type(TypeName name) {

@@ -25,8 +25,10 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Signatures;
 import io.halcyon.sql.kernel.Kernels;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.reference.BoundText;
 import io.halcyon.sql.reference.TextBinder;
+import io.halcyon.sql.reference.TextResolver;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -125,18 +127,22 @@ public record CustomObjectEditor(CatalogEditor editor) {
         : Lists.map(function.arguments(), SqlType::oid);
   }
 
-  /// Stores a new cast. Stored SQL is bound again at each use, so the cast must not change what any
-  /// of it calls.
+  /// Stores a new cast. Stored SQL has no syntax for an implicit cast, so each text that would use
+  /// this one records that it does not.
   void put(CastDescriptor object) {
     CatalogSnapshot before = editor.snapshot();
     editor.put(object);
+    IdName later = new IdName(IdName.Kind.LATER_CAST, object.id());
     for (Descriptor user : new Dependents(editor.snapshot()).mayResolveTo(object)) {
-      if (Lists.any(StoredTexts.of(user), text -> changesMeaning(text, before))) {
-        throw new SqlError(
-                SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-                "%s would change the meaning of \"%s\""
-                    .formatted(object.described(editor.snapshot()), user.name()))
-            .withHint("Drop the dependent object first and recreate it afterwards.");
+      Descriptor kept =
+          StoredTexts.rewritten(
+              user,
+              text ->
+                  changesMeaning(text, before)
+                      ? TextResolver.explicit(text, before) + " " + later
+                      : text.sql());
+      if (!kept.equals(user)) {
+        editor.cascadeEffects().run(_ -> {}, () -> editor.put(kept));
       }
     }
   }

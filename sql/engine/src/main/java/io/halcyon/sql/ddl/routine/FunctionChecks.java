@@ -12,6 +12,7 @@ import io.halcyon.sql.context.SessionServices;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Polymorphism;
+import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.Scripts;
 import io.halcyon.sql.plpgsql.FunctionBodyParser;
 import io.halcyon.sql.plpgsql.ShadowedVariables;
@@ -55,7 +56,11 @@ record FunctionChecks(CatalogEditor editor) {
         PlpgsqlSyntaxChecker.check(block);
         checkShadowing(function, block);
       } else {
-        requireResult(function, Scripts.parse(function.body()).statements());
+        requireResult(
+            function,
+            function.bound()
+                ? Parser.storedScript(function.body())
+                : Scripts.parse(function.body()).statements());
       }
     } catch (SqlError e) {
       if (!"off".equals(editor.session().services().settings().find("check_function_bodies"))) {

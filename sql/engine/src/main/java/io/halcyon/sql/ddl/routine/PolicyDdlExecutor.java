@@ -10,10 +10,7 @@ import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
 import io.halcyon.sql.auth.role.RoleChanges;
-import io.halcyon.sql.bind.ColumnsRead;
 import io.halcyon.sql.bind.RowExpressions;
-import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.Policies.Command;
 import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.Policy.Condition;
@@ -24,11 +21,9 @@ import io.halcyon.sql.ddl.dependency.DependentPolicies;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
 import io.halcyon.sql.ddl.edit.DdlErrors;
 import io.halcyon.sql.ddl.edit.ObjectLookup;
-import io.halcyon.sql.ddl.expression.StoredSql;
 import io.halcyon.sql.error.SqlError;
-import java.util.HashMap;
+import io.halcyon.sql.reference.TextResolver;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -196,31 +191,25 @@ public record PolicyDdlExecutor(CatalogEditor editor) {
     }
     DmlPrivilegeChecker dmlChecker =
         new DmlPrivilegeChecker(editor.view(), editor.session()).withoutPolicies();
-    BoundExpression bound =
-        RowExpressions.ofPolicy(dmlChecker, editor.session(), editor.snapshot().described(table))
-            .condition(written, "POLICY");
+    bind(written, table, dmlChecker);
     if (dmlChecker.readsTemporary()) {
       throw SqlError.unsupported("a policy that reads a temporary table", written.at());
     }
-    Map<String, Policy.Used> names = new HashMap<>();
-    dmlChecker
-        .names()
-        .forEach((name, found) ->
-            names.put(
-                name,
-                new Policy.Used(
-                    found.id(),
-                    editor.snapshot().find(found.id()) instanceof TableDescriptor other
-                        ? other.nextColumn()
-                        : found.columns())));
-    Condition kept =
-        new Condition(StoredSql.ofPolicy(written, bound, dmlChecker, editor.view()), names);
-    if (!ColumnsRead.same(
-        () -> new BoundQuery.Filter(new BoundQuery.SingleRow(), bound),
-        () -> new DependentPolicies(editor).bind(kept, table, editor.snapshot()))) {
-      throw SqlError.unsupported("a policy that tells tables apart by their schemas", written.at())
-          .withHint("Give them aliases.");
-    }
-    return kept;
+    String text =
+        TextResolver.expression(
+            written,
+            editor.view(),
+            (names, each) ->
+                bind(
+                    each,
+                    table,
+                    new DmlPrivilegeChecker(names, editor.session()).withoutPolicies()));
+    return Condition.reading(text, dmlChecker.relations(), editor.snapshot());
+  }
+
+  private void bind(Expression condition, TableDescriptor table, DmlPrivilegeChecker names) {
+    var _ =
+        RowExpressions.ofPolicy(names, editor.session(), editor.snapshot().described(table))
+            .condition(condition, "POLICY");
   }
 }

@@ -3,13 +3,15 @@ package io.halcyon.sql.ddl.routine;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
-import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
+import io.halcyon.sql.bind.BodyBinder;
+import io.halcyon.sql.bind.NamedParameters;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
-import io.halcyon.sql.bound.Catalog;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
 import io.halcyon.sql.catalog.PinnedFunctions;
@@ -17,19 +19,17 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
-import io.halcyon.sql.ddl.expression.BodyText;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Polymorphism;
+import io.halcyon.sql.lexer.IdName;
+import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.printer.Spelling;
-import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.reference.TextResolver;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides how a `RETURN` or `BEGIN ATOMIC` body is stored. A body that cannot be bound now is
-/// stored like a quoted one, because releases up to 0.3.0 ran such bodies.
+/// Binds a `RETURN` or `BEGIN ATOMIC` body, and converts it to its stored form.
 ///
 /// @param place the routine's schema
 record StandardBody(
@@ -37,43 +37,63 @@ record StandardBody(
     RoutineStatement.CreateFunction create,
     SchemaDescriptor place,
     List<Parameter> parameters) {
-  /// The classes of SQLSTATEs that blame the body, and not the transaction or the server.
-  private static final Set<String> INVALID_BODY = Set.of("0A", "22", "23", "3F", "42", "54");
-
   /// @param bound see {@link FunctionDescriptor#bound}
   record Stored(String text, boolean bound) {}
 
   /// @param old the routine that is replaced, if any
+  /// @throws SqlError if the body is invalid
   Stored stored(@Nullable FunctionDescriptor old) {
-    RoutineStatement.Body body = Objects.requireNonNull(create.body());
-    String written = text(body, Spelling.AS_WRITTEN);
-    List<SqlType> types = Lists.map(parameters, each -> editor.snapshot().type(each.type()));
-    boolean polymorphic = Lists.any(types, Polymorphism::isPolymorphic);
-    String unbound =
-        (Lists.any(types, SqlType::collatable) && !polymorphic
-                ? FunctionDescriptor.STANDARD_BODY
-                : "")
-            + text(body, new WithSchemas(editor.view()));
+    String written = text(Objects.requireNonNull(create.body()));
     // An unchanged function of an earlier release keeps its behavior while its results are stored.
-    if (old != null
-        && !old.bound()
-        && (old.body().equals(written) || old.body().equals(unbound))
-        && isPinned(old)) {
-      return unbound(old.body(), "An index or a generated column stores its results.");
+    if (old != null && !old.bound() && old.body().equals(written) && isPinned(old)) {
+      return new Stored(written, false);
     }
-    if (polymorphic) {
-      return unbound(unbound, "It has polymorphic parameters.");
+    if (Lists.any(
+        parameters,
+        each ->
+            Polymorphism.isPolymorphic(editor.snapshot().type(each.type()))
+                && each.mode().takes())) {
+      throw new SqlError(
+          SqlState.INVALID_FUNCTION_DEFINITION,
+          "SQL function with unquoted function body cannot have polymorphic arguments");
     }
+    NamedParameters inputs = new NamedParameters(create.name().last(), inputs());
     try {
-      return new Stored(
-          BodyText.of(
-              written, place, create.name().last(), inputs(), editor.view(), editor.session()),
-          true);
+      String text =
+          TextResolver.statements(
+              Parser.parse(written),
+              inputs,
+              editor.view(),
+              (names, each) -> bind(each, inputs, names));
+      requireLasting(text);
+      return new Stored(text, true);
     } catch (SqlError e) {
-      if (!INVALID_BODY.contains(e.sqlState().substring(0, 2))) {
-        throw e;
+      // The position is not one in the statement's text.
+      throw e.withoutPosition();
+    }
+  }
+
+  private void bind(Statement statement, NamedParameters inputs, CatalogView names) {
+    DmlPrivilegeChecker checked =
+        new DmlPrivilegeChecker(names, editor.session()).withoutExecution();
+    new BodyBinder(checked, editor.session()).bind(statement, inputs.types(), _ -> {});
+  }
+
+  /// Requires that the author may use the body's relations, and that its objects last as long as
+  /// the routine.
+  private void requireLasting(String stored) {
+    for (IdName id : IdName.in(stored)) {
+      Descriptor used = editor.snapshot().find(id.id());
+      if (used instanceof Relation && id.kind() != IdName.Kind.PART) {
+        editor.privilegeChecker().requireSchemaOf(used.id());
       }
-      return unbound(unbound, "It cannot be bound now: %s.".formatted(e.message()));
+      if (used != null
+          && SchemaDescriptor.isTemporary(used)
+          && !SchemaDescriptor.isTemporary(place)) {
+        throw SqlError.unsupported(
+            "temporary object \"%s\" in the unquoted body of a permanent routine"
+                .formatted(used.name()));
+      }
     }
   }
 
@@ -93,24 +113,10 @@ record StandardBody(
                 && new PinnedFunctions(catalog).of(table).contains(function));
   }
 
-  private Stored unbound(String text, String reason) {
-    editor
-        .session()
-        .services()
-        .notices()
-        .send(
-            new SqlError(
-                    SqlState.WARNING,
-                    "the body of \"%s\" will be bound at each call".formatted(create.name().last()))
-                .withDetail(reason)
-                .withHint(
-                    "Its names may resolve along the caller's search path, and follow no rename."));
-    return new Stored(text, false);
-  }
-
-  static String text(RoutineStatement.Body body, Spelling spelling) {
+  /// Returns the statements of a body as they were written.
+  static String text(RoutineStatement.Body body) {
     return switch (body) {
-      case RoutineStatement.ReturnBody(Expression value) -> select(value, spelling);
+      case RoutineStatement.ReturnBody(Expression value) -> select(value);
       case RoutineStatement.AtomicBody(List<Statement> statements) ->
           String.join(
               ";\n",
@@ -118,41 +124,12 @@ record StandardBody(
                   statements,
                   each ->
                       each instanceof RoutineStatement.Return(_, Expression value)
-                          ? select(value, spelling)
-                          : Printer.print(each, spelling)));
+                          ? select(value)
+                          : Printer.print(each)));
     };
   }
 
-  private static String select(Expression value, Spelling spelling) {
-    return "SELECT " + Printer.print(value, spelling);
-  }
-
-  /// Gives the relations and functions of an unbound body the schemas that they have for its
-  /// author. Otherwise a caller could substitute its own, such as a temporary table.
-  private record WithSchemas(CatalogView view) implements Spelling {
-    @Override
-    public QualifiedName relation(QualifiedName name) {
-      Relation found = name.parts().size() == 1 ? view.find(name.parts()) : null;
-      return found == null ? name : in(found.schema(), name);
-    }
-
-    /// Overloads in several schemas stay unqualified, because only binding could choose one.
-    @Override
-    public QualifiedName function(QualifiedName name) {
-      List<Integer> schemas =
-          view.visibleUserFunctions(name.parts()).stream()
-              .map(FunctionDescriptor::schema)
-              .distinct()
-              .toList();
-      return name.parts().size() == 1
-              && schemas.size() == 1
-              && Catalog.BUILT_IN.functions(name.parts()).isEmpty()
-          ? in(schemas.getFirst(), name)
-          : name;
-    }
-
-    private QualifiedName in(int schema, QualifiedName name) {
-      return new QualifiedName(name.at(), List.of(view.snapshot().schemaName(schema), name.last()));
-    }
+  private static String select(Expression value) {
+    return "SELECT " + Printer.print(value);
   }
 }

@@ -217,7 +217,15 @@ public record TriggerDdlExecutor(CatalogEditor editor) {
         RowExpressions.over(editor.view(), editor.session(), null)
             .ofTriggers(table.relation(""))
             .condition(written);
-    String text = StoredSql.ofTrigger(written, bound, editor.view());
+    StoredSql.requireNoSubquery(bound, "trigger WHEN condition");
+    String text =
+        StoredSql.of(
+            written,
+            editor.view(),
+            (names, each) ->
+                RowExpressions.over(names, editor.session(), null)
+                    .ofTriggers(table.relation(""))
+                    .condition(each));
     int width = table.columns().size();
     for (int column : columnsIn(bound)) {
       boolean old = column < width;

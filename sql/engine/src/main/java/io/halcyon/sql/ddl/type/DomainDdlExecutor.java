@@ -35,6 +35,7 @@ import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Executes `CREATE DOMAIN` and `ALTER DOMAIN`.
@@ -148,15 +149,16 @@ public final class DomainDdlExecutor {
     if (attributes.deferrable() != null || attributes.notValid()) {
       throw SqlError.unsupported("NOT VALID or DEFERRABLE of a domain", constraint.at());
     }
-    BoundExpression bound;
+    BiFunction<CatalogView, Expression, BoundExpression> binding =
+        (names, each) ->
+            RowExpressions.ofValue(
+                    editor.snapshot().type(domain.type()),
+                    domain.modifier(),
+                    names,
+                    editor.session())
+                .condition(each);
     try {
-      bound =
-          RowExpressions.ofValue(
-                  editor.snapshot().type(domain.type()),
-                  domain.modifier(),
-                  editor.view(),
-                  editor.session())
-              .condition(condition);
+      BoundExpression bound = binding.apply(editor.view(), condition);
       StoredSql.requireNoSubquery(bound, "check constraint");
       if (!UserCalls.in(List.of(bound)).isEmpty()) {
         throw SqlError.unsupported("a user-defined function in the check of a domain")
@@ -180,7 +182,11 @@ public final class DomainDdlExecutor {
     List<CheckDescriptor> checks = new ArrayList<>(domain.checks());
     checks.add(
         new CheckDescriptor(
-            editor.newId(), name, StoredSql.of(condition, bound, editor.view()), true, List.of()));
+            editor.newId(),
+            name,
+            StoredSql.of(condition, editor.view(), binding),
+            true,
+            List.of()));
     return domain.withChecks(checks);
   }
 

@@ -5,6 +5,7 @@ import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.ObjectStatement.EnumType;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Dependents;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.PinnedFunctions;
@@ -12,6 +13,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.ddl.edit.CatalogEditor;
+import io.halcyon.sql.encoding.MissingValueTexts;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.TypeDetails.Label;
@@ -145,8 +147,19 @@ public final class EnumDdlExecutor {
             .withHint("Drop its indexes and generated columns that call functions first.");
       }
     }
-    putChanged(found.with(labels));
+    EnumDescriptor renamed = found.with(labels);
+    putChanged(renamed);
+    editor.cascadeEffects().runAlter(found.id(), () -> putUsers(renamed, before));
     return "ALTER TYPE";
+  }
+
+  /// The layouts of tables have the labels of their literals.
+  private void putUsers(EnumDescriptor type, CatalogSnapshot before) {
+    for (Descriptor user : new Dependents(editor.snapshot()).transitive(List.of(type))) {
+      if (user instanceof TableDescriptor table) {
+        editor.put(MissingValueTexts.follow(table, before, editor.snapshot()));
+      }
+    }
   }
 
   private static int indexOf(List<Label> labels, String text) {

@@ -226,8 +226,8 @@ final class ApplySession implements AutoCloseable {
         transaction().snapshot().partitions().subtree(table), each -> each.group() != 0);
   }
 
-  /// Runs work as a statement on a table, and as the table's owner. Defaults and the checks of
-  /// domains are that role's code, which must not get a superuser's privileges or change this
+  /// Runs work as a statement on a table, and as the table's owner. Defaults, checks and generated
+  /// columns are that role's code, which must not get a superuser's privileges or change this
   /// session's settings.
   <R> R writing(TableDescriptor table, Function<EvaluationContext, R> work) {
     return engine
@@ -249,7 +249,7 @@ final class ApplySession implements AutoCloseable {
 
   private <R> R asOwnerOf(
       TableDescriptor table, EvaluationContext context, Function<EvaluationContext, R> work) {
-    String role = transaction().snapshot().owner(table.id()).name();
+    String role = transaction().snapshot().routines().callerOfRowExpressions(table).name();
     if (role.equals(owner)) {
       return work.apply(context);
     }

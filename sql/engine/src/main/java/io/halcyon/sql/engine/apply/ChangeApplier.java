@@ -6,7 +6,6 @@ import io.halcyon.sql.catalog.store.SubscribedTable;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.subscription.StreamMessage;
-import io.halcyon.sql.table.KeyText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -112,7 +111,8 @@ record ChangeApplier(ApplySession session, Map<Integer, SubscribedTable> tables)
     StreamMessage.SourceTable source = change.table();
     List<String> names = Lists.map(source.identity(), source.columns()::get);
     if (source.fullIdentity() || names.isEmpty()) {
-      List<String> key = KeyText.names(table, table.primary());
+      List<String> key =
+          Lists.map(table.primary().written(), part -> table.columnById(part.column()).name());
       names = table.hasPrimaryKey() && source.columns().containsAll(key) ? key : source.columns();
     }
     StreamMessage.Tuple row =

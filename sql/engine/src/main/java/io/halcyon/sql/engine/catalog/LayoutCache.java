@@ -117,6 +117,6 @@ public final class LayoutCache {
   /// Builds an uncached layout for a descriptor that may differ from the catalog's.
   public TableLayout build(TableDescriptor table) {
     RelationDescriptor relation = table.relation(view.snapshot().schemaName(table.schema()));
-    return TableLayout.of(table, RowExpressions.over(view, session, relation), session);
+    return TableLayout.of(table, RowExpressions.over(view, session, relation), session, snapshot());
   }
 }

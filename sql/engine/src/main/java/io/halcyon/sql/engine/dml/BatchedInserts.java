@@ -152,6 +152,7 @@ public record BatchedInserts(
         VolatileCalls.in(all).areIndependent()
             && statement.catalog().partitions().withTriggers(table).isEmpty()
             && UserCalls.in(all).isEmpty()
+            && statement.catalog().routines().betweenRows(table).isEmpty()
             && !Lists.any(all, each -> BoundTrees.has(each, BoundExpression.Subquery.class))
             && !Lists.any(shared, each -> BoundTrees.has(each, BoundExpression.Parameter.class))
             // A row could reference a later row of the batch.

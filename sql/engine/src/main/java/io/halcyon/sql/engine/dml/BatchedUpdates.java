@@ -3,6 +3,8 @@ package io.halcyon.sql.engine.dml;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.VolatileCalls;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
@@ -29,9 +31,14 @@ public final class BatchedUpdates {
         modifyingCtes.isEmpty()
             && !dml.target().isView()
             && !dml.target().relation().partitioned()
-            && statement.catalog().table((int) dml.target().relation().id()).triggers().isEmpty()
+            && callsNothing(statement.catalog(), (int) dml.target().relation().id())
             && VolatileCalls.in(dml.source()).and(dml.computed()).areIndependent();
     return plain ? dml : null;
+  }
+
+  private static boolean callsNothing(CatalogSnapshot catalog, int id) {
+    TableDescriptor table = catalog.table(id);
+    return table.triggers().isEmpty() && catalog.routines().ofRowExpressions(table).isEmpty();
   }
 
   /// @param dml an operation that has just run in this transaction

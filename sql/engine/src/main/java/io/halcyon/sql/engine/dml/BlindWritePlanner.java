@@ -72,6 +72,7 @@ public final class BlindWritePlanner {
     }
     TableDescriptor table = statement.catalog().table((int) dml.target().relation().id());
     return table.triggers().isEmpty()
+        && statement.catalog().routines().ofRowExpressions(table).isEmpty()
         && !table.partitioned()
         && !(dml instanceof BoundDml.Insert insert
             && (insert.conflict() != null

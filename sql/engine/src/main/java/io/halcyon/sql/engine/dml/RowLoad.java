@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableMove;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.store.StorageIdAllocator;
+import io.halcyon.sql.engine.prepare.CommandVisibility;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -130,6 +131,8 @@ public final class RowLoad implements AutoCloseable {
         || Lists.any(table.indexes(), transaction.tableModifier().deferredConstraints()::isDeferred)
         || Lists.any(table.indexes(), IndexDescriptor::excludes)
         || routines.mayWrite(UserCalls.in(transaction.layout(table.id()).defaults()))
+        || CommandVisibility.ofCalls(transaction.snapshot(), () -> routines.ofRowExpressions(table))
+            .seesEarlierRows()
         || transaction.statementStack().isSnapshotPinned()) {
       return null;
     }

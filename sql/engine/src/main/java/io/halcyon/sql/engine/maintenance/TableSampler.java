@@ -71,7 +71,8 @@ final class TableSampler implements ExpressionMemory {
     TableAccess access = new TableAccess(table, columns, List.of(), Long.MAX_VALUE, null);
     Sample sample = new Sample(Randomness.seeded(table.id()));
     try (BatchSource rows =
-        tables.open(access, AccessPathEnumerator.cheapest(tables, access), context)) {
+        tables.open(
+            access, AccessPathEnumerator.cheapest(tables, access, context.session()), context)) {
       for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
         sample.add(batch);
       }

@@ -48,7 +48,7 @@ public record CommandVisibility(boolean seesEarlierRows, boolean seesNoRows) {
     return of(catalog, dml).and(ofCalls(catalog, () -> triggers(catalog, dml)));
   }
 
-  /// Returns the trigger functions that may run between the rows of a DML operation.
+  /// Returns the functions of the table that may run between the rows of a DML operation.
   public static List<Integer> triggers(CatalogSnapshot catalog, BoundDml dml) {
     return catalog.find((int) dml.target().relation().id()) instanceof TableDescriptor table
         ? catalog.routines().betweenRows(table)

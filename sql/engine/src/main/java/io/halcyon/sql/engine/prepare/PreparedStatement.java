@@ -362,16 +362,18 @@ public record PreparedStatement(
                 || test.test(CommandVisibility.triggers(catalog, dml)));
   }
 
-  /// Tests the ids of the trigger functions of each table that the statement may access, and of its
-  /// partitions.
+  /// Tests the ids of the functions in the triggers, checks and generated columns of each table
+  /// that the statement may access, and of its partitions.
   private boolean fires(Predicate<Collection<Integer>> test) {
     return Lists.any(
         tables,
         id ->
             catalog.find(id) instanceof TableDescriptor table
-                && Lists.any(
-                    catalog.partitions().withTriggers(table),
-                    each -> test.test(Lists.map(each.triggers(), TriggerDescriptor::function))));
+                && (test.test(catalog.routines().ofRowExpressions(table))
+                    || Lists.any(
+                        catalog.partitions().withTriggers(table),
+                        each ->
+                            test.test(Lists.map(each.triggers(), TriggerDescriptor::function)))));
   }
 
   private boolean changesViews() {
@@ -408,11 +410,12 @@ public record PreparedStatement(
   }
 
   /// Returns the table access allowed to the functions that the statement calls. During DDL, tables
-  /// are in intermediate states that no other statement may see.
+  /// are in intermediate states that no other statement may see. `ALTER TABLE` declares which.
   public Reach allowedAccess() {
     return switch (bound) {
       case OfQuery _ -> onlyReads() ? Reach.READS : Reach.WRITES;
-      case OfDml _, OfDdl(DataStatement.Truncate _) -> Reach.WRITES;
+      case OfDml _, OfDdl(DataStatement.Truncate _), OfDdl(TableStatement.AlterTable _) ->
+          Reach.WRITES;
       case OfExplain(var explained, _) -> explained.allowedAccess();
       case OfTableAs _, OfRefresh _ -> Reach.READS;
       case OfLock _, OfDdl _, OfJob _, OfAnalyze _ -> Reach.NONE;

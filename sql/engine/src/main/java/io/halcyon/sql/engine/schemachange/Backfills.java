@@ -13,6 +13,7 @@ import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.backfill.BackfillPlan;
 import io.halcyon.sql.table.backfill.BackfillRowProcessor;
 import io.halcyon.sql.table.backfill.ShadowBuilder;
@@ -52,6 +53,12 @@ public final class Backfills {
     LayoutCache layouts = new LayoutCache(backfill.catalog(), SessionContext.FOR_TEXTS);
     return new BackfillRowProcessor(
         backfill, table, layouts::build, statistics, Executor.contextWithoutTables(session));
+  }
+
+  SessionUse sessionUse(BackfillPlan backfill) {
+    TableLayout target =
+        new LayoutCache(backfill.catalog(), SessionContext.FOR_TEXTS).build(backfill.after());
+    return SessionUse.of(backfill.sessionExpressions(target), backfill.catalog());
   }
 
   /// Starts an online backfill, or resumes that of an earlier owner which can no longer write.

@@ -3,12 +3,14 @@ package io.halcyon.sql.engine.schemachange;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.auth.check.Audit;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.RoleSwitch;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.ddl.DdlExecutor;
@@ -26,20 +28,23 @@ import io.halcyon.sql.table.backfill.BackfillPlan;
 import io.halcyon.sql.table.backfill.BackfillRowProcessor;
 import io.halcyon.sql.value.Batch;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a DDL statement, and processes the table's rows in one of three ways:
 ///
-/// | case | method |
-/// |---|---|
-/// | few rows, or rows that others see differently from the transaction | in the transaction; others wait |
-/// | many rows, in an explicit transaction | by an {@link OnlineBackfill}, within the transaction's lifetime |
-/// | many rows, in an autocommit statement | likewise, as a job (see {@link Jobs}) |
+/// | case | method | |---|---| | few rows, or rows that others see differently from the transaction
+/// | in the transaction; others wait | | many rows, in an explicit transaction | by an {@link
+/// OnlineBackfill}, within the transaction's lifetime | | many rows, in an autocommit statement |
+/// likewise, as a job (see {@link Jobs}) |
 ///
-/// Owned by one thread.
+/// Expressions that {@linkplain SessionUse need the session} rule out a job, and those that use
+/// tables also an online backfill. Owned by one thread.
 public record SchemaChangeRunner(
     Backfills backfills, EngineTransaction transaction, Statement statement) {
 
@@ -105,14 +110,34 @@ public record SchemaChangeRunner(
     WriteAccess.require(transaction, statement);
     transaction.catalog().beginDdl();
     transaction.storage().markBulk();
+    CatalogSnapshot before = transaction.snapshot();
+    alters(id -> Lists.any(subtree(id), each -> !each.equals(before.find(each.id()))), _ -> true);
     DdlExecutor.DdlResult result =
         new DdlExecutor(transaction, session, transaction.engineStorage(), positions)
             .run(statement, implicit);
     BackfillPlan plan = result.backfill();
     return new DdlExecutor.DdlResult(
         result.tag(),
-        plan == null ? null : copyingIfPossible(plan),
+        plan == null ? null : distrustingFunctions(copyingIfPossible(plan)),
         Lists.map(result.several(), this::copyingIfPossible));
+  }
+
+  private List<TableDescriptor> subtree(int id) {
+    CatalogSnapshot catalog = transaction.snapshot();
+    return catalog.find(id) instanceof TableDescriptor table
+        ? catalog.partitions().subtree(table)
+        : List.of();
+  }
+
+  /// A function that is declared immutable may still give a row another value the second time.
+  private BackfillPlan distrustingFunctions(BackfillPlan plan) {
+    BackfillPlan.Rewrite rewrite = plan.rewrite();
+    return rewrite == null || backfills.sessionUse(plan).functions().isEmpty()
+        ? plan
+        : new BackfillPlan(
+            plan.before(),
+            plan.catalog(),
+            new BackfillPlan.Rewrite(rewrite.values(), rewrite.converted(), false, false));
   }
 
   /// A copy reads committed keys and loads them outside the transaction, so the transaction must
@@ -132,7 +157,15 @@ public record SchemaChangeRunner(
 
   /// Returns whether a backfill can run while other transactions write.
   public boolean isOnline(@Nullable BackfillPlan backfill) {
-    return backfill != null && backfill.needsPass() && mayBackfillOnline(backfill.tables());
+    return backfill != null
+        && backfill.needsPass()
+        && mayBackfillOnline(backfill.tables())
+        && !backfills.sessionUse(backfill).usesTables();
+  }
+
+  /// Returns whether a backfill has the same outcome in a job as in its session.
+  public boolean mayBeJob(BackfillPlan backfill) {
+    return isOnline(backfill) && !backfills.sessionUse(backfill).needsSession();
   }
 
   /// Finishes the statement after its catalog change: backfill, final checks and audit.
@@ -146,21 +179,81 @@ public record SchemaChangeRunner(
       @Nullable OnlineBackfill pass,
       SessionContext session) {
     BackfillPlan backfill = changed.backfill();
+    hideFromFunctions(backfill == null ? changed.several() : List.of(backfill));
     if (backfill == null) {
-      lockTablesExclusive(subject(before, session), () -> {});
-      backfillSeveral(changed.several(), session);
+      List<Integer> subject = subject(before, session);
+      lockTablesExclusive(subject, () -> {});
+      backfillSeveral(changed.several(), subject, session);
     } else {
       if (pass != null) {
         pass.finish(transaction, backfill);
       } else if (isOnline(backfill)) {
-        backfillOnline(backfill, session);
+        storing(session, () -> backfillOnline(backfill, session));
       } else {
-        backfillInTransaction(backfill, session);
+        storing(session, () -> backfillInTransaction(backfill, session));
       }
       finishBackfill(backfill, session);
     }
     Audit.changed(
         SecurityContext.of(session).describe(), changed.tag(), before, transaction.snapshot());
+  }
+
+  /// A table whose new storage is being filled would seem to lack rows, and a row that is written
+  /// during the pass could escape it.
+  private void hideFromFunctions(List<BackfillPlan> works) {
+    Set<Integer> filled = new HashSet<>();
+    Set<Integer> involved = new HashSet<>();
+    for (BackfillPlan work : works) {
+      involved.addAll(work.tables());
+      if (!work.indexesToBuild().isEmpty()) {
+        filled.add(work.after().id());
+      }
+    }
+    alters(
+        id -> Lists.any(subtree(id), each -> filled.contains(each.id())),
+        id -> Lists.any(subtree(id), each -> involved.contains(each.id())));
+  }
+
+  /// The triggers of `TRUNCATE` see consistent tables, and no other statement calls functions that
+  /// use any.
+  private void alters(IntPredicate unreadable, IntPredicate unwritable) {
+    if (statement instanceof TableStatement.AlterTable) {
+      transaction.statementStack().alters(unreadable, unwritable);
+    }
+  }
+
+  private static void storing(SessionContext session, Runnable work) {
+    var _ =
+        session
+            .services()
+            .routineScope()
+            .storing(() -> {
+              work.run();
+              return true;
+            });
+  }
+
+  /// Backfills a table that the statement does not name, and only reaches through a type. Its
+  /// functions run as its owner, who could otherwise act as whoever changes the type.
+  private void backfillAsOwner(BackfillPlan work, SessionContext session) {
+    if (backfills.sessionUse(work).functions().isEmpty()) {
+      backfillInTransaction(work, session);
+      return;
+    }
+    String role = transaction.snapshot().routines().callerOfRowExpressions(work.after()).name();
+    RoleSwitch roles = session.services().roleSwitch();
+    var _ =
+        roles.confinedTo(
+            role,
+            session,
+            confined ->
+                roles.runAs(
+                    role,
+                    confined,
+                    other -> {
+                      backfillInTransaction(work, other);
+                      return true;
+                    }));
   }
 
   private void finishBackfill(BackfillPlan backfill, SessionContext session) {
@@ -175,10 +268,23 @@ public record SchemaChangeRunner(
 
   /// Backfills several tables in the transaction. Foreign keys may link them, so the keys are
   /// checked when all rows are in place.
-  private void backfillSeveral(List<BackfillPlan> works, SessionContext session) {
+  private void backfillSeveral(
+      List<BackfillPlan> works, List<Integer> subject, SessionContext session) {
     lockTablesExclusive(
         works.stream().flatMap(backfill -> backfill.tables().stream()).toList(), () -> {});
-    works.forEach(backfill -> backfillInTransaction(current(backfill), session));
+    List<Integer> named =
+        subject.stream().flatMap(id -> subtree(id).stream()).map(TableDescriptor::id).toList();
+    for (BackfillPlan work : works) {
+      storing(
+          session,
+          () -> {
+            if (named.contains(work.after().id())) {
+              backfillInTransaction(current(work), session);
+            } else {
+              backfillAsOwner(current(work), session);
+            }
+          });
+    }
     works.forEach(backfill -> finishBackfill(current(backfill), session));
   }
 

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine.services;
 
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.RecordedSetting;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -9,6 +10,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.StatementStack;
+import io.halcyon.sql.settings.FixedSettings;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
@@ -84,8 +86,12 @@ record DistributedFunctionCalls(AttachedStatement statement, DistributedSessionS
   }
 
   @Override
-  public SessionContext sandboxFor(TableDescriptor table) {
-    return services.openSandbox(Objects.requireNonNull(statement.lastView()).snapshot(), table);
+  public SessionContext sandboxFor(
+      TableDescriptor table, @Nullable List<RecordedSetting> settings) {
+    return services.openSandbox(
+        Objects.requireNonNull(statement.lastView()).snapshot(),
+        table,
+        new FixedSettings(settings));
   }
 
   @Override

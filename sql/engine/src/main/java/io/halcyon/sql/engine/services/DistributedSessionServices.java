@@ -40,6 +40,7 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.pgcatalog.deparse.DeparsedNames;
+import io.halcyon.sql.settings.FixedSettings;
 import io.halcyon.sql.storage.Storage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -123,7 +124,7 @@ public final class DistributedSessionServices implements SessionServices {
                 transactions,
                 database,
                 displayNames,
-                this::openSandbox,
+                (catalog, table) -> openSandbox(catalog, table, FixedSettings.DEFAULTS),
                 statement::requireNotCancelled),
             clock);
     this.activity = new DistributedActivity(statement);
@@ -173,8 +174,8 @@ public final class DistributedSessionServices implements SessionServices {
     return budgets.get();
   }
 
-  SessionContext openSandbox(CatalogSnapshot catalog, TableDescriptor table) {
-    return sandboxes.open(catalog, table, budgets);
+  SessionContext openSandbox(CatalogSnapshot catalog, TableDescriptor table, FixedSettings fixed) {
+    return sandboxes.open(catalog, table, fixed, budgets);
   }
 
   public LockWaitTimeout timeout() {

@@ -4,6 +4,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.settings.FixedSettings;
 import java.util.function.Supplier;
 
 /// Opens the contexts that {@link io.halcyon.sql.context.FunctionCalls#sandboxFor} returns.
@@ -11,5 +12,8 @@ import java.util.function.Supplier;
 public interface SandboxFactory {
   /// @param memory opens memory budgets, which also report cancellation
   SessionContext open(
-      CatalogSnapshot catalog, TableDescriptor table, Supplier<MemoryBudget> memory);
+      CatalogSnapshot catalog,
+      TableDescriptor table,
+      FixedSettings settings,
+      Supplier<MemoryBudget> memory);
 }

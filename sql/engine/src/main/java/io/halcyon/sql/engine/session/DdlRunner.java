@@ -77,7 +77,7 @@ record DdlRunner(
       move.requireTransactional();
     }
     BackfillPlan backfill = changed.backfill();
-    if (autocommit && backfill != null && runner.isOnline(backfill)) {
+    if (autocommit && backfill != null && runner.mayBeJob(backfill)) {
       // The job has transactions of its own.
       current.discard();
       jobs.run(statement, backfill, Job.Submitter.of(context, database), cancelled);

@@ -218,6 +218,11 @@ public final class DistributedEngineSession implements EngineSession {
       beginStatement(given, transaction, context);
       lockBeforeBinding(given, transaction, context, nested);
       PreparedStatement bound = binding.bindToExecute(request.statement(), transaction, context);
+      if (nested) {
+        transaction
+            .statementStack()
+            .requireUnaltered(bound.tables(), bound.written(), bound.catalog());
+      }
       return open(request, bound, transaction, new StatementOptions(current.options(), nested));
     });
   }

@@ -22,13 +22,16 @@ import io.halcyon.sql.engine.prepare.PreparedStatement;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.settings.FixedSettings;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.StatementExecutor;
+import io.halcyon.sql.table.key.SettingAnalyzer;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -46,11 +49,22 @@ final class SandboxedExecutor implements StatementExecutor {
               + "|inet_(client|server)_.*|enum_(first|last|range)|row_security_active|halcyon_.*"
               + "|oidvectortypes|.*_to_xml.*");
 
+  /// The errors of binding that may be due to the sandbox's role and search path.
+  private static final Set<String> OF_SANDBOX =
+      Set.of(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          SqlState.UNDEFINED_TABLE,
+          SqlState.UNDEFINED_FUNCTION,
+          SqlState.UNDEFINED_OBJECT);
+
   private final CatalogSnapshot catalog;
+  private final FixedSettings settings;
   private final SessionServices services;
   private final Supplier<MemoryBudget> memory;
 
-  SandboxedExecutor(CatalogSnapshot catalog, Supplier<MemoryBudget> memory) {
+  SandboxedExecutor(
+      CatalogSnapshot catalog, FixedSettings settings, Supplier<MemoryBudget> memory) {
+    this.settings = settings;
     this.catalog = catalog;
     this.services = new SessionlessServices(FixedIdentity.UNAUTHENTICATED, SessionSettings.NONE);
     this.memory = memory;
@@ -59,23 +73,32 @@ final class SandboxedExecutor implements StatementExecutor {
   static SqlError notAllowed(String what) {
     return new SqlError(
             SqlState.FEATURE_NOT_SUPPORTED,
-            "a function in a check, an index or a generated column cannot " + what)
+            "a function in an index or a partition key cannot " + what)
         .withDetail("The function must be immutable.")
-        .withHint("A trigger can.");
+        .withHint("Index a column that a trigger fills.");
   }
 
   /// Returns a statement's context with the sandbox's services.
   SessionContext withServices(SessionContext sessionContext) {
-    return sessionContext.with(new SandboxedServices(catalog, sessionContext));
+    return sessionContext.with(new SandboxedServices(catalog, settings, sessionContext));
   }
 
   @Override
   public Prepared prepare(
       Statement statement, List<SqlType> declared, SessionContext sessionContext) {
+    try {
+      return bind(statement, declared, sessionContext);
+    } catch (SqlError e) {
+      throw OF_SANDBOX.contains(e.sqlState()) ? e.from(SqlError.Origin.REFUSAL) : e;
+    }
+  }
+
+  private Prepared bind(
+      Statement statement, List<SqlType> declared, SessionContext sessionContext) {
     if (!(statement instanceof Query query) || query.intoTable() != null) {
       throw notAllowed("do anything but queries");
     }
-    var sandboxed = new SandboxedServices(catalog, sessionContext);
+    var sandboxed = new SandboxedServices(catalog, settings, sessionContext);
     SessionContext context = sessionContext.with(sandboxed);
     DmlPrivilegeChecker dmlChecker = new DmlPrivilegeChecker(sandboxed.lastCatalogView(), context);
     dmlChecker.begin(statement);
@@ -110,8 +133,7 @@ final class SandboxedExecutor implements StatementExecutor {
 
   /// Rejects a nondeterministic expression. The declared volatility of user-defined functions is
   /// irrelevant, because they run in the sandbox too.
-  private static void requireDeterministic(
-      BoundExpression expression, DmlPrivilegeChecker dmlChecker) {
+  private void requireDeterministic(BoundExpression expression, DmlPrivilegeChecker dmlChecker) {
     if (expression instanceof BoundExpression.ContextValue) {
       throw notAllowed("ask for the time or the session");
     }
@@ -123,6 +145,10 @@ final class SandboxedExecutor implements StatementExecutor {
     if (Types.namesObjects(expression.type())
         && !expression.type().name().matches("regconfig|regdictionary")) {
       throw notAllowed("name objects of the catalog");
+    }
+    String setting = SettingAnalyzer.settingReadBy(expression);
+    if (setting != null && settings.has(setting)) {
+      return;
     }
     for (var function : BoundTrees.functions(expression)) {
       String name = function.name();

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine.session;
 import io.halcyon.sql.auth.privilege.PrivilegeChecker;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.RecordedSetting;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.DateStyle;
@@ -23,9 +24,11 @@ import io.halcyon.sql.context.UserPrivileges;
 import io.halcyon.sql.engine.services.CatalogDefinitions;
 import io.halcyon.sql.engine.services.CatalogNameLookup;
 import io.halcyon.sql.engine.services.CatalogObjectAccess;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DeparsedNames;
+import io.halcyon.sql.settings.FixedSettings;
 import io.halcyon.sql.settings.ReadOnlySettings;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
@@ -36,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// the privileges of a superuser. Owned by one thread.
 ///
 /// @param context the statement's context, with the services of the function's session
-record SandboxedServices(CatalogSnapshot catalog, SessionContext context)
+record SandboxedServices(CatalogSnapshot catalog, FixedSettings fixed, SessionContext context)
     implements PartialServices, ReadOnlySettings, FunctionCalls {
   @Override
   public SessionIdentity identity() {
@@ -95,6 +98,10 @@ record SandboxedServices(CatalogSnapshot catalog, SessionContext context)
 
   @Override
   public @Nullable String find(String name) {
+    if (fixed.has(name)) {
+      return context.services().settings().find(name);
+    }
+    // Earlier releases have computed entries without these two, even if a function set them.
     if (name.equalsIgnoreCase(DateStyle.SETTING)) {
       return DateStyle.ISO.with(context.dateOrder());
     }
@@ -107,12 +114,18 @@ record SandboxedServices(CatalogSnapshot catalog, SessionContext context)
       List<SqlType> types,
       @Nullable Object[] arguments,
       @Nullable TriggerContext triggerContext) {
-    PrivilegeChecker.of(catalog, context.user()).require(Privilege.EXECUTE, function);
+    try {
+      PrivilegeChecker.of(catalog, context.user()).require(Privilege.EXECUTE, function);
+    } catch (SqlError e) {
+      // A key must not change with the privileges of the table's owner.
+      throw e.from(SqlError.Origin.REFUSAL);
+    }
     return routineScope().runBody(catalog.routines().of(function).taking(types), arguments, null);
   }
 
   @Override
-  public SessionContext sandboxFor(TableDescriptor table) {
+  public SessionContext sandboxFor(
+      TableDescriptor table, @Nullable List<RecordedSetting> settings) {
     throw SandboxedExecutor.notAllowed("change tables");
   }
 

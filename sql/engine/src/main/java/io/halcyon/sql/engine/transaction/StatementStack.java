@@ -1,8 +1,10 @@
 package io.halcyon.sql.engine.transaction;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
@@ -10,6 +12,7 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.statement.StackDepth;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -43,6 +46,8 @@ public final class StatementStack {
     private final BooleanSupplier mayWriteWhatItReads;
     private IntPredicate targets = _ -> false;
     private Set<Integer> deferredTables = Set.of();
+    private IntPredicate unreadable = _ -> false;
+    private IntPredicate unwritable = _ -> false;
     private boolean isUpdate;
     private boolean rowsDone;
     private @Nullable Routine called;
@@ -241,6 +246,32 @@ public final class StatementStack {
                         + "statement modifies it")
                     .formatted(each.called.descriptor().name()))
             .withHint("If it need not see these changes, declare it STABLE.");
+      }
+    }
+  }
+
+  /// Records the tables that the innermost statement is altering, and that its functions therefore
+  /// may not read, or not modify.
+  public void alters(IntPredicate unreadable, IntPredicate unwritable) {
+    if (!running.isEmpty()) {
+      innermost().unreadable = unreadable;
+      innermost().unwritable = unwritable;
+    }
+  }
+
+  /// Rejects a statement that uses a table which an outer statement {@link #alters}.
+  ///
+  /// @param written the subset of the tables whose rows it may modify or lock
+  public void requireUnaltered(
+      List<Integer> tables, List<Integer> written, CatalogSnapshot catalog) {
+    for (StatementFrame each : running) {
+      for (int id : tables) {
+        if ((each.unreadable.test(id) || (written.contains(id) && each.unwritable.test(id)))
+            && catalog.find(id) instanceof TableDescriptor table) {
+          throw SqlError.unsupported(
+                  "a function that uses \"%s\" while its caller alters it".formatted(table.name()))
+              .withHint("Alter the table first, and then compute the values with UPDATE.");
+        }
       }
     }
   }

@@ -15,7 +15,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDependencies;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.ddl.edit.DdlTransaction;
-import io.halcyon.sql.ddl.rename.TemporaryRewriter;
+import io.halcyon.sql.encoding.MissingValueTexts;
 import io.halcyon.sql.engine.catalog.LayoutCache;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.ProcessMemory;
@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
   private final TemporaryRows rows;
   private final Map<Integer, OnCommit> atCommit = new HashMap<>();
   private List<Descriptor> known = List.of();
-  // The catalog in which their SQL means what their authors meant; null if there are none.
+  // The catalog in which they were last committed; null if there are none.
   private @Nullable CatalogSnapshot knownIn;
   private int nextNumber = -1;
   private boolean used;
@@ -105,13 +106,30 @@ public final class TemporaryTables implements DdlTransaction.Temporary {
       List<Descriptor> left = known.stream().filter(object -> typesExist(object, catalog)).toList();
       CatalogSnapshot overlaid = withoutBrokenUsers(catalog.with(left, List.of()));
       if (knownIn != null && knownIn.version() != catalog.version()) {
-        overlaid = withoutBrokenUsers(TemporaryRewriter.follow(knownIn, overlaid));
+        overlaid = overlaid.with(forLaterTypes(knownIn, overlaid), List.of());
       }
       made = committed.updatedTo(overlaid);
       overlayBase = committed;
       overlay = made;
     }
     return made;
+  }
+
+  /// Returns the tables that another session's change of a type or a function may concern. Their
+  /// new versions get new layouts.
+  private static List<Descriptor> forLaterTypes(CatalogSnapshot before, CatalogSnapshot after) {
+    List<Descriptor> tables = new ArrayList<>();
+    for (Descriptor object : after.temporary()) {
+      if (object instanceof TableDescriptor table) {
+        TableDescriptor now = MissingValueTexts.follow(table, before, after);
+        boolean concerned =
+            Lists.any(
+                before.references().of(table),
+                each -> !Objects.equals(before.find(each.id()), after.find(each.id())));
+        tables.add(concerned ? now.next() : now);
+      }
+    }
+    return tables;
   }
 
   private CatalogSnapshot withoutBrokenUsers(CatalogSnapshot catalog) {

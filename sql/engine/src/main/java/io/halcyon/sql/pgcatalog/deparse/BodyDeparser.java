@@ -12,6 +12,7 @@ import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.reference.TextPrinter;
 import io.halcyon.sql.type.AsciiMarks;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
@@ -27,8 +28,10 @@ public record BodyDeparser(FunctionDescriptor function, CatalogView reader) {
     List<SqlType> types = Lists.map(function.argumentTypes(), catalog::type);
     List<String> statements =
         Lists.map(
-            Parser.storedScript(function.body()),
-            each -> withNames(ExtensionNameQualifier.ofBody(each, types, reader), catalog));
+            new TextPrinter(reader).statements(function.body(), function),
+            each ->
+                withNames(
+                    ExtensionNameQualifier.ofBody(Parser.stored(each), types, reader), catalog));
     String value =
         statements.size() == 1 && !function.procedure()
             ? valueOf(Parser.stored(statements.getFirst()))
@@ -40,9 +43,14 @@ public record BodyDeparser(FunctionDescriptor function, CatalogView reader) {
             .collect(Collectors.joining("", "BEGIN ATOMIC\n", "END"));
   }
 
-  /// Returns the statements of any function's body, without the ids of relations.
+  /// Returns the statements of any function's body, without ids.
   public static String source(FunctionDescriptor function, CatalogSnapshot catalog) {
-    return function.bound() ? withNames(function.body(), catalog) : function.body();
+    return function.bound()
+        ? withNames(
+            String.join(
+                ";\n", TextPrinter.withSchemas(catalog).statements(function.body(), function)),
+            catalog)
+        : function.body();
   }
 
   /// Returns the expression of a query that consists of nothing else; otherwise null.
@@ -56,7 +64,8 @@ public record BodyDeparser(FunctionDescriptor function, CatalogView reader) {
     return null;
   }
 
-  private static String withNames(String text, CatalogSnapshot catalog) {
+  /// Replaces the ids of `regclass` values, which another database would not have.
+  static String withNames(String text, CatalogSnapshot catalog) {
     return RegclassIds.replaceRegclasses(
         AsciiMarks.removed(text),
         id ->

@@ -11,6 +11,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.reference.TextPrinter;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -52,7 +53,8 @@ public final class DefaultValueDeparser {
     if (stored == null) {
       return null;
     }
-    return switch (new Parser(ParserConfig.DEFAULT).expression(stored)) {
+    String named = TextPrinter.withSchemas(catalog).expression(stored, scope.table());
+    return switch (new Parser(ParserConfig.DEFAULT).expression(named)) {
       case Expression.BooleanLiteral(_, boolean value) -> Boolean.toString(value);
       case Expression.Null _ -> "NULL::" + DdlDeparser.typeName(type, path, catalog);
       case Expression.IntegerLiteral(_, int value) when value < 0 -> "'" + value + "'::integer";
@@ -82,7 +84,7 @@ public final class DefaultValueDeparser {
     return name.modifiers().isEmpty() && name.intervalFields() == null;
   }
 
-  /// The catalog stores the names of types in `public` unqualified.
+  /// Release 0.4.0 stored the names of types in `public` unqualified.
   private static SqlType named(TypeName name, CatalogSnapshot catalog) {
     return new TypeBinder(new CatalogView(catalog, List.of("public"), Map.of()))
         .bindForCast(name)

@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.DisplayNames;
 import io.halcyon.sql.context.RoutineText;
 import io.halcyon.sql.context.SessionContext;
@@ -15,6 +16,7 @@ import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.pgcatalog.AclColumns;
 import io.halcyon.sql.pgcatalog.SystemRowType;
 import io.halcyon.sql.pgcatalog.SystemTables;
+import io.halcyon.sql.reference.TextPrinter;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.InformationDomains;
 import io.halcyon.sql.type.SqlType;
@@ -108,5 +110,11 @@ public record DeparsedNames(Supplier<@Nullable CatalogView> catalog) implements 
     return seen == null
         ? DisplayNames.NONE.extensionSchema(extension)
         : InstalledExtensions.of(seen.snapshot()).schemaOf(extension);
+  }
+
+  @Override
+  public String expressionText(String stored, TableDescriptor table) {
+    CatalogView seen = catalog.get();
+    return seen == null ? stored : new TextPrinter(seen, false).expression(stored, table);
   }
 }

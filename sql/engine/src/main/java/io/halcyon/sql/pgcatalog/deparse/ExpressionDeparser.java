@@ -10,15 +10,20 @@ import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.reference.TextPrinter;
 import io.halcyon.sql.type.AsciiMarks;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Formats stored expressions for display, so that they keep their meaning under the reader's
 /// search path, even in another database. Stateless.
@@ -27,39 +32,45 @@ public final class ExpressionDeparser {
   private ExpressionDeparser() {}
 
   /// The scope in which an expression's names are resolved.
-  public interface NameScope {
-    NameScope NOTHING = names -> RowExpressions.over(names, SessionContext.FOR_TEXTS, null);
-
-    RowExpressions binder(CatalogView names);
+  ///
+  /// @param table the one that has the expression, if any
+  public record NameScope(@Nullable Relation table, Function<CatalogView, RowExpressions> binder) {
+    public static final NameScope NOTHING =
+        new NameScope(null, names -> RowExpressions.over(names, SessionContext.FOR_TEXTS, null));
 
     /// Returns the scope of a table's columns, which also allows a policy's subqueries.
-    static NameScope table(Relation table) {
-      return names ->
-          RowExpressions.ofPolicy(
-              names, SessionContext.FOR_TEXTS, names.snapshot().described(table));
+    public static NameScope table(Relation table) {
+      return new NameScope(
+          table,
+          names ->
+              RowExpressions.ofPolicy(
+                  names, SessionContext.FOR_TEXTS, names.snapshot().described(table)));
     }
 
-    static NameScope trigger(Relation table) {
-      return names -> NOTHING.binder(names).ofTriggers(names.snapshot().described(table));
+    public static NameScope trigger(Relation table) {
+      return new NameScope(
+          table,
+          names -> NOTHING.binder().apply(names).ofTriggers(names.snapshot().described(table)));
     }
 
-    static NameScope value(DomainDescriptor domain) {
-      return names ->
-          RowExpressions.ofValue(
-              names.snapshot().type(domain.type()),
-              domain.modifier(),
-              names,
-              SessionContext.FOR_TEXTS);
+    public static NameScope value(DomainDescriptor domain) {
+      return new NameScope(
+          null,
+          names ->
+              RowExpressions.ofValue(
+                  names.snapshot().type(domain.type()),
+                  domain.modifier(),
+                  names,
+                  SessionContext.FOR_TEXTS));
     }
   }
 
-  /// @param stored the stored text, with sequences as OIDs and types in `public` unqualified
   public static String deparse(
       String stored, NameScope scope, List<String> path, CatalogSnapshot catalog) {
     return RegclassIds.replaceRegclasses(
         AsciiMarks.removed(
             ExtensionNameQualifier.ofExpression(
-                withSchemas(stored, path, catalog), scope, path, catalog)),
+                named(stored, scope, path, catalog), scope, path, catalog)),
         id ->
             catalog.find(id) instanceof Relation sequence ? named(sequence, path, catalog) : null);
   }
@@ -79,9 +90,12 @@ public final class ExpressionDeparser {
     return QuotedLiteral.of(name) + "::regclass";
   }
 
-  private static String withSchemas(String stored, List<String> path, CatalogSnapshot catalog) {
-    if (path.contains("public")) {
-      return stored;
+  /// Returns a stored expression with names, except in its `regclass` values. Release 0.4.0 stored
+  /// the types in `public` unqualified.
+  static String named(String stored, NameScope scope, List<String> path, CatalogSnapshot catalog) {
+    if (!IdName.in(stored).isEmpty() || path.contains("public")) {
+      return new TextPrinter(new CatalogView(catalog, path, SystemTables.byName()))
+          .expression(stored, scope.table());
     }
     return Printer.print(
         new Parser(ParserConfig.DEFAULT).expression(stored),

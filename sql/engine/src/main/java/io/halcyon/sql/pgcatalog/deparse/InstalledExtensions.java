@@ -23,6 +23,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
@@ -224,7 +225,8 @@ public final class InstalledExtensions {
       }
     }
 
-    private void inText(String text) {
+    private void inText(String stored) {
+      String text = stored.replace(new IdName(IdName.Kind.BUILT_IN, 0) + ".", "");
       for (Matcher found = NAME.matcher(text); found.find(); ) {
         String name = Objects.requireNonNullElse(found.group(2), "").toLowerCase(Locale.ROOT);
         if (Extension.hasView(name)) {

@@ -16,6 +16,7 @@ import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
+import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.function.Extension;
 import java.util.Map;
 import java.util.Objects;
@@ -100,6 +101,9 @@ public final class ObjectComments {
           .filter(Objects::nonNull)
           .findFirst()
           .orElse(null);
+    }
+    if (found instanceof ViewDescriptor view) {
+      return view.columnComments().get(part - 1);
     }
     if (catalog.find(oid - CompositeDescriptor.RELATION_OFFSET)
         instanceof CompositeDescriptor type) {

@@ -141,7 +141,7 @@ final class PgFunctions {
             .set("proargdefaults", defaults.isEmpty() ? null : defaults)
             .set("proconfig", DatabaseRows.config(function.settings()))
             .set("prosrc", BodyDeparser.source(function, catalog))
-            .set("prosqlbody", function.bound() ? function.body() : null);
+            .set("prosqlbody", function.bound() ? BodyDeparser.source(function, catalog) : null);
     if (function.aggregate() != null) {
       var _ = rows.set("prolang", INTERNAL).set("procost", 1.0).set("prosrc", "aggregate_dummy");
     }

@@ -5,12 +5,13 @@ import io.halcyon.sql.bound.Policies;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.StoredText;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.pgcatalog.SystemRows;
 import io.halcyon.sql.pgcatalog.SystemTable;
 import io.halcyon.sql.pgcatalog.deparse.ExpressionDeparser;
-import io.halcyon.sql.pgcatalog.deparse.ViewDeparser;
+import io.halcyon.sql.reference.TextResolver;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.List;
@@ -43,8 +44,22 @@ final class PgPolicies {
                 .set("polcmd", letter(policy.command()))
                 .set("polpermissive", policy.permissive())
                 .set("polroles", SqlArray.of(Types.OID, roles))
-                .set("polqual", text(policy.using(), table, catalog, session))
-                .set("polwithcheck", text(policy.check(), table, catalog, session));
+                .set(
+                    "polqual",
+                    text(
+                        policy.using(),
+                        StoredText.Slot.of(StoredText.Kind.POLICY_USING, policy.id()),
+                        table,
+                        catalog,
+                        session))
+                .set(
+                    "polwithcheck",
+                    text(
+                        policy.check(),
+                        StoredText.Slot.of(StoredText.Kind.POLICY_CHECK, policy.id()),
+                        table,
+                        catalog,
+                        session));
       }
     }
   }
@@ -75,22 +90,36 @@ final class PgPolicies {
                 .set("permissive", policy.permissive() ? "PERMISSIVE" : "RESTRICTIVE")
                 .set("roles", SqlArray.of(Types.NAME, roles))
                 .set("cmd", policy.command().name())
-                .set("qual", text(policy.using(), table, catalog, session))
-                .set("with_check", text(policy.check(), table, catalog, session));
+                .set(
+                    "qual",
+                    text(
+                        policy.using(),
+                        StoredText.Slot.of(StoredText.Kind.POLICY_USING, policy.id()),
+                        table,
+                        catalog,
+                        session))
+                .set(
+                    "with_check",
+                    text(
+                        policy.check(),
+                        StoredText.Slot.of(StoredText.Kind.POLICY_CHECK, policy.id()),
+                        table,
+                        catalog,
+                        session));
       }
     }
   }
 
   private static @Nullable String text(
       Policy.@Nullable Condition condition,
+      StoredText.Slot slot,
       TableDescriptor table,
       CatalogSnapshot catalog,
       SessionContext session) {
     if (condition == null) {
       return null;
     }
-    String now =
-        ViewDeparser.ofPart(condition.text(), condition.asView(table, catalog), catalog, session);
+    String now = TextResolver.resolved(new StoredText(table, slot, condition.text()), catalog);
     return "("
         + ExpressionDeparser.deparse(
             now, ExpressionDeparser.NameScope.table(table), session.searchPath(), catalog)

@@ -1,6 +1,5 @@
 package io.halcyon.sql.pgcatalog.schema;
 
-import io.halcyon.sql.bind.ColumnNames;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -15,8 +14,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableStatistics;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SessionContext;
-import io.halcyon.sql.parser.Parser;
-import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.pgcatalog.AclColumns;
 import io.halcyon.sql.pgcatalog.SystemOids;
 import io.halcyon.sql.pgcatalog.SystemRows;
@@ -25,6 +22,7 @@ import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.pgcatalog.deparse.DefaultValueDeparser;
 import io.halcyon.sql.pgcatalog.deparse.IndexDeparser;
+import io.halcyon.sql.reference.TextPrinter;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
@@ -318,7 +316,7 @@ final class PgRelations {
       SqlType type =
           expression ? catalog.type(part.type()) : table.columnById(part.column()).sqlType();
       int modifier = expression ? -1 : table.columnById(part.column()).modifier();
-      attribute(rows, index.id(), partName(table, part, taken), type, number++, modifier);
+      attribute(rows, index.id(), partName(table, part, taken, catalog), type, number++, modifier);
       var _ = rows.set("attcollation", PgConstraints.collation(table, part));
     }
     for (int id : index.include()) {
@@ -329,13 +327,15 @@ final class PgRelations {
   }
 
   private static String partName(
-      TableDescriptor table, IndexDescriptor.Part part, Set<String> taken) {
+      TableDescriptor table,
+      IndexDescriptor.Part part,
+      Set<String> taken,
+      CatalogSnapshot catalog) {
     String expression = part.expression();
     String stem =
         expression == null
             ? table.columnById(part.column()).name()
-            : ColumnNames.of(new Parser(ParserConfig.DEFAULT).expression(expression))
-                .replace("?column?", "expr");
+            : TextPrinter.columnName(expression, table, catalog);
     String name = stem;
     for (int suffix = 1; !taken.add(name); suffix++) {
       name = stem + suffix;

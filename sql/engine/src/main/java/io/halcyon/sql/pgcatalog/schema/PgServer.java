@@ -18,6 +18,7 @@ import io.halcyon.sql.catalog.SubscriptionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.catalog.UserDefinedType;
+import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.pgcatalog.AclColumns;
@@ -97,6 +98,11 @@ final class PgServer {
           comment(
               rows, type.relationId(), ObjectClass.RELATION.oid(), number, type.commentOf(number));
         }
+      }
+      if (descriptor instanceof ViewDescriptor view) {
+        view.columnComments()
+            .forEach((place, text) ->
+                comment(rows, view.id(), ObjectClass.RELATION.oid(), place + 1, text));
       }
       if (descriptor instanceof TableDescriptor table) {
         for (ColumnDescriptor column : table.columns()) {

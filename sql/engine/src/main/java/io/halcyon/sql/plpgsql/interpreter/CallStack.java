@@ -1,5 +1,6 @@
 package io.halcyon.sql.plpgsql.interpreter;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.statement.StackDepth;
@@ -16,6 +17,7 @@ public final class CallStack {
 
   private final StackDepth depth = new StackDepth();
   private @Nullable Routine running;
+  private boolean storing;
 
   /// Returns the limit on nested calls.
   StackDepth depth() {
@@ -29,6 +31,27 @@ public final class CallStack {
 
   void setRunning(@Nullable Routine routine) {
     running = routine;
+  }
+
+  /// See {@link io.halcyon.sql.context.RoutineScope#storing}.
+  public <R extends @Nullable Object> R storing(Supplier<R> work) {
+    boolean before = storing;
+    storing = true;
+    try {
+      return work.get();
+    } finally {
+      storing = before;
+    }
+  }
+
+  /// Returns whether an error must pass all exception handlers, because of {@link #storing}.
+  boolean passesHandlers(SqlError error) {
+    return storing
+        && !error.isRaised()
+        && (error.origin() == SqlError.Origin.REFUSAL
+            || (error.sqlState().equals(SqlState.FEATURE_NOT_SUPPORTED)
+                && error.origin() != SqlError.Origin.CONVERSION)
+            || error.sqlState().startsWith("53"));
   }
 
   /// Enters a routine.

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class FunctionResult {
   private final List<OutputColumn> columns;
   private final boolean isRow;
+  private final boolean ofSqlFunction;
   private final PlpgsqlSqlExecutor sqlExecutor;
   private final MemoryBudget memory;
   private final List<Variables.Variable> parameters;
@@ -34,11 +35,13 @@ final class FunctionResult {
   FunctionResult(
       List<OutputColumn> columns,
       boolean isRow,
+      boolean ofSqlFunction,
       List<Variables.Variable> parameters,
       PlpgsqlSqlExecutor sqlExecutor,
       MemoryBudget memory) {
     this.columns = columns;
     this.isRow = isRow;
+    this.ofSqlFunction = ofSqlFunction;
     this.parameters = parameters;
     this.sqlExecutor = sqlExecutor;
     this.memory = memory;
@@ -81,6 +84,10 @@ final class FunctionResult {
   /// @param all false to add only the first row
   long addAll(Rows query, boolean all) {
     try (query) {
+      // Also if there is no row. One column may be the whole row.
+      if (isRow && query.columns().size() > 1) {
+        requireWidth(query.columns().size());
+      }
       long count = 0;
       for (Batch batch = query.next(); batch != null; batch = all ? query.next() : null) {
         for (int row = 0; row < (all ? batch.size() : 1); row++, count++) {
@@ -92,6 +99,13 @@ final class FunctionResult {
         }
       }
       return count;
+    }
+  }
+
+  private void requireWidth(int given) {
+    if (given != columns.size()) {
+      throw mismatch()
+          .withDetail("It has %d columns, where %d are expected.".formatted(given, columns.size()));
     }
   }
 
@@ -130,11 +144,7 @@ final class FunctionResult {
           SqlState.DATATYPE_MISMATCH,
           "cannot return non-composite value from function returning composite type");
     }
-    if (values.size() != columns.size()) {
-      throw mismatch()
-          .withDetail(
-              "It has %d columns, where %d are expected.".formatted(values.size(), columns.size()));
-    }
+    requireWidth(values.size());
     @Nullable Object[] row = new @Nullable Object[values.size()];
     for (int i = 0; i < row.length; i++) {
       TypedValue value = values.get(i);
@@ -153,9 +163,11 @@ final class FunctionResult {
     keep(row);
   }
 
-  private static SqlError mismatch() {
-    return new SqlError(
-        SqlState.DATATYPE_MISMATCH, "structure of query does not match function result type");
+  private SqlError mismatch() {
+    return ofSqlFunction
+        ? new SqlError(SqlState.INVALID_FUNCTION_DEFINITION, "return type mismatch in function")
+        : new SqlError(
+            SqlState.DATATYPE_MISMATCH, "structure of query does not match function result type");
   }
 
   private void keep(@Nullable Object @Nullable [] row) {

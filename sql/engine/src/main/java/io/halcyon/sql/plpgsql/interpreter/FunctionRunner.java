@@ -152,7 +152,12 @@ public final class FunctionRunner {
     FunctionDescriptor function = routine.descriptor();
     FunctionResult result =
         new FunctionResult(
-            routine.results(), routine.returnsRow(), declare(arguments), sqlExecutor, memory);
+            routine.results(),
+            routine.returnsRow(),
+            body.block() == null,
+            declare(arguments),
+            sqlExecutor,
+            memory);
     if (Polymorphism.isPolymorphic(routine.signature().result()) && !routine.returnsRow()) {
       variables.declare("$0", new Variables.Single(routine.results().getFirst()));
     }
@@ -272,7 +277,8 @@ public final class FunctionRunner {
             words.length == 0
                 ? null
                 : new SqlArray(Types.TEXT, new int[] {words.length}, new int[] {0}, words));
-    FunctionResult result = new FunctionResult(columns, true, List.of(), sqlExecutor, memory);
+    FunctionResult result =
+        new FunctionResult(columns, true, false, List.of(), sqlExecutor, memory);
     if (!new PlpgsqlInterpreter(sqlExecutor, memory, result)
         .runOutermost(Objects.requireNonNull(body.block()), this::signature)) {
       throw noReturn("trigger procedure");

@@ -142,6 +142,9 @@ public final class PlpgsqlInterpreter {
       jump = environment.<@Nullable Jump>inSubtransaction(() -> run(block.steps()));
     } catch (SqlError thrown) {
       SqlError error = session.callStack().attachTo(thrown);
+      if (session.callStack().passesHandlers(error)) {
+        throw error;
+      }
       Step.Handler handler = PlpgsqlErrors.handler(block, error);
       session.rollbackTo(name);
       session.release(name);

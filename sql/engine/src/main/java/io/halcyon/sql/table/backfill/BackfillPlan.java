@@ -2,6 +2,7 @@ package io.halcyon.sql.table.backfill;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -146,16 +148,77 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
   /// Returns whether a column's domain and `NOT NULL` are to be checked.
   boolean needsCheck(ColumnDescriptor column) {
     ColumnDescriptor old = oldColumn(column.id());
-    return rewrite != null
-        || (column.notNull() && (old == null ? column.missing() == null : !old.notNull()));
+    return isComputed(column)
+        || (column.notNull()
+            && (old == null ? rewrite != null || column.missing() == null : !old.notNull()));
+  }
+
+  /// Returns whether a rewrite computes a column's values instead of keeping them. Computing others
+  /// would run their owner's code as whoever has caused the rewrite, and under other settings.
+  boolean isComputed(ColumnDescriptor column) {
+    if (rewrite == null) {
+      return false;
+    }
+    ColumnDescriptor old = oldColumn(column.id());
+    if (old == null || rewrite.values().containsKey(column.id())) {
+      return true;
+    }
+    if (column.generated() != ColumnDescriptor.Generated.STORED) {
+      return false;
+    }
+    BoundExpression value = before.defaults().get(before.table().ordinal(old.id()));
+    return old.sqlType().declaredOid() != column.sqlType().declaredOid()
+        || old.modifier() != column.modifier()
+        || !old.sqlType().hasLocaleOf(column.sqlType())
+        || (value != null && readsComputed(value));
+  }
+
+  /// @param expression over the columns of the old table
+  private boolean readsComputed(BoundExpression expression) {
+    Set<Integer> read = new HashSet<>();
+    BoundTrees.addColumns(expression, read);
+    List<ColumnDescriptor> old = before.table().columns();
+    return Lists.any(
+        after().columns(),
+        column ->
+            Lists.any(read, at -> at < old.size() && old.get(at).id() == column.id())
+                && isComputed(column));
+  }
+
+  /// Returns what the statement evaluates in its session for the existing rows: all but the keys.
+  ///
+  /// @param target the layout of the table after the statement
+  public List<BoundExpression> sessionExpressions(TableLayout target) {
+    List<BoundExpression> all =
+        new ArrayList<>(rewrite == null ? List.of() : rewrite.values().values());
+    TableDescriptor table = target.table();
+    for (int i = 0; i < table.columns().size(); i++) {
+      ColumnDescriptor column = table.columns().get(i);
+      if (oldColumn(column.id()) == null
+          || (isComputed(column) && column.generated() == ColumnDescriptor.Generated.STORED)) {
+        Stream.ofNullable(target.defaults().get(i)).forEach(all::add);
+      }
+      if (needsCheck(column)) {
+        all.addAll(target.domains().getOrDefault(i, List.of()));
+      }
+    }
+    for (int i = 0; i < table.checks().size(); i++) {
+      if (needsCheck(table.checks().get(i))) {
+        all.add(target.checks().get(i));
+      }
+    }
+    return all;
   }
 
   /// Returns whether a `CHECK` constraint has to be validated.
   boolean needsCheck(CheckDescriptor check) {
+    List<CheckDescriptor> old = before.table().checks();
     return check.validated()
-        && (rewrite != null
-            || before.table().checks().stream()
-                .noneMatch(old -> old.id() == check.id() && old.validated()));
+        && IntStream.range(0, old.size())
+            .noneMatch(i ->
+                old.get(i).id() == check.id()
+                    && old.get(i).validated()
+                    && !readsComputed(before.checks().get(i)));
   }
 
   /// Returns a column's old descriptor; null if the column is new.
@@ -298,6 +361,10 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
     if (copies()) {
       digest.update((byte) 1);
     }
+    // The upgrade may be finalized between two runs of the statement.
+    after().indexes().stream()
+        .flatMap(index -> Stream.ofNullable(index.settings()))
+        .forEach(each -> digest.update(each.toString().getBytes(StandardCharsets.UTF_8)));
     // The value of a constant default may differ between two runs of the statement.
     after()
         .columns()

@@ -201,14 +201,17 @@ public final class BackfillRowProcessor {
       CompiledExpression value = values.get(column.id());
       if (value != null) {
         columns.add(value.evaluate(rows, context));
-      } else if (backfill.oldColumn(column.id()) == null
-          || column.generated() == ColumnDescriptor.Generated.STORED) {
+      } else if (backfill.isComputed(column)) {
         columns.add(Vector.repeat(column.sqlType().physicalType(), null, rows.size()));
       } else {
         columns.add(rows.columns().get(source.table().ordinal(column.id())));
       }
     }
-    return GeneratedColumns.fill(target, new Batch(rows.size(), columns), context);
+    return GeneratedColumns.fill(
+        target,
+        new Batch(rows.size(), columns),
+        at -> backfill.isComputed(target.table().columns().get(at)),
+        context);
   }
 
   /// Converts and validates source rows that were read in a snapshot.

@@ -111,7 +111,10 @@ public record PartitionValidator(TableModifier tableModifier, EvaluationContext 
     try (BatchSource source =
         tableModifier
             .tables()
-            .open(access, AccessPathEnumerator.cheapest(tableModifier.tables(), access), context)) {
+            .open(
+                access,
+                AccessPathEnumerator.cheapest(tableModifier.tables(), access, context.session()),
+                context)) {
       for (Batch rows = source.next(); rows != null; rows = source.next()) {
         List<Vector> wide =
             new ArrayList<>(Batches.nulls(relation.outputs(), rows.size()).columns());

@@ -81,7 +81,7 @@ public final class VectorTraining {
   private static Consumer<Batch> sampler(
       BackfillRowProcessor processor, int number, VectorSample sample) {
     VectorIndex index = processor.target().vectorIndex(number);
-    EvaluationContext context = processor.target().invariantContext(processor.context());
+    EvaluationContext context = processor.target().keyContext(number, processor.context());
     int width = processor.target().table().columns().size();
     BoundExpression condition = index.layout().predicate();
     CompiledExpression predicate =

@@ -325,11 +325,11 @@ public final class ExclusionConstraints {
       for (int i = 0; i < values.length; i++) {
         values[i] =
             CompiledExpression.of(parts.get(i), row.columns().size())
-                .evaluate(row, table.invariantContext(context))
+                .evaluate(row, table.keyContext(index.number(), context))
                 .get(0);
       }
       return KeyText.of(
-          KeyText.names(table.table(), index),
+          KeyText.names(table.table(), index.written(), context),
           Lists.map(parts, BoundExpression::type),
           values,
           context);

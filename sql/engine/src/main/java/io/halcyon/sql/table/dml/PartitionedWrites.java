@@ -109,8 +109,8 @@ record PartitionedWrites(TableModifier tableModifier, TableDescriptor table) {
     WrittenRows wanted = triggers().fireBeforeRows(leaf, Event.UPDATE, assigned, before, after);
     Batch old = wanted.of(before);
     Batch newRows =
-        GeneratedColumns.fill(
-            tableModifier.layout(leaf.id()), wanted.rows(), tableModifier.context());
+        GeneratedColumns.update(
+            tableModifier.layout(leaf.id()), old, wanted.rows(), assigned, tableModifier.context());
     BitSet leaving = router().rejected(leaf, newRows, tableModifier.context());
     int[] staying = IntStream.range(0, newRows.size()).filter(row -> !leaving.get(row)).toArray();
     if (staying.length > 0) {

@@ -129,7 +129,10 @@ final class ReferencingRowFinder {
   /// As {@link #isIndexed}, but assumes that all partitions have the indexes of their table.
   boolean usesIndex(List<Check> checks) {
     TableAccess access = firstChild(checks);
-    int index = AccessPathEnumerator.cheapest(tableModifier.tables(), access).index();
+    int index =
+        AccessPathEnumerator.cheapest(
+                tableModifier.tables(), access, tableModifier.context().session())
+            .index();
     IndexMatch match =
         tableModifier
             .tables()
@@ -163,7 +166,9 @@ final class ReferencingRowFinder {
   }
 
   private <R> R read(TableAccess access, boolean validated, Function<BatchSource, R> reader) {
-    AccessPath path = AccessPathEnumerator.cheapest(tableModifier.tables(), access);
+    AccessPath path =
+        AccessPathEnumerator.cheapest(
+            tableModifier.tables(), access, tableModifier.context().session());
     boolean before = tableModifier.transaction().validateReads(validated);
     try (BatchSource rows = tableModifier.tables().open(access, path, tableModifier.context())) {
       return reader.apply(rows);

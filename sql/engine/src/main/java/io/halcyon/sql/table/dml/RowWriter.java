@@ -141,7 +141,13 @@ public final class RowWriter {
       WrittenRows wanted =
           triggers.fireBeforeRows(table, Event.UPDATE, assigned, olds.get(i), news.get(i));
       Batch old = wanted.of(olds.get(i));
-      Batch newValue = withGeneratedColumns(table, wanted.rows());
+      Batch newValue =
+          GeneratedColumns.update(
+              tableModifier.layout(table.id()),
+              old,
+              wanted.rows(),
+              assigned,
+              tableModifier.context());
       rowCheck.accept(newValue);
       updateWithoutTriggers(table, old, newValue);
       triggers.scheduleAfterRows(table, Event.UPDATE, assigned, old, newValue);
@@ -229,13 +235,21 @@ public final class RowWriter {
       tableModifier.requireReplicaIdentity(table, false);
       tableModifier.tables().router().requireAccepted(table, after, tableModifier.context());
       tableModifier.beforeWrite(table, before);
-      tableModifier.writer(table).update(before, after, () -> onKeysChanging(table, before, after));
+      tableModifier.writer(table).update(before, after, () -> onChecked(table, before, after));
       tableModifier.changes().onRows(tableModifier.layout(table.id()), before, after);
       count(table, Counter.UPDATED, before);
       tableModifier.exclusions().onRowsWritten(table, before, after);
       foreignKeys.onChildrenWritten(table, before, after);
       referentialActions.onParentsWritten(table, before, after);
     }
+  }
+
+  private void onChecked(TableDescriptor table, Batch before, Batch after) {
+    if (tableModifier.writer(table).layout().callsFunctions()) {
+      // A check may have modified these rows.
+      tableModifier.beforeWrite(table, before);
+    }
+    onKeysChanging(table, before, after);
   }
 
   /// Rows whose key columns change need the strongest lock, and may move to another primary key.

@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.RowOrder;
 import io.halcyon.sql.index.PartitionPruner;
@@ -39,14 +40,18 @@ final class PartitionedScan {
   private final CatalogSnapshot catalog;
   private final TableDescriptor table;
   private final TableAccess access;
+  private final SessionContext session;
   private final PartitionedPaths partitions;
 
-  PartitionedScan(TableReader tables, TableLayout layout, TableAccess access) {
+  PartitionedScan(
+      TableReader tables, TableLayout layout, TableAccess access, SessionContext session) {
     this.tables = tables;
+    this.session = session;
     this.catalog = tables.router().catalog().get();
     this.table = layout.table();
     this.access = access;
-    this.partitions = PartitionedPaths.of(layout.indexed(), catalog.partitions().scheme(table));
+    this.partitions =
+        PartitionedPaths.of(layout.indexed().seenBy(session), catalog.partitions().scheme(table));
   }
 
   BatchSource open(AccessPath path, PushdownSpec pushdown, EvaluationContext context) {
@@ -110,7 +115,7 @@ final class PartitionedScan {
         Objects.requireNonNull(table.indexNumbered(path.index())).vector() != null;
     AccessPath nearest =
         approximate && partitionPushdown.topN() != null
-            ? AccessPathEnumerator.nearestPath(tables, own, partitionPushdown.topN())
+            ? AccessPathEnumerator.nearestPath(tables, own, partitionPushdown.topN(), session)
             : null;
     return new Widened(
         tables.open(
@@ -135,7 +140,7 @@ final class PartitionedScan {
                     table,
                     Objects.requireNonNull(table.indexNumbered(path.index())));
     if (index == null) {
-      return AccessPathEnumerator.cheapestInPartition(tables, own);
+      return AccessPathEnumerator.cheapestInPartition(tables, own, session);
     }
     for (SortKey each : path.ordering()) {
       mapping

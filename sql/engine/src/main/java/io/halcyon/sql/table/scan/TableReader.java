@@ -237,7 +237,8 @@ public final class TableReader implements Tables {
     }
     TableLayout layout = layouts.apply(access.relation().id());
     if (layout.table().partitioned()) {
-      return new PartitionedScan(this, layout, access).open(path, pushdown, context);
+      return new PartitionedScan(this, layout, access, context.session())
+          .open(path, pushdown, context);
     }
     ScanAccess reader = readerOf(layout, requestedLock, context);
     TopN topN = pushdown.topN();
@@ -249,7 +250,12 @@ public final class TableReader implements Tables {
           access,
           context,
           counts.scan(layout, path.index(), false, 1, access),
-          () -> open(access, AccessPathEnumerator.cheapest(this, access), pushdown, context));
+          () ->
+              open(
+                  access,
+                  AccessPathEnumerator.cheapest(this, access, context.session()),
+                  pushdown,
+                  context));
     }
     IndexScan scan = IndexScan.of(layout, access, path, context);
     return requestedLock == null || requestedLock.deferred()

@@ -45,7 +45,7 @@ public final class TableWriter {
   private final TableLayout layout;
   private final String schema;
   private final EvaluationContext context;
-  private final EvaluationContext keyContext;
+
   private final RowConstraints constraints;
   private final List<Entries> indexes = new ArrayList<>();
   private final List<TermEntries> inverted = new ArrayList<>();
@@ -55,7 +55,8 @@ public final class TableWriter {
   private record Entries(
       EntryLayout layout,
       List<CompiledExpression> expressions,
-      @Nullable CompiledExpression predicate) {
+      @Nullable CompiledExpression predicate,
+      EvaluationContext context) {
     boolean removesOnly() {
       return layout.index().state() == State.DELETE_ONLY;
     }
@@ -81,10 +82,11 @@ public final class TableWriter {
     this.layout = layout;
     this.schema = schema;
     this.context = context;
-    this.keyContext = layout.invariantContext(context);
+
     int width = layout.table().columns().size();
     this.constraints = RowConstraints.all(layout, schema, context);
     for (IndexLayout index : layout.indexes()) {
+      EvaluationContext keyContext = layout.keyContext(index.index().number(), context);
       boolean vector = index.index().vector() != null;
       if (index.index().inverted() && !vector) {
         inverted.add(new TermEntries(index, keyContext));
@@ -97,7 +99,8 @@ public final class TableWriter {
               Lists.map(
                   vector ? index.subjects() : index.expressions(),
                   each -> CompiledExpression.of(each, width, keyContext)),
-              predicate == null ? null : CompiledExpression.of(predicate, width, keyContext)));
+              predicate == null ? null : CompiledExpression.of(predicate, width, keyContext),
+              keyContext));
     }
   }
 
@@ -408,9 +411,9 @@ public final class TableWriter {
   private Keys keys(Entries entries, Batch rows, boolean proposed) {
     Batch columns = narrowed(rows);
     BooleanVector has =
-        entries.predicate() == null ? null : entries.predicate().test(columns, keyContext);
+        entries.predicate() == null ? null : entries.predicate().test(columns, entries.context());
     List<Vector> values =
-        Lists.map(entries.expressions(), each -> each.evaluate(columns, has, keyContext));
+        Lists.map(entries.expressions(), each -> each.evaluate(columns, has, entries.context()));
     boolean vector = entries.layout().index().vector() != null;
     List<byte @Nullable []> keys = new ArrayList<>(rows.size());
     for (int row = 0; row < rows.size(); row++) {
@@ -535,14 +538,18 @@ public final class TableWriter {
       values[i] =
           part.ordinal() >= 0
               ? one.columns().get(part.ordinal()).get(0)
-              : entries.expressions().get(part.expression()).evaluate(one, keyContext).get(0);
+              : entries
+                  .expressions()
+                  .get(part.expression())
+                  .evaluate(one, entries.context())
+                  .get(0);
     }
     return values;
   }
 
   private SqlError duplicate(EntryLayout of, @Nullable Object[] values) {
     String name = of.index().name();
-    List<String> names = KeyText.names(layout.table(), of.index());
+    List<String> names = KeyText.names(layout.table(), of.index().written(), context);
     List<Integer> order = Lists.map(of.index().written(), of.index().parts()::indexOf);
     List<SqlType> types = Lists.map(order, i -> of.parts().get(i).type());
     @Nullable Object[] shown = new @Nullable Object[order.size()];

@@ -261,11 +261,11 @@ class CustomObjectsTest {
         create table t (doc json);
         create policy p on t using (doc = '1')
         """);
-    assertThat(sql.sqlState("create cast (mood as text) with function loud(mood)"))
-        .isEqualTo("2BP01");
+    sql.run("create cast (mood as text) with function loud(mood)");
+    assertThat(sql.run("select x, 'low'::mood::text from v")).containsExactly("low,LOW");
+    sql.run("drop cast (mood as text)");
     sql.run("create cast (mood as text) with inout as implicit; drop cast (mood as text)");
-    assertThat(sql.sqlState("alter table t add check (doc in ('1', '2'))")).isEqualTo("0A000");
-    assertThat(sql.sqlState("create view w as select 1 from t a join t b using (doc)"))
+    assertThat(sql.sqlState("create view w as select (random()::text)::json in ('1', '2')"))
         .isEqualTo("0A000");
     assertThat(sql.sqlState("drop operator = (json, json)")).isEqualTo("2BP01");
     assertThat(sql.run("select pg_get_expr(polqual, polrelid) from pg_policy").getFirst())

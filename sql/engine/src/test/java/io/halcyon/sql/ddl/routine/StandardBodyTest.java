@@ -2,10 +2,12 @@ package io.halcyon.sql.ddl.routine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.version.Finalization;
 import io.halcyon.sql.engine.EarlierForms;
 import io.halcyon.sql.engine.SessionRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StandardBodyTest {
@@ -77,23 +79,19 @@ class StandardBodyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "(a anyelement) returns anyelement return a",
-        "(a int) returns int begin atomic set local lock_timeout = 0; select a; end",
-        "(a int) returns int return (select n from later)",
-        "(a int) returns int return (select n from passing)",
-        "(a int) returns int return case when a = 0 then 0 else 1 + f(a - 1) end"
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "42P13 | (a anyelement) returns anyelement return a",
+        "0A000 | (a int) returns int begin atomic set local lock_timeout = 0; select a; end",
+        "42P01 | (a int) returns int return (select n from later)",
+        "0A000 | (a int) returns int return (select n from passing)",
+        "42883 | (a int) returns int return case when a = 0 then 0 else 1 + f(a - 1) end"
       })
-  void aBodyThatCannotBeBoundIsBoundAtEachCall(String rest) {
+  void aBodyThatCannotBeBoundIsRefused(String state, String rest) {
     sql.run("create temp table passing as select 1 as n");
 
-    sql.run("create function f" + rest);
-
-    assertThat(sql.notices).singleElement().asString().contains("will be bound at each call");
-    sql.run("create table later as select 1 as n");
-    assertThat(sql.run("select f(1)")).containsExactly("1");
-    assertThat(definition()).contains("AS $function$");
+    assertThat(sql.sqlState("create function f" + rest)).isEqualTo(state);
   }
 
   @Test
@@ -102,10 +100,13 @@ class StandardBodyTest {
         """
         create schema closed; create table closed.t (n int); create role author;
         grant all on closed.t to author; grant create on schema public to author; set role author;
-        create procedure p() begin atomic with x as (delete from closed.t) select 1; end;
+
         """);
 
-    assertThat(sql.sqlState("call p()")).isEqualTo("42501");
+    assertThat(
+            sql.sqlState(
+                "create procedure p() begin atomic with x as (delete from closed.t) select 1; end"))
+        .isEqualTo("42501");
   }
 
   @Test
@@ -120,13 +121,15 @@ class StandardBodyTest {
   @Test
   void aBodyOfAnEarlierVersionIsBoundOnceItIsReplaced() {
     String create = "create or replace function f() returns int return (select n from t)";
+    sql.storage.level = Finalization.BEFORE;
     sql.run("create table t as select 1 as n; " + create);
     EarlierForms.withoutFields(sql.storage, "f", "bound");
     assertThat(sql.run("select f(), prosqlbody is null from pg_proc where proname = 'f'"))
         .containsExactly("1,t");
 
+    sql.storage.level = Finalization.AFTER;
     sql.run(create);
-    assertThat(definition()).endsWith("RETURN (SELECT t.n FROM public.t)\n");
+    assertThat(definition()).endsWith("RETURN (SELECT t.n FROM t)\n");
     assertThat(sql.sqlState("drop table t")).isEqualTo("2BP01");
   }
 }

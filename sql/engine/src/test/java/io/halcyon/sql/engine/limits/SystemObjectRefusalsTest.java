@@ -19,7 +19,6 @@ class SystemObjectRefusalsTest {
         create table person (name text);
         insert into person values ('ann');
         create index by_name on person (name);
-        create function shout(person) returns text language sql as 'select upper($1.name)';
         create function place() returns trigger language plpgsql as 'begin raise info ''%'', old.ctid; return old; end';
         create trigger place before delete on person for each row execute function place()
         """);
@@ -39,8 +38,6 @@ class SystemObjectRefusalsTest {
           revoke execute on function gen_salt(text) from public | gen_salt
           alter table if exists by_name add size int | on an index
           alter table by_name rename name to other | of an index
-          create view loud as select person.shout from person | field notation
-          create view loud as select (person).shout from person | field notation
           create table names (name information_schema.sql_identifier) | outside a cast
           delete from person | ctid
           """)

@@ -165,11 +165,17 @@ class OwnersCodeTest {
         revoke execute on function secret from public;
         create function guess(n int) returns boolean immutable return n = secret();
         alter function guess owner to ann;
-        create table t (n int check (guess(n)))
+        create type pair as (a int);
+        create table parent (n int primary key);
+        create table t (n int references parent on update cascade, p pair, check (guess(n + (p).a)));
+        create index on t (((p).a));
+        insert into parent values (42); insert into t values (42, row(0)); grant all on parent to bob
         """);
 
-    assertThat(admin.ask("insert into t values (42)").error())
+    assertThat(admin.ask("set role bob; update parent set n = 41").error())
         .extracting(Answer.Failure::sqlState)
+        .isEqualTo("42501");
+    assertThat(admin.sqlState("reset role; alter type pair add attribute b int"))
         .isEqualTo("42501");
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.error.SqlError;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,10 +138,12 @@ class OwnershipTest {
   void nobodyTakesTheCallsThatAViewMakesOfAnExtension() {
     alice.run("create view hashes as select public.digest(id::text, 'md5') from hers");
 
-    refused(
-        bob,
-        "create function digest(varchar, text) returns bytea return convert_to($1, 'utf8')",
-        "0A000");
+    alice.run("insert into hers values (1)");
+    List<String> before = alice.run("table hashes");
+
+    bob.run("create function digest(varchar, text) returns bytea return convert_to($1, 'utf8')");
+
+    assertThat(alice.run("table hashes")).isEqualTo(before).doesNotContain("\\x31");
   }
 
   @Test

@@ -215,7 +215,7 @@ final class FullScans {
   private static boolean binds(Descriptor object, Descriptor to, CatalogSnapshot catalog) {
     return object.id() != to.id()
         && StoredTexts.of(object).stream()
-            .filter(text -> text.sql().contains(to.name()))
+            .filter(text -> text.sql().contains(to.name()) || text.sql().contains(to.id() + ""))
             .flatMap(text -> TextBinder.bind(text, catalog).references().stream())
             .anyMatch(each -> each.id() == to.id());
   }

@@ -12,6 +12,8 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DescriptorDiff;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.StoredText;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.store.ActingRoles;
 import io.halcyon.sql.catalog.store.AffectedTables;
@@ -31,6 +33,8 @@ import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.reference.TextBinder;
+import io.halcyon.sql.reference.TextResolver;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TransactionMode;
 import java.util.ArrayList;
@@ -261,9 +265,9 @@ class IncrementalCatalogPropertyTest {
           .as(both)
           .isNotEqualTo(
               FullScans.outdatesStoredResults(first, merged)
-                  || FullScans.outdatesStoredResults(second, merged)
-                  || takesCalls(base, firstSql, first, secondSql, second)
-                  || takesCalls(base, secondSql, second, firstSql, first));
+                  || FullScans.outdatesStoredResults(second, merged));
+      requireSameCalls(first, merged, base);
+      requireSameCalls(second, merged, base);
       assertThat(FullScans.differences(rebased ? merged : second, edit.snapshot()))
           .as(both)
           .allMatch(each -> each.latest() instanceof RoleDescriptor);
@@ -271,25 +275,16 @@ class IncrementalCatalogPropertyTest {
     return rebased;
   }
 
-  /// Returns whether a change creates an overload that another would call if it ran afterwards.
-  private boolean takesCalls(
-      CatalogSnapshot base,
-      String creatorSql,
-      CatalogSnapshot creator,
-      String callerSql,
-      CatalogSnapshot caller) {
-    List<Integer> overloads =
-        creator.routines().all().stream()
-            .filter(each -> base.find(each.id()) == null)
-            .filter(each -> !caller.routines().named(each.name()).isEmpty())
-            .map(Descriptor::id)
-            .toList();
-    CatalogSnapshot serial = overloads.isEmpty() ? null : uncommitted(creatorSql, callerSql);
-    return serial != null
-        && DescriptorDiff.written(FullScans.differences(base, caller)).stream()
-            .flatMap(each -> Stream.ofNullable(serial.find(each.id())))
-            .flatMap(each -> serial.references().of(each).stream())
-            .anyMatch(each -> overloads.contains(each.id()));
+  /// An overload that another change creates takes no call of this one.
+  private static void requireSameCalls(
+      CatalogSnapshot changed, CatalogSnapshot merged, CatalogSnapshot base) {
+    for (Descriptor object : DescriptorDiff.written(FullScans.differences(base, changed))) {
+      for (StoredText text : StoredTexts.of(object)) {
+        assertThat(TextResolver.calls(TextBinder.bind(text, merged).references()))
+            .as(text.sql())
+            .isEqualTo(TextResolver.calls(TextBinder.bind(text, changed).references()));
+      }
+    }
   }
 
   /// The roles begin with inline grants.

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.engine.SessionRunner;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,7 +41,8 @@ class SandboxedFunctionCallsTest {
         "random()",
         "nextval('s')",
         "current_user",
-        "current_setting('TimeZone')",
+        "current_setting('role')",
+        "current_setting('app.' || i, true)",
         "(select count(*) from t)",
         "(table constant)",
         "(select count(*) from pg_class)",
@@ -57,9 +59,24 @@ class SandboxedFunctionCallsTest {
             .formatted(value));
 
     assertThat(session.sqlState("create index on t (lie(id))")).isEqualTo("0A000");
-    assertThat(session.sqlState("alter table t add check (lie(id) <> '')")).isEqualTo("0A000");
-    assertThat(session.sqlState("alter table t add g text generated always as (lie(id)) stored"))
-        .isEqualTo("0A000");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"now()", "(select count(*) from t)", "(table missing)", "volatile_one()"})
+  void aHandlerCannotCatchARefusal(String value) {
+    session.run("create function volatile_one() returns float8 return random()");
+    session.run(
+        """
+        create function hide(i int) returns text immutable language plpgsql
+        as $$ begin return %s::text; exception when others then return null; end $$
+        """
+            .formatted(value));
+    String state = value.contains("missing") ? "42P01" : "0A000";
+
+    assertThat(session.sqlState("create unique index on t (hide(id))")).isEqualTo(state);
+    session.run(
+        "create table p (id int) partition by list (hide(id)); create table d partition of p default");
+    assertThat(session.sqlState("insert into p values (1)")).isEqualTo(state);
   }
 
   @Test
@@ -85,11 +102,13 @@ class SandboxedFunctionCallsTest {
         create function day(i int, at timestamptz) returns text immutable language plpgsql
           as $$ begin if i = 1 then set timezone = 'Asia/Tokyo'; end if; return at::date; end $$;
         insert into t select i, at from t, generate_series(2, 3) i;
-        alter table t add day text generated always as (day(id, at)) stored
+        create unique index on t (day(id, at)) where id <> 3
         """);
 
-    assertThat(session.run("select day from t where id > 1"))
-        .containsExactly("2020-01-01", "2020-01-01");
+    assertThat(session.ask("insert into t select 4, at from t where id = 1").error())
+        .extracting(Answer.Failure::detail)
+        .asString()
+        .contains("=(2020-01-01)");
   }
 
   @ParameterizedTest
@@ -135,7 +154,7 @@ class SandboxedFunctionCallsTest {
     session.run(
         "create role clerk; grant create on schema public to clerk; revoke execute on function inner_one from public");
     session.run("create index on t (outer_one(id)); grant insert on t to clerk; set role clerk");
-    session.run("create table own (a int, b int generated always as (outer_one(a)) stored)");
+    session.run("create table own (a int); create index on own (outer_one(a))");
 
     assertThat(session.sqlState("insert into t values (2)")).isNull();
     assertThat(session.sqlState("insert into own values (1)")).isEqualTo("42501");

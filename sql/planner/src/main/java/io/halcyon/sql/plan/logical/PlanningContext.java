@@ -14,11 +14,13 @@ import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.bound.UserCalls;
+import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.VectorSettings;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.evaluate.TotalityAnalyzer;
+import io.halcyon.sql.index.IndexedTable;
 import io.halcyon.sql.statistics.Selectivity;
 import io.halcyon.sql.statistics.TableProfile;
 import io.halcyon.sql.type.PhysicalType;
@@ -57,6 +59,7 @@ public final class PlanningContext {
   private final List<Predicate<Environment>> statistics = new ArrayList<>();
   private final List<Predicate<Environment>> assumptions = new ArrayList<>();
   private final Map<Long, TableProfile> profiles = new HashMap<>();
+  private final Set<Long> withObservedSettings = new HashSet<>();
   private final Set<RuleName> disabled;
   private final boolean readsFreely;
   private final long memoryBytes;
@@ -155,8 +158,22 @@ public final class PlanningContext {
     if (!access.relation().kind().computed()) {
       // The paths depend on the profile, so record it as an assumption.
       var _ = profile(access.relation());
+      var _ = indexes(access.relation());
     }
-    return AccessPathEnumerator.paths(environment.tables(), access, this::selectivity);
+    return AccessPathEnumerator.paths(environment.tables(), access, session(), this::selectivity);
+  }
+
+  private SessionContext session() {
+    return environment.evaluation().session();
+  }
+
+  /// Returns the keys of a table that the session's settings allow.
+  private IndexedTable indexes(RelationDescriptor relation) {
+    IndexedTable all = environment.tables().indexes(relation);
+    if (!all.agreements().isEmpty() && withObservedSettings.add(relation.id())) {
+      var _ = observe(now -> all.unusableIn(now.evaluation().session()));
+    }
+    return all.seenBy(session());
   }
 
   private Selectivity selectivity(TableProfile table) {
@@ -323,7 +340,7 @@ public final class PlanningContext {
   boolean isKeyPart(
       RelationDescriptor table, BoundExpression value, List<BoundExpression> predicates) {
     return Lists.any(
-        environment.tables().indexes(table).indexes(),
+        indexes(table).indexes(),
         index ->
             index.index().isPublic()
                 && !index.index().inverted()
@@ -333,13 +350,17 @@ public final class PlanningContext {
   }
 
   private IndexedColumns indexedColumns(RelationDescriptor table) {
-    return IndexedColumns.of(environment.tables().indexes(table));
+    return IndexedColumns.of(indexes(table));
   }
 
   /// Returns the path through a vector index, or null if there is none or the session requires
   /// exact searches.
   public @Nullable AccessPath nearestPath(TableAccess access, TopN topN) {
-    AccessPath path = AccessPathEnumerator.nearestPath(environment.tables(), access, topN);
+    if (!access.relation().kind().computed()) {
+      var _ = indexes(access.relation());
+    }
+    AccessPath path =
+        AccessPathEnumerator.nearestPath(environment.tables(), access, topN, session());
     return path != null && observe(now -> VectorSettings.usesIndexes(now.evaluation().session()))
         ? path
         : null;

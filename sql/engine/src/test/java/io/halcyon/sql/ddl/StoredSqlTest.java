@@ -1,11 +1,15 @@
-package io.halcyon.sql.ddl.rename;
+package io.halcyon.sql.ddl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.version.Finalization;
+import io.halcyon.sql.catalog.StoredTexts;
+import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.engine.EngineRunner;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.error.SqlError;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// What one session's recorded answers cannot show: other sessions, privileges, the texts of dumps,
 /// and refusals.
-class DependentRewriterTest {
+class StoredSqlTest {
   private final SessionRunner sql = new SessionRunner();
 
   @Test
@@ -138,7 +142,9 @@ class DependentRewriterTest {
         "alter function other rename to f | create policy p on t using (f(k) = 2)",
         "create function f(int) returns int return 2 | create function g() returns int return f(1)"
       })
-  void anOverloadConflictsWithTheConcurrentCallsThatItWouldTake(String open, String meanwhile) {
+  void untilFinalizedAnOverloadConflictsWithTheConcurrentCallsThatItWouldTake(
+      String open, String meanwhile) {
+    sql.storage.level = Finalization.BEFORE;
     EngineRunner first = new EngineRunner(sql.storage);
     sql.run("create function f(bigint) returns int return 1; create table t (k int)");
     sql.run("create function other(int) returns int return 2");
@@ -193,6 +199,8 @@ class DependentRewriterTest {
         "select * from t",
         "select a, c from t join u using (a)",
         "select * from t natural join u",
+        "select * from rows from (rows_of_t(), generate_series(7, 7)) with ordinality s (x, y, z)",
+        "select j::text from u x left join (t join u using (a)) j on false",
         "select c from t, u where t.a = 1",
         "select f(a), f(n => 2) as named from t order by f"
       })
@@ -202,11 +210,12 @@ class DependentRewriterTest {
         create table t as select 1 as a; create table u as select 1 as a, 5 as c;
         create function f(n bigint) returns int language sql as 'select 7';
         create function g(n int) returns int language sql as 'select 8';
+        create function rows_of_t() returns setof t language sql as 'select * from t';
         """);
     sql.run("create view v as " + query);
     var expected = sql.ask("table v");
 
-    sql.run("alter table t rename a to c; alter function f rename to g");
+    sql.run("alter table t rename a to c; alter function f rename to g; alter table t add y int");
     sql.run("create view copy as " + sql.run("select pg_get_viewdef('v')").getFirst());
 
     assertThat(sql.ask("table v")).isEqualTo(expected);
@@ -214,12 +223,66 @@ class DependentRewriterTest {
   }
 
   @Test
-  void anOverloadThatNoCastAvoidsIsRefused() {
+  void untilFinalizedAnOverloadThatNoCastAvoidsIsRefused() {
+    sql.storage.level = Finalization.BEFORE;
     sql.run("create function f(anyelement) returns int language sql as 'select 1'");
     sql.run("create view v as select f(0)");
 
     assertThat(sql.sqlState("create function f(int) returns int language sql as 'select 2'"))
-        .isEqualTo("0A000");
+        .isEqualTo("55000");
     assertThat(sql.run("table v")).containsExactly("1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "alter table t rename a to b",
+        "alter table t rename to other",
+        "alter function f rename to other",
+        "alter type e rename to other",
+        "alter type c rename attribute x to other",
+        "alter schema s rename to other",
+        "create function s.f(bigint) returns int return 2"
+      })
+  void aRenameOrAnOverloadWritesNoOtherText(String change) {
+    sql.run(
+        """
+        create schema s; set search_path = s; create type e as enum ('a'); create type c as (x int);
+        create function f(int) returns int return 1;
+        create table t (a int); create view v as select *, f(a), 'a'::e, ('(1)'::c).x from t;
+        create table u (k int default f(1)); create policy p on u using (k in (table t));
+        create function g() returns int return (select max(f(a)) from t);
+        """);
+    List<String> before = storedTexts();
+
+    sql.run(change);
+
+    assertThat(storedTexts()).containsAll(before);
+  }
+
+  private List<String> storedTexts() {
+    return sql.storage.readSnapshot(CatalogStore::load).all().stream()
+        .flatMap(each -> StoredTexts.sqlOf(each).stream())
+        .toList();
+  }
+
+  @Test
+  void aTemporaryTableNeverCallsALaterFunctionOfTheSameName() {
+    sql.run("create function f() returns int return 1");
+    SessionRunner other = new SessionRunner(sql.storage);
+    other.run("create temp table t (n int default f())");
+
+    sql.run("drop function f; create function f() returns int return 2");
+
+    assertThat(other.sqlState("insert into t default values")).isEqualTo("42883");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"table {o%d}", "table \"\0o%d\""})
+  void noStatementCanNameAnObjectByItsId(String query) {
+    sql.run("create table t (k int)");
+    int id = Integer.parseInt(sql.run("select 't'::regclass::oid").getFirst());
+
+    assertThat(sql.sqlState(query.replace("%d", Integer.toString(id)))).isIn("42601", "22021");
   }
 }
