@@ -7,7 +7,8 @@ import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
 
 /// What format level 22 adds to the archives of {@link RecordedFormatIT}: the collation `C` that
-/// knows only ASCII letters, in a column and in stored SQL.
+/// knows only ASCII letters, stored SQL with ids, the comment of a view's column, and the settings
+/// of an index.
 final class LevelTwentyTwo {
   private static final SqlOptions DATABASE = SqlOptions.DEFAULT.in("twenty_two");
 
@@ -22,7 +23,21 @@ final class LevelTwentyTwo {
             CREATE TABLE t (c text COLLATE "C", d text);
             CREATE UNIQUE INDEX ON t (lower(c));
             CREATE VIEW v AS SELECT lower(c) || lower(d COLLATE "C") || lower(d) AS x FROM t;
-            INSERT INTO t VALUES ('AÉ', 'É')
+            INSERT INTO t VALUES ('AÉ', 'É');
+            CREATE TYPE mood AS ENUM ('sad', 'glad');
+            CREATE TYPE pair AS (a int, b int);
+            CREATE FUNCTION twice(n bigint) RETURNS bigint IMMUTABLE RETURN 2 * n;
+            CREATE TABLE u (n int CHECK (twice(n) < 9), m mood DEFAULT 'glad', p pair DEFAULT ROW(1, 2), b bytea);
+            CREATE VIEW w AS SELECT twice(n), (p).b, u AS whole FROM u JOIN u AS o USING (n, p) WHERE o.m = 'glad';
+            COMMENT ON COLUMN w.b IS 'second';
+            SET bytea_output = escape;
+            CREATE UNIQUE INDEX ON u (left(b::text, 2));
+            RESET bytea_output;
+            INSERT INTO u (n, b) VALUES (1, 'ab');
+            ALTER TYPE mood RENAME VALUE 'glad' TO 'happy';
+            ALTER TYPE pair RENAME ATTRIBUTE b TO c;
+            ALTER FUNCTION twice RENAME TO doubled;
+            CREATE FUNCTION twice(n int) RETURNS bigint RETURN 100
             """);
   }
 
@@ -32,5 +47,13 @@ final class LevelTwentyTwo {
     sql.update("INSERT INTO t VALUES ('aé')");
     assertThatThrownBy(() -> sql.update("INSERT INTO t VALUES ('aÉ')"))
         .hasMessageContaining("duplicate key");
+    sql.update("INSERT INTO u (n, b) VALUES (2, 'ac')");
+    assertThatThrownBy(() -> sql.update("INSERT INTO u (n, b) VALUES (3, 'abc')"))
+        .hasMessageContaining("duplicate key");
+    assertThat(sql.query("SELECT concat_ws(' ', twice, b, (whole).m) FROM w ORDER BY 1"))
+        .extracting(row -> row.getString(0))
+        .containsExactly("2 2 happy", "4 2 happy");
+    assertThat(sql.query("SELECT col_description('w'::regclass, 2)").getFirst().getString(0))
+        .isEqualTo("second");
   }
 }
