@@ -206,7 +206,7 @@ final class WireClient implements Client {
     return switch (error.origin()) {
       case ASSIGNMENT -> "transformAssignedExpr";
       case CHANGED_RESULT_TYPE -> "RevalidateCachedQuery";
-      case RAISED, OUTDATED_SNAPSHOT, REFUSAL, OTHER -> null;
+      case RAISED, OUTDATED_SNAPSHOT, REFUSAL, CONVERSION, OTHER -> null;
     };
   }
 

@@ -28,22 +28,30 @@ record ArgumentCasts(IdNames ids) {
           when ids.object(call.function().parts()) instanceof FunctionDescriptor function
               && isOverloaded(function) ->
           call(call, ids.catalog().routines().of(function.id()).signature());
-      case Expression.Unary(_, var name, var operand)
-          when overloaded(name) instanceof OperatorDescriptor operator ->
-          new Expression.Unary(GENERATED, name, cast(operand, type(operator.right())));
-      case Expression.Binary(_, var name, var left, var right)
-          when overloaded(name) instanceof OperatorDescriptor operator
-              && !(left instanceof Expression.Row) ->
-          new Expression.Binary(
-              GENERATED,
-              name,
-              cast(left, type(operator.left())),
-              cast(right, type(operator.right())));
-      case Expression.QuantifiedArray(_, var left, var name, boolean all, var elements)
-          when overloaded(name) instanceof OperatorDescriptor operator
-              && Types.arrayOf(type(operator.right())) instanceof SqlType array ->
-          new Expression.QuantifiedArray(
-              GENERATED, cast(left, type(operator.left())), name, all, cast(elements, array));
+      case Expression.Unary(_, var name, var operand) -> {
+        OperatorDescriptor operator = overloaded(name);
+        yield operator == null
+            ? null
+            : new Expression.Unary(GENERATED, name, cast(operand, type(operator.right())));
+      }
+      case Expression.Binary(_, var name, var left, var right) -> {
+        OperatorDescriptor operator = overloaded(name);
+        yield operator == null || left instanceof Expression.Row
+            ? null
+            : new Expression.Binary(
+                GENERATED,
+                name,
+                cast(left, type(operator.left())),
+                cast(right, type(operator.right())));
+      }
+      case Expression.QuantifiedArray(_, var left, var name, boolean all, var elements) -> {
+        OperatorDescriptor operator = overloaded(name);
+        SqlType array = operator == null ? null : Types.arrayOf(type(operator.right()));
+        yield operator == null || array == null
+            ? null
+            : new Expression.QuantifiedArray(
+                GENERATED, cast(left, type(operator.left())), name, all, cast(elements, array));
+      }
       default -> null;
     };
   }

@@ -2,7 +2,6 @@ package io.halcyon.sql.reference;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
-import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RegclassIds;
 import io.halcyon.sql.catalog.StoredText;
@@ -42,20 +41,18 @@ public record DroppedFieldSpelling(CatalogSnapshot catalog) implements Spelling 
 
   @Override
   public @Nullable String insteadOf(Expression expression) {
+    SqlType type = typeOf(expression);
+    if (type == null) {
+      return null;
+    }
     Expression kept =
-        switch (expression) {
-          case Expression.TypedLiteral literal
-              when type(literal.type().name(), IdName.Kind.VALUE) instanceof SqlType type ->
-              new Expression.TypedLiteral(
-                  literal.at(),
-                  literal.type(),
-                  literal.valueAt(),
-                  StableText.write(type, StableText.read(type, literal.value())));
-          case Expression.Call call
-              when type(call.function(), IdName.Kind.CONSTRUCTOR) instanceof SqlType type ->
-              withoutDropped(call, type);
-          default -> expression;
-        };
+        expression instanceof Expression.TypedLiteral literal
+            ? new Expression.TypedLiteral(
+                literal.at(),
+                literal.type(),
+                literal.valueAt(),
+                StableText.write(type, StableText.read(type, literal.value())))
+            : withoutDropped((Expression.Call) expression, type);
     return kept.equals(expression) ? null : Printer.print(kept, this);
   }
 
@@ -66,8 +63,7 @@ public record DroppedFieldSpelling(CatalogSnapshot catalog) implements Spelling 
             constructor.arguments().values(),
             each ->
                 each instanceof Expression.NamedArgument field
-                    && IdName.of(field.name()) instanceof IdName id
-                    && numbers.contains(id.part()));
+                    && numbers.contains(IdName.required(field.name()).part()));
     return new Expression.Call(
         constructor.at(),
         constructor.function(),
@@ -76,9 +72,16 @@ public record DroppedFieldSpelling(CatalogSnapshot catalog) implements Spelling 
         null);
   }
 
-  private @Nullable SqlType type(QualifiedName name, IdName.Kind kind) {
-    return IdName.of(name.last()) instanceof IdName id && id.kind() == kind
-        ? catalog.findType(id.id())
+  /// Returns null unless an expression is a value or a constructor that has its fields by number.
+  private @Nullable SqlType typeOf(Expression expression) {
+    String name =
+        switch (expression) {
+          case Expression.TypedLiteral literal -> literal.type().name().last();
+          case Expression.Call call -> call.function().last();
+          default -> "";
+        };
+    return IdName.is(name, IdName.Kind.VALUE) || IdName.is(name, IdName.Kind.CONSTRUCTOR)
+        ? catalog.findType(IdName.required(name).id())
         : null;
   }
 }

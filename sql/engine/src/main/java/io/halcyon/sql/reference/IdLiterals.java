@@ -78,7 +78,7 @@ record IdLiterals(CatalogSnapshot catalog, ReferenceCollector bound, boolean isE
   private @Nullable Expression object(SqlType type, int id) {
     if (type.equals(Types.REGCLASS)) {
       Descriptor found = catalog.find(id);
-      if (id < CatalogSnapshot.FIRST_USER_ID && found == null
+      if ((id < CatalogSnapshot.FIRST_USER_ID && found == null)
           ? isExpression
           : found instanceof Relation && (isExpression || !SchemaDescriptor.isTemporary(found))) {
         return new Expression.Cast(

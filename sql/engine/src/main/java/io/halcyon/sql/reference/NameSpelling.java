@@ -76,14 +76,15 @@ final class NameSpelling implements Spelling {
           }
           case Expression.Indirection selection ->
               new Expression.Indirection(GENERATED, selection.base(), path(selection.path()));
-          case Expression.TypedLiteral literal
-              when IdName.of(literal.type().name().last()) instanceof IdName id ->
-              new Expression.StringLiteral(GENERATED, literal(id, literal.value()));
+          case Expression.TypedLiteral literal when IdName.is(literal.type().name().last()) ->
+              new Expression.StringLiteral(
+                  GENERATED,
+                  literal(IdName.required(literal.type().name().last()), literal.value()));
           case Expression.Call call
-              when IdName.of(call.function().last()) instanceof IdName id
-                  && id.kind() == IdName.Kind.CONSTRUCTOR
-                  && catalog.findType(id.id()) instanceof SqlType type ->
-              CurrentFields.row(call, type);
+              when IdName.is(call.function().last(), IdName.Kind.CONSTRUCTOR) -> {
+            SqlType type = catalog.findType(IdName.required(call.function().last()).id());
+            yield type == null ? null : CurrentFields.row(call, type);
+          }
           default -> castsArguments ? new ArgumentCasts(ids).apply(expression) : null;
         };
     return other == null ? null : Printer.print(other, this);
@@ -255,9 +256,10 @@ final class NameSpelling implements Spelling {
       return whole;
     }
     List<Function> builtIn = Catalog.BUILT_IN.functions(parts);
+    SqlType cast = Catalog.BUILT_IN.type(parts);
     boolean couldBeCaptured =
         builtIn.isEmpty()
-            ? Catalog.BUILT_IN.type(parts) instanceof SqlType cast && !Extension.has(cast)
+            ? cast != null && !Extension.has(cast)
             : Extension.ofFunctions(name.last()) == null
                 && !reader.visibleUserFunctions(parts).isEmpty();
     return couldBeCaptured

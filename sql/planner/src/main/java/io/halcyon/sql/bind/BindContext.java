@@ -99,7 +99,7 @@ final class BindContext {
 
   /// Returns the recorder for the text that is being bound; null unless that is to be stored.
   @Nullable ExplicitForms explicitForms() {
-    return references instanceof ExplicitForms.Source source ? source.forms() : null;
+    return ExplicitForms.of(references);
   }
 
   /// Records the function that a call or an operator resolves to.

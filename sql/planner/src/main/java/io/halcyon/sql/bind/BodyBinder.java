@@ -34,8 +34,8 @@ public record BodyBinder(Catalog catalog, SessionContext session) {
   /// @throws SqlError if it is invalid; 0A000 if it is not a query or DML
   public void bind(
       Statement statement, List<SqlType> parameters, Consumer<BoundExpression> visitor) {
-    if (catalog.references() instanceof ExplicitForms.Source source
-        && source.forms() instanceof ExplicitForms forms) {
+    ExplicitForms forms = ExplicitForms.of(catalog.references());
+    if (forms != null) {
       forms.items().nextStatement();
     }
     Bound bound =

@@ -85,11 +85,10 @@ final class Coercion {
     UserCasts all = custom.casts();
     return at.laterCasts().isEmpty()
         ? all
-        : (source, target) ->
-            all.find(source, target) instanceof UserCasts.Defined found
-                    && !at.laterCasts().contains(found.id())
-                ? found
-                : null;
+        : (source, target) -> {
+          UserCasts.Defined found = all.find(source, target);
+          return found == null || at.laterCasts().contains(found.id()) ? null : found;
+        };
   }
 
   /// Converts to a type and modifier, or returns null if no cast exists.

@@ -51,6 +51,11 @@ public final class ExplicitForms {
     @Nullable ExplicitForms forms();
   }
 
+  /// Returns those that a listener collects; null if its text is not to be stored.
+  static @Nullable ExplicitForms of(ReferenceListener listener) {
+    return listener instanceof Source source ? source.forms() : null;
+  }
+
   private record Replacement(Expression written, List<Query.Item> explicit) {}
 
   public ExplicitForms(CatalogSnapshot catalog, NamedParameters parameters) {

@@ -226,9 +226,8 @@ final class ExpressionBinder {
           new BoundExpression.Constant(at, Types.UNKNOWN, -1, value);
       case Expression.BitLiteral(Position at, String digits, boolean hex) ->
           new BoundExpression.Constant(at, Types.BIT, -1, new BitString(bits(at, digits, hex)));
-      case Expression.TypedLiteral literal
-          when IdName.of(literal.type().name().last()) instanceof IdName id ->
-          context.ids.literal(id, literal);
+      case Expression.TypedLiteral literal when IdName.is(literal.type().name().last()) ->
+          context.ids.literal(IdName.required(literal.type().name().last()), literal);
       case Expression.TypedLiteral(Position at, var type, Position valueAt, String value) -> {
         BoundExpression literal = new BoundExpression.Constant(valueAt, Types.UNKNOWN, -1, value);
         yield cast(literal, context.types.bindForCast(type), at);
@@ -351,10 +350,8 @@ final class ExpressionBinder {
           throw SqlError.unsupported("WHERE CURRENT OF", current.at());
       case Expression.SpecialCall call -> values.special(call);
       case Expression.ContextValue value -> contextValue(value);
-      case Expression.Call call
-          when IdName.of(call.function().last()) instanceof IdName id
-              && id.kind() == IdName.Kind.CONSTRUCTOR ->
-          bind(context.ids.row(id, call));
+      case Expression.Call call when IdName.is(call.function().last(), IdName.Kind.CONSTRUCTOR) ->
+          bind(context.ids.row(IdName.required(call.function().last()), call));
       case Expression.Call call -> calls.bind(call);
     };
   }

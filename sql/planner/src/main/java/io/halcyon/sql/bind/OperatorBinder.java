@@ -125,10 +125,7 @@ final class OperatorBinder {
           "schema \"" + name.schema().getFirst() + "\" does not exist",
           at);
     }
-    boolean byId =
-        !builtIn
-            && IdName.of(name.schema().getFirst()) instanceof IdName id
-            && id.kind() == IdName.Kind.OBJECT;
+    boolean byId = !builtIn && IdName.is(name.schema().getFirst(), IdName.Kind.OBJECT);
     List<Operator> system =
         byId
             ? List.of()

@@ -65,7 +65,8 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
                 : isSlice(step) ? -subscripts.size() : subscripts.size();
         if (isField(step)) {
           context.references.field(part, head, column.at());
-          if (context.explicitForms() instanceof ExplicitForms forms) {
+          ExplicitForms forms = context.explicitForms();
+          if (forms != null) {
             forms.onField(step.path().getFirst(), part);
           }
         }

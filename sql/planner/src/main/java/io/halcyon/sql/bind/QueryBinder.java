@@ -251,7 +251,8 @@ public final class QueryBinder {
           .withHint(
               "Add the expression/function to every SELECT, or move the UNION into a FROM clause.");
     }
-    if (context.explicitForms() instanceof ExplicitForms forms) {
+    ExplicitForms forms = context.explicitForms();
+    if (forms != null) {
       forms.onOutputName(written, index, null);
     }
     OutputColumn column = columns.get(index);

@@ -160,8 +160,8 @@ record TargetRelation(
       if (all.get(i).name().equals(column.column()) && !all.get(i).hidden()) {
         catalog.references().resolvingColumns(column.at());
         catalog.references().columnsOf(named, ColumnUse.UNCHECKED).add(i);
-        if (catalog.references() instanceof ExplicitForms.Source source
-            && source.forms() instanceof ExplicitForms forms) {
+        ExplicitForms forms = ExplicitForms.of(catalog.references());
+        if (forms != null) {
           forms.onTarget(column, named, i);
         }
         return i;

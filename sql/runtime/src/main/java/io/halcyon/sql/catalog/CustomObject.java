@@ -5,7 +5,7 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A user-defined operator, cast, text search configuration or dictionary
-/// (docs/internals/catalog-and-ddl.md#operators-casts-and-text-search).
+/// (docs/internals/stored-sql.md#format).
 public sealed interface CustomObject extends Descriptor
     permits OperatorDescriptor,
         CastDescriptor,

@@ -33,26 +33,23 @@ public record IdNames(CatalogSnapshot catalog) {
           ? null
           : Lists.filter(table.indexes(), each -> each.id() == part.id()).getFirst().name();
     }
-    switch (catalog.find(part.id())) {
+    return switch (catalog.find(part.id())) {
       case TableDescriptor table -> {
         for (ColumnDescriptor column : table.columns()) {
           if (column.id() == part.part()) {
-            return column.name();
+            yield column.name();
           }
         }
-        return null;
+        yield null;
       }
-      case ViewDescriptor view -> {
-        return part.part() <= view.columns().size() ? view.columns().get(part.part() - 1) : null;
-      }
+      case ViewDescriptor view ->
+          part.part() <= view.columns().size() ? view.columns().get(part.part() - 1) : null;
       case CompositeDescriptor type -> {
         int place = type.numbers().indexOf(part.part());
-        return place < 0 ? null : type.attributes().get(place).name();
+        yield place < 0 ? null : type.attributes().get(place).name();
       }
-      case null, default -> {
-        return null;
-      }
-    }
+      case null, default -> null;
+    };
   }
 
   /// Returns null if no index has this id.

@@ -33,13 +33,16 @@ public interface DisplayNames {
   String extensionSchema(Extension extension);
 
   /// Returns an expression of a table as SQL with names.
-  default String expressionText(String stored, TableDescriptor table) {
-    return stored;
-  }
+  String expressionText(String stored, TableDescriptor table);
 
   /// Has no catalog: knows only the built-in types.
   DisplayNames NONE =
       new DisplayNames() {
+        @Override
+        public String expressionText(String stored, TableDescriptor table) {
+          return stored;
+        }
+
         @Override
         public @Nullable String relationName(long oid) {
           return null;

@@ -37,13 +37,16 @@ public interface RoutineScope {
   /// Runs work whose results a table stores, or which decides what it stores. No exception handler
   /// within it catches a refusal or a lack of resources, since the handler's value is not the one
   /// that PostgreSQL would compute.
-  default <R extends @Nullable Object> R storing(Supplier<R> work) {
-    return work.get();
-  }
+  <R extends @Nullable Object> R storing(Supplier<R> work);
 
   /// Is in no routine, and refuses to run one.
   RoutineScope NONE =
       new RoutineScope() {
+        @Override
+        public <R extends @Nullable Object> R storing(Supplier<R> work) {
+          return work.get();
+        }
+
         @Override
         public @Nullable Routine runningRoutine() {
           return null;

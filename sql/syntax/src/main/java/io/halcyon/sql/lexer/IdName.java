@@ -2,6 +2,7 @@ package io.halcyon.sql.lexer;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
@@ -62,6 +63,16 @@ public record IdName(Kind kind, int id, int part) {
   /// Returns whether an identifier of a syntax tree is one of these.
   public static boolean is(String name) {
     return !name.isEmpty() && name.charAt(0) == MARK;
+  }
+
+  /// Returns whether an identifier of a syntax tree is one of a kind.
+  public static boolean is(String name, Kind kind) {
+    return is(name) && name.length() > 1 && name.charAt(1) == kind.letter;
+  }
+
+  /// Returns the one that an identifier {@linkplain #is(String) is}.
+  public static IdName required(String name) {
+    return Objects.requireNonNull(of(name));
   }
 
   /// Returns null for an ordinary identifier.

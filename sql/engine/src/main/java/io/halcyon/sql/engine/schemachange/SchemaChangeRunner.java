@@ -234,7 +234,7 @@ public record SchemaChangeRunner(
   }
 
   /// Backfills a table that the statement does not name, and only reaches through a type. Its
-  /// functions run as its owner, who could otherwise act as whoever changes the type.
+  /// functions run as its owner, who could otherwise act as the role that changes it.
   private void backfillAsOwner(BackfillPlan work, SessionContext session) {
     if (backfills.sessionUse(work).functions().isEmpty()) {
       backfillInTransaction(work, session);

@@ -154,7 +154,7 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
   }
 
   /// Returns whether a rewrite computes a column's values instead of keeping them. Computing others
-  /// would run their owner's code as whoever has caused the rewrite, and under other settings.
+  /// would run their owner's code as the role that caused the rewrite, and under other settings.
   boolean isComputed(ColumnDescriptor column) {
     if (rewrite == null) {
       return false;

@@ -14,6 +14,7 @@ import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.context.UserPrivileges;
 import io.halcyon.sql.error.Position;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,11 @@ record ParameterScope(Routine runningRoutine) implements RoutineScope, PartialSe
   public @Nullable Object runBody(
       Routine routine, @Nullable Object[] arguments, @Nullable TriggerContext triggerContext) {
     return RoutineScope.NONE.runBody(routine, arguments, triggerContext);
+  }
+
+  @Override
+  public <R extends @Nullable Object> R storing(Supplier<R> work) {
+    return work.get();
   }
 
   @Override
