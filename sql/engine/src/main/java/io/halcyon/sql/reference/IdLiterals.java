@@ -13,11 +13,14 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.Position;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.IdName;
 import io.halcyon.sql.text.StableText;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -70,9 +73,48 @@ record IdLiterals(CatalogSnapshot catalog, ReferenceCollector bound, boolean isE
     if (type.isAlterable() && catalog.definerOf(type.oid()) != null) {
       return typed(IdName.Kind.VALUE, type.oid(), StableText.write(type, value));
     }
+    if (value instanceof SqlArray array
+        && Types.namesObjects(Types.elementOf(type))
+        && !at.stored()) {
+      return objects(type, array);
+    }
     return Types.namesObjects(type) && value instanceof Long oid
         ? object(type, oid.intValue())
         : null;
+  }
+
+  /// Returns an array's constructor; null if none of its elements has a stored form.
+  private @Nullable Expression objects(SqlType type, SqlArray array) {
+    SqlType element = Types.elementOf(type);
+    List<Expression> items = new ArrayList<>();
+    boolean hasIds = false;
+    for (Object each : array.elements()) {
+      Expression byId = each instanceof Long oid ? object(element, oid.intValue()) : null;
+      hasIds |= byId != null;
+      items.add(
+          cast(
+              byId != null
+                  ? byId
+                  : each instanceof Long oid
+                      ? new Expression.IntegerLiteral(GENERATED, oid.intValue())
+                      : new Expression.Null(GENERATED),
+              element));
+    }
+    if (!hasIds) {
+      return null;
+    }
+    if (array.lengths().length > 1 || array.lowerBounds()[0] != 1) {
+      throw SqlError.unsupported(
+          "storing a literal of %s with bounds or several dimensions"
+              .formatted(type.displayName()));
+    }
+    return new Expression.ArrayConstructor(GENERATED, items);
+  }
+
+  private Expression cast(Expression value, SqlType type) {
+    return value instanceof Expression.Cast
+        ? value
+        : new Expression.Cast(GENERATED, value, new IdNames(catalog).typeName(type, GENERATED));
   }
 
   private @Nullable Expression object(SqlType type, int id) {
@@ -81,10 +123,7 @@ record IdLiterals(CatalogSnapshot catalog, ReferenceCollector bound, boolean isE
       if ((id < CatalogSnapshot.FIRST_USER_ID && found == null)
           ? isExpression
           : found instanceof Relation && (isExpression || !SchemaDescriptor.isTemporary(found))) {
-        return new Expression.Cast(
-            GENERATED,
-            new Expression.IntegerLiteral(GENERATED, id),
-            new IdNames(catalog).typeName(Types.REGCLASS, GENERATED));
+        return cast(new Expression.IntegerLiteral(GENERATED, id), type);
       }
     }
     IdName name =
