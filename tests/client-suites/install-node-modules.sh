@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Copies the npm projects of src/test/node to target/node, and installs their dependencies if the
-# lock files have changed. Needs Node.js 22 or later.
+# lock files have changed. Needs Node.js 26 or later.
 set -euo pipefail
 cd "$(dirname "$0")"
 
