@@ -51,24 +51,22 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
 
-    <grpc.version>1.85.1</grpc.version>
-    <!-- The newest code generator that Maven Central carries for Linux; generated stubs run on any later grpc. -->
-    <protoc-gen-grpc.version>1.80.0</protoc-gen-grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- Raised apart from gRPC, which lags behind Netty's security fixes. The BOM below overrides gRPC's choice. -->
-    <netty.version>4.2.21.Final</netty.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <ratis.version>3.3.0</ratis.version>
-    <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <ratis.version>3.3.1</ratis.version>
+    <ratis-thirdparty.version>1.1.2</ratis-thirdparty.version>
     <!-- ThreadCompactionFilter deletes users' data, and depends on RocksDB's memory layout and threading. Neither the
          compiler nor the linker notices a change: make the checks of docs/adr/0096-purge-by-compaction.md first. -->
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <hash4j.version>0.31.0</hash4j.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <!-- For its Snowball stemmers and stop words. Indexes hold their results: see StemsTest before raising it. -->
     <lucene.version>10.6.1</lucene.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.5.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <scram.version>3.4</scram.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -78,39 +76,39 @@
     <postgresql.version>42.7.15</postgresql.version>
     <tpch.version>1.4</tpch.version>
     <!-- gRPC's version, in the JRE flavour that the TPC-H generator needs. -->
-    <guava-jre.version>33.6.0-jre</guava-jre.version>
-    <hibernate.version>7.4.17.Final</hibernate.version>
+    <guava-jre.version>33.8.0-jre</guava-jre.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
     <jooq.version>3.21.10</jooq.version>
-    <flyway.version>13.13.0</flyway.version>
-    <liquibase.version>4.33.0</liquibase.version>
-    <debezium.version>3.7.1.Final</debezium.version>
+    <flyway.version>13.15.0</flyway.version>
+    <liquibase.version>5.0.5</liquibase.version>
+    <debezium.version>3.8.0.Final</debezium.version>
     <flowable.version>8.0.0</flowable.version>
-    <awssdk.version>2.59.7</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <tink.version>1.24.0</tink.version>
     <kafka.version>4.4.0</kafka.version>
-    <lz4.version>1.11.2</lz4.version>
-    <snappy.version>1.1.10.7</snappy.version>
-    <zstd.version>1.6.0-1</zstd.version>
-    <s3proxy.version>4.1.0</s3proxy.version>
+    <lz4.version>1.17.1</lz4.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <s3proxy.version>4.4.0</s3proxy.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <slf4j.version>2.0.20</slf4j.version>
     <helm-java.version>0.0.21</helm-java.version>
-    <fabric8.version>7.4.0</fabric8.version>
-    <logback.version>1.6.6</logback.version>
+    <fabric8.version>8.0.0</fabric8.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <archunit.version>1.5.0</archunit.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <archunit.version>1.5.1</archunit.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <junit.version>6.1.3</junit.version>
     <!-- The platform of JUnit 5.10, the oldest that the testkit is tested on. -->
     <junit5-platform.version>1.10.3</junit5-platform.version>
     <assertj.version>3.27.7</assertj.version>
     <jmh.version>1.37</jmh.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
     <halcyon.seed/>
@@ -251,8 +249,8 @@
         <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>${s3proxy.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
-      <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-xml</artifactId><version>3.2.2</version></dependency>
-      <dependency><groupId>jakarta.servlet</groupId><artifactId>jakarta.servlet-api</artifactId><version>6.0.0</version></dependency>
+      <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-xml</artifactId><version>3.3.1</version></dependency>
+      <dependency><groupId>jakarta.servlet</groupId><artifactId>jakarta.servlet-api</artifactId><version>6.1.0</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
@@ -347,8 +345,8 @@
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.4.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
@@ -361,9 +359,9 @@
           </configuration>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.9.1</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
@@ -399,7 +397,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${surefire.argLine}</argLine>
             <forkCount>${halcyon.forks}</forkCount>
@@ -418,7 +416,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -435,7 +433,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>toolchain</id>
@@ -446,7 +444,7 @@
                   <version>[25,)</version>
                   <message>Halcyon builds with JDK 25 or later, and this Maven runs on an older one. Run ./halcyon build or ./halcyon test, which find a JDK 25 by themselves, or set JAVA_HOME.</message>
                 </requireJavaVersion>
-                <requireMavenVersion><version>[3.8.6,)</version></requireMavenVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
                 <bannedDependencies>
                   <excludes><exclude>io.netty:netty-codec-http2:(,4.2.19.Final)</exclude></excludes>
                   <message>Before 4.2.19, Netty grows a buffer without bound on repeated HTTP/2 SETTINGS frames.</message>
@@ -540,7 +538,7 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <!-- From ASTHelpersSuggestions on: the costliest checks for libraries that Halcyon does not use. -->
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:InvalidBlockTag:OFF -Xep:NotJavadoc:OFF -Xep:ArrayRecordComponent:OFF -Xep:UnusedVariable:OFF -Xep:ASTHelpersSuggestions:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:DirectInvocationOnMock:OFF -Xep:FloggerArgumentToString:OFF -Xep:ForOverride:OFF -Xep:FutureTransformAsync:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF -Xep:MockIllegalThrows:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProtoTruthMixedDescriptors:OFF -Xep:RxReturnValueIgnored:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:InvalidBlockTag:OFF -Xep:NotJavadoc:OFF -Xep:ArrayRecordComponent:OFF -Xep:UnusedVariable:OFF -Xep:IfChainToSwitch:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:ASTHelpersSuggestions:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:DirectInvocationOnMock:OFF -Xep:FloggerArgumentToString:OFF -Xep:ForOverride:OFF -Xep:FutureTransformAsync:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF -Xep:MockIllegalThrows:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProtoTruthMixedDescriptors:OFF -Xep:RxReturnValueIgnored:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>

@@ -23,8 +23,6 @@
     <dependency><groupId>org.flowable</groupId><artifactId>flowable-engine</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.debezium</groupId><artifactId>debezium-embedded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.debezium</groupId><artifactId>debezium-connector-postgres</artifactId><scope>test</scope></dependency>
-    <!-- The version of Debezium's Kafka Connect, which does not run on a newer client. -->
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>4.3.1</version><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency>

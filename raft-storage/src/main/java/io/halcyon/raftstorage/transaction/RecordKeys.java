@@ -31,7 +31,7 @@ final class RecordKeys {
     return tokens.applyAsLong(key.bytes());
   }
 
-  /// Returns the key in `txns` of a committed attempt.
+  /// Returns the key of a committed attempt in the column family of transactions.
   byte[] committed(TxnRef txn) {
     return key(txn.anchor(), NO_KIND, txn.id());
   }

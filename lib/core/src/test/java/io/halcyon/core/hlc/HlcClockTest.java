@@ -102,7 +102,8 @@ class HlcClockTest {
 
   @Test
   void c3NeverGoesBackAcrossRestarts() {
-    long before = Math.max(clock.now(), clock.now());
+    long first = clock.now();
+    long before = Math.max(first, clock.now());
     clock.merge(before + 1000);
     long last = clock.now();
     physical.jumpTo(physical.millis() - 10_000);

@@ -14,10 +14,12 @@ final class MergedWrites implements Iterator<BufferedWrite> {
   /// @param sources the oldest first
   MergedWrites(List<Iterator<BufferedWrite>> sources, boolean reverse) {
     this.sources = sources;
-    int direction = reverse ? -1 : 1;
     this.heads =
         new PriorityQueue<>((one, other) -> {
-          int order = direction * one.write.key().compareTo(other.write.key());
+          int order =
+              reverse
+                  ? other.write.key().compareTo(one.write.key())
+                  : one.write.key().compareTo(other.write.key());
           return order == 0 ? Integer.compare(one.source, other.source) : order;
         });
     for (int source = 0; source < sources.size(); source++) {

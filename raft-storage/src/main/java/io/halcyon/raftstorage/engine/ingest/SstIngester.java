@@ -80,7 +80,7 @@ public final class SstIngester {
     // link.
     Path link = Files.createLink(path.resolveSibling(path.getFileName() + ".link"), path);
     try (var options = new IngestExternalFileOptions()) {
-      options.setMoveFiles(true).setAllowBlockingFlush(false).setWriteGlobalSeqno(false);
+      options.setMoveFiles(true).setAllowBlockingFlush(false);
       database
           .rocks()
           .ingestExternalFile(

@@ -18,8 +18,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 /// A second copy of Ratis's file that holds a group's latest configuration entry
 /// (docs/internals/raft-and-ratis.md#workarounds).
 ///
-/// When the disk is full, Ratis leaves its own file empty or stale and continues. Once the log is
-/// purged or replaced by a checkpoint, the replica would no longer know its members.
+/// When the disk is full, Ratis can leave its own file empty or stale. Once the log is purged or
+/// replaced by a checkpoint, the replica would no longer know its members.
 ///
 /// Thread-safe.
 ///
@@ -27,6 +27,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 /// - `RatisFailureIT#aCheckpointDoesNotTakeThePlaceOfTheOnlyCopyOfTheMembers`
 public final class MembersFile {
   private static final String RATIS = "raft-meta.conf";
+  private static final String RATIS_FIRST = "raft-meta.bootstrap";
   private static final String OWN = "members";
 
   private final Path file;
@@ -50,7 +51,13 @@ public final class MembersFile {
     Optional<LogEntryProto> latest = read(current);
     if (latest.isPresent() && !latest.equals(entry(current.resolve(RATIS)))) {
       DurableFiles.write(current.resolve(RATIS), latest.get().toByteArray());
+    } else if (latest.isEmpty()) {
+      // Ratis would not start with a file that is empty or cut off.
+      Files.deleteIfExists(current.resolve(RATIS));
     }
+    // Until a configuration is applied, the members are those that the log is opened with. Ratis
+    // would keep those of the first start, and refuse others.
+    Files.deleteIfExists(current.resolve(RATIS_FIRST));
   }
 
   /// Deletes both copies in a log that is not open and that contains a superseding configuration

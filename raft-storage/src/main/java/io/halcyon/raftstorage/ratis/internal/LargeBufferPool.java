@@ -26,6 +26,7 @@ public final class LargeBufferPool {
   private List<Loan> stale = new ArrayList<>();
 
   /// Returns an empty buffer with a capacity of `bytes`. Callers keep to a few sizes.
+  @SuppressWarnings("MustBeClosedChecker") // the loan closes its arena
   Loan borrow(int bytes) {
     Loan free = takeFree(bytes);
     if (free != null) {

@@ -22,7 +22,7 @@ import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 /// them that need no state. Call {@link #verify} before anything else in the package.
 public final class RatisInternals {
   /// The version for which the workarounds were last reviewed. A test compares it with the build's.
-  static final String BUILT_FOR = "3.3.0";
+  static final String BUILT_FOR = "3.3.1";
 
   private static final String VERSION_RESOURCE =
       "/META-INF/maven/org.apache.ratis/ratis-server/pom.properties";

@@ -72,7 +72,7 @@ public final class VectorBuilder {
       case IntVector(int[] values, _, _) -> ((int[]) array)[row] = values[from];
       case LongVector(long[] values, _, _) -> ((long[]) array)[row] = values[from];
       case DoubleVector(double[] values, _, _) -> ((double[]) array)[row] = values[from];
-      case ObjectVector(var values, _, _) -> ((Object[]) array)[row] = values[from];
+      case ObjectVector(var values, _, _) -> ((@Nullable Object[]) array)[row] = values[from];
     }
   }
 

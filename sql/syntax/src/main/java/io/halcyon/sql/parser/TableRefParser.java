@@ -304,15 +304,15 @@ final class TableRefParser {
   }
 
   private Inner nested(Position at) {
-    switch (inner()) {
+    return switch (inner()) {
       case Inner.OfQuery(Query query) -> {
         if (cursor.at(")")) {
-          return new Inner.OfQuery(query);
+          yield new Inner.OfQuery(query);
         }
         if (grammar.queries.atContinuation()) {
-          return new Inner.OfQuery(grammar.queries.continueFrom(query));
+          yield new Inner.OfQuery(grammar.queries.continueFrom(query));
         }
-        return joined(joins(subquery(at, false, query)));
+        yield joined(joins(subquery(at, false, query)));
       }
       case Inner.OfTable(TableRef table) -> {
         TableRef left = aliasedJoin(table);
@@ -320,9 +320,9 @@ final class TableRefParser {
         if (aliased && !atJoin()) {
           throw cursor.unexpected();
         }
-        return joined(joins(left));
+        yield joined(joins(left));
       }
-    }
+    };
   }
 
   /// Reads tables for statements that take a list of them.

@@ -444,6 +444,15 @@ class RatisFailureIT {
   }
 
   @Test
+  void aLogWithoutAConfigurationHasTheMembersThatItIsOpenedWith() throws IOException {
+    nodes.open(NODE, bad, List.of(NODE, new NodeId(2), new NodeId(3)), badListener).close();
+    List<NodeId> others = List.of(NODE, new NodeId(2), new NodeId(4));
+
+    assertThat(nodes.open(NODE, bad, others, goodListener).status().membership().members())
+        .containsExactlyInAnyOrderElementsOf(others);
+  }
+
+  @Test
   void theLogIsNotPurgedOfTheOnlyCopyOfItsMembers() throws IOException {
     ReplicatedLog log = open(bad, badListener);
     Path file = openSegment(bad).resolveSibling("raft-meta.conf");

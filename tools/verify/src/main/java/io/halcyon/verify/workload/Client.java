@@ -40,7 +40,8 @@ public final class Client {
 
   /// Returns a number below `bound`, small ones more often: hot keys.
   int hot(int bound) {
-    return Math.min(random.nextInt(bound), random.nextInt(bound));
+    int first = random.nextInt(bound);
+    return Math.min(first, random.nextInt(bound));
   }
 
   long process() {

@@ -57,7 +57,7 @@ public final class JsonText {
     };
   }
 
-  /// Writes a `jsonb`.
+  /// Writes a value of the type jsonb.
   ///
   /// @throws SqlError 54001 if functions have nested it so deeply that it could not be read again
   public static String write(Json json) {
