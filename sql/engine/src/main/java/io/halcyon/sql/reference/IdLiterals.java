@@ -60,7 +60,7 @@ record IdLiterals(CatalogSnapshot catalog, ReferenceCollector bound, boolean isE
 
   private static boolean isTime(SqlType type) {
     SqlType one = type.isArray() ? Types.elementOf(type) : type;
-    return one.category() == 'D' || one.isRanges() || one.isComposite();
+    return one.category() == 'D' || one.category() == 'T' || one.isRanges() || one.isComposite();
   }
 
   private @Nullable Expression literal(Position at, String written) {

@@ -17,7 +17,7 @@ public final class PlpgsqlSettings {
   public static final String VARIABLE_CONFLICT = "plpgsql.variable_conflict";
   public static final String PRINT_STRICT_PARAMS = "plpgsql.print_strict_params";
   public static final String CHECK_ASSERTS = "plpgsql.check_asserts";
-  private static final String EXTRA_ERRORS = "plpgsql.extra_errors";
+  public static final String EXTRA_ERRORS = "plpgsql.extra_errors";
   private static final String EXTRA_WARNINGS = "plpgsql.extra_warnings";
 
   private static final Map<String, String> DEFAULTS =

@@ -1,5 +1,6 @@
 package io.halcyon.sql.index;
 
+import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.bind.RowExpressions;
@@ -9,15 +10,19 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.RowCodec;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// One version of a table with its index and partition key expressions bound. Together with
 /// statistics, it is all that the planner needs to enumerate access paths. Immutable.
@@ -46,6 +51,33 @@ public record IndexedTable(
         .filter(each -> !each.getValue().test(session))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
+  }
+
+  /// Returns the rows of a scan by a key. They fail with 55000 once the key is unusable, since a
+  /// statement or a cursor sees the settings that change while it runs.
+  public BatchSource whileUsable(int number, SessionContext session, BatchSource rows) {
+    Predicate<SessionContext> agrees = agreements.get(number);
+    if (agrees == null) {
+      return rows;
+    }
+    return new BatchSource() {
+      @Override
+      public @Nullable Batch next() {
+        if (!agrees.test(session)) {
+          throw new SqlError(
+                  SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                  "a setting that an index of table \"%s\" depends on has changed during the query"
+                      .formatted(table.name()))
+              .withHint("Change the setting before the statement or the cursor begins.");
+        }
+        return rows.next();
+      }
+
+      @Override
+      public void close() {
+        rows.close();
+      }
+    };
   }
 
   /// Returns the table without the keys that are {@link #unusableIn} a session.

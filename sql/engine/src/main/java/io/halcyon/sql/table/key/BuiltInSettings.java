@@ -122,6 +122,9 @@ final class BuiltInSettings {
     if (implementation.contains("similarity") || function.name().equals("show_limit")) {
       found.add(Trigrams.THRESHOLD);
     }
+    if (function.name().equals("xml_is_well_formed")) {
+      found.add(XmlText.SETTING);
+    }
     if (function.name().endsWith("_tz")) {
       found.add(FixedSettings.ZONE);
     }

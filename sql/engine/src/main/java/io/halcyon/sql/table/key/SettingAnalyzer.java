@@ -11,8 +11,11 @@ import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.catalog.StoredText;
+import io.halcyon.sql.catalog.StoredTexts;
 import io.halcyon.sql.catalog.UserDefinedType;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
@@ -23,9 +26,12 @@ import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.lexer.TokenKind;
 import io.halcyon.sql.lexer.TokenList;
 import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.reference.TextBinder;
 import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.settings.FixedSettings;
+import io.halcyon.sql.settings.PlpgsqlSettings;
 import io.halcyon.sql.text.Trigrams;
+import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -46,12 +52,15 @@ public final class SettingAnalyzer {
   private final Set<String> named = new HashSet<>();
   private final Set<String> rivalSchemas = new HashSet<>();
   private final Set<Call> visited = new HashSet<>();
+  private final Set<DomainUse> domains = new HashSet<>();
 
   /// A call of a user-defined function.
   ///
   /// @param path the search path of its caller
   /// @param overridden the settings that the `SET` clauses of its callers have fixed
   private record Call(int function, List<String> path, Set<String> overridden) {}
+
+  private record DomainUse(int domain, @Nullable Call inside) {}
 
   private SettingAnalyzer(CatalogSnapshot catalog) {
     this.catalog = catalog;
@@ -88,6 +97,8 @@ public final class SettingAnalyzer {
       }
       case BoundExpression.ElementConversion conversion ->
           UserCalls.visit(conversion.element(), each -> visit(each, inside));
+      case BoundExpression.DomainValue value ->
+          value.conditions().forEach(check -> UserCalls.visit(check, each -> visit(each, inside)));
       // A quoted body parses its literals at the call.
       case BoundExpression.Constant constant
           when constant.value() != null && inside != null && !functionOf(inside).bound() ->
@@ -237,6 +248,8 @@ public final class SettingAnalyzer {
     switch (word) {
       case "zone", "local" -> implyAnyUse(Types.TIMESTAMPTZ, call);
       case "real", "double", "float" -> implyAnyUse(Types.FLOAT8, call);
+      case "assert" -> imply(Set.of(PlpgsqlSettings.CHECK_ASSERTS), call);
+      case "exception" -> imply(Set.of(PlpgsqlSettings.EXTRA_ERRORS), call);
       case "@@", "@@@" -> imply(Set.of(Configuration.SETTING), call);
       case "%" -> imply(Set.of(Trigrams.THRESHOLD), call);
       default -> Stream.ofNullable(Types.find(word)).forEach(each -> implyAnyUse(each, call));
@@ -250,6 +263,23 @@ public final class SettingAnalyzer {
       settings.add(BuiltInSettings.INTERVAL_STYLE);
     }
     imply(settings, inside);
+    for (SqlType member : type.withMembers()) {
+      Domain domain = member.domain();
+      if (domain != null
+          && catalog.definerOf(domain.oid()) instanceof DomainDescriptor definition
+          && domains.add(new DomainUse(definition.id(), inside))) {
+        implyChecks(definition, inside);
+      }
+    }
+  }
+
+  private void implyChecks(DomainDescriptor domain, @Nullable Call inside) {
+    for (StoredText text : StoredTexts.of(domain)) {
+      if (text.kind() == StoredText.Kind.DOMAIN_CHECK) {
+        TextBinder.bind(text, catalog).expressions().forEach(each -> visit(each, inside));
+      }
+    }
+    implyAnyUse(catalog.type(domain.type()), inside);
   }
 
   private void imply(Set<String> settings, @Nullable Call inside) {

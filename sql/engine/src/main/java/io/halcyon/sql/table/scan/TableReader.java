@@ -258,9 +258,11 @@ public final class TableReader implements Tables {
                   context));
     }
     IndexScan scan = IndexScan.of(layout, access, path, context);
-    return requestedLock == null || requestedLock.deferred()
-        ? openWithoutLocks(reader, scan, pushdown, context)
-        : openLocking(reader, scan, requestedLock, pushdown, context);
+    BatchSource rows =
+        requestedLock == null || requestedLock.deferred()
+            ? openWithoutLocks(reader, scan, pushdown, context)
+            : openLocking(reader, scan, requestedLock, pushdown, context);
+    return layout.indexed().whileUsable(path.index(), context.session(), rows);
   }
 
   /// Opens a scan whose rows are not locked, or only by an operator above it.

@@ -27,6 +27,11 @@ class RecordedSettingsTest {
     sql.run(
         """
         create function day_of(timestamptz) returns date immutable language sql as 'select $1::date';
+        create domain early as date check (value < timestamptz '2029-12-31 20:00Z');
+        create function is_early(n int) returns boolean immutable language plpgsql as $$
+        begin perform (date '2030-01-01' + n)::early; return true; exception when check_violation then return false; end $$;
+        create function asserted(n int) returns int immutable language plpgsql as $$
+        begin assert n > 5; return 1; exception when assert_failure then return 2; end $$;
         create table t (id int primary key, at timestamptz, f float8, b bytea, s text, d date, i interval);
         insert into t values (1, '2030-01-01 23:00Z', 0.1::float8 + 0.2, 'a', 'cats', '2030-01-02', '1 day');
         insert into t (id) select generate_series(100, 1100); analyze t
@@ -53,6 +58,9 @@ class RecordedSettingsTest {
           i | interval | x | intervalstyle | iso_8601
           f | float8 | x | extra_float_digits | 0
           b | bytea | concat(x) | bytea_output | escape
+          id | int | is_early(x - 1) | timezone | Asia/Tokyo
+          id | int | asserted(x) | plpgsql.check_asserts | off
+          s | text | xml_is_well_formed(x) | xmloption | document
           s | text | quote_ident(x) | quote_all_identifiers | on
           s | text | to_tsvector(x) | default_text_search_config | simple
           s | text | concat(x, current_setting('app.tenant', true)) | app.tenant | seven
@@ -204,5 +212,22 @@ class RecordedSettingsTest {
     assertThat(sql.sqlState("insert into t values (2, '2030-01-01 01:00Z')")).isEqualTo("23505");
     sql.run("set timezone = 'Etc/UTC'");
     assertThat(usesIndex(BY_DAY)).isTrue();
+  }
+
+  @Test
+  void aQueryDoesNotKeepItsIndexWhenItChangesTheSetting() {
+    sql.run("create index by_key on t (day_of(at))");
+    String query = "select id from t where day_of(at) = '2030-01-02'";
+
+    assertThat(
+            sql.sqlState(
+                """
+                select set_config('timezone', zone, true), (select count(*) from t where day_of(at) = day)
+                from (values ('UTC', date '2030-01-01'), ('Asia/Tokyo', '2030-01-02')) v (zone, day)
+                """))
+        .isEqualTo("55000");
+    sql.run("begin; declare c cursor for " + query);
+    sql.run("set local timezone = 'Asia/Tokyo'");
+    assertThat(sql.sqlState("fetch all c")).isEqualTo("55000");
   }
 }
