@@ -70,6 +70,11 @@ record IdLiterals(CatalogSnapshot catalog, ReferenceCollector bound, boolean isE
     }
     SqlType type = meanings.getFirst().type();
     Object value = Objects.requireNonNull(meanings.getFirst().value());
+    if (type.isAlterable() && Types.containsObjectNames(type) && !at.stored()) {
+      throw SqlError.unsupported(
+              "storing a literal of %s, which has names of objects".formatted(type.displayName()))
+          .withHint("Write it with ROW(...).");
+    }
     if (type.isAlterable() && catalog.definerOf(type.oid()) != null) {
       return typed(IdName.Kind.VALUE, type.oid(), StableText.write(type, value));
     }

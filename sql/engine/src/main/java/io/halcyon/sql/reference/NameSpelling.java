@@ -261,7 +261,7 @@ final class NameSpelling implements Spelling {
         builtIn.isEmpty()
             ? cast != null && !Extension.has(cast)
             : Extension.ofFunctions(name.last()) == null
-                && !reader.visibleUserFunctions(parts).isEmpty();
+                && !catalog.routines().named(name.last()).isEmpty();
     return couldBeCaptured
         ? new QualifiedName(name.at(), List.of("pg_catalog", name.last()))
         : whole;
@@ -275,12 +275,24 @@ final class NameSpelling implements Spelling {
   @Override
   public OperatorName operator(OperatorName name, Position at) {
     if (name.schema().isEmpty()) {
-      return name;
+      return couldBeCaptured(name.symbol())
+          ? new OperatorName(List.of("pg_catalog"), name.symbol(), true)
+          : name;
     }
     List<String> schema =
         ids.object(name.schema()) instanceof OperatorDescriptor own
             ? List.of(catalog.schemaName(own.schema()))
             : Lists.filter(name.schema(), each -> !IdName.is(each));
     return new OperatorName(schema, name.symbol(), true);
+  }
+
+  /// Returns whether a user's operator of a symbol takes built-in types.
+  private boolean couldBeCaptured(String symbol) {
+    return Lists.any(
+        catalog.customObjects().operators(),
+        each ->
+            each.name().equals(symbol)
+                && each.types().stream()
+                    .allMatch(oid -> oid == 0 || catalog.definerOf(oid) == null));
   }
 }

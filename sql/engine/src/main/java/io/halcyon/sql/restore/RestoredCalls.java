@@ -1,10 +1,12 @@
 package io.halcyon.sql.restore;
 
 import io.halcyon.core.failure.SqlState;
+import io.halcyon.sql.catalog.CastDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CustomObject;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.OperatorDescriptor;
 import io.halcyon.sql.catalog.Reference;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.reference.ReferenceRecorder;
@@ -33,8 +35,8 @@ record RestoredCalls(CatalogSnapshot backup, CatalogSnapshot restored, Renumberi
           switch (database.find(reference.id())) {
             case FunctionDescriptor function when !allowed.contains(function.id()) ->
                 "function " + database.routines().described(function);
-            case CustomObject custom when !allowed.contains(custom.described(database)) ->
-                custom.described(database);
+            case CustomObject custom when !allowed.contains(definition(custom, database)) ->
+                definition(custom, database);
             case null, default -> null;
           };
       if (other != null) {
@@ -54,9 +56,24 @@ record RestoredCalls(CatalogSnapshot backup, CatalogSnapshot restored, Renumberi
     for (Reference reference : database.references().of(object)) {
       called.add(
           database.find(reference.id()) instanceof CustomObject custom
-              ? custom.described(database)
+              ? definition(custom, database)
               : renumbering.id(reference.id()));
     }
     return called;
+  }
+
+  /// Describes an object, and the function that an operator or a cast stands for.
+  private static String definition(CustomObject custom, CatalogSnapshot database) {
+    int id =
+        switch (custom) {
+          case OperatorDescriptor operator -> operator.function();
+          case CastDescriptor cast -> cast.function();
+          default -> 0;
+        };
+    String described = custom.described(database);
+    return database.find(id) instanceof FunctionDescriptor function
+        ? "%s with function %s.%s"
+            .formatted(described, database.schemaName(function.schema()), function.name())
+        : id == 0 ? described : described + " with built-in function " + id;
   }
 }

@@ -41,10 +41,14 @@ class RestoredCallsTest {
   @ValueSource(
       strings = {
         "create function ok(int) returns boolean return true",
+        """
+        drop operator ~= (bigint, bigint);
+        create operator ~= (function = int8eq, leftarg = bigint, rightarg = bigint)\
+        """,
         "create operator ~= (function = int4eq, leftarg = int, rightarg = int)"
       })
   void aCloserOverloadRefusesTheRestore(String overload) {
-    target.run(overload);
+    target.block(overload.split(";"));
 
     assertThatThrownBy(this::restore).hasMessageContaining("which it did not use in the backup");
   }

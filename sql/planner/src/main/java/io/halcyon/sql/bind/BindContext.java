@@ -41,6 +41,9 @@ final class BindContext {
   // Whether the variables of the routine that is running are in scope.
   boolean seesVariables = true;
 
+  /// Whether a view may get its `INSTEAD OF` trigger after the statement is bound.
+  boolean expectsTriggers;
+
   /// Creates the context of a statement without DML.
   ///
   /// @param declared the parameter types; `unknown` where they must be inferred

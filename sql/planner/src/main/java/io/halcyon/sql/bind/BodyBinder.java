@@ -62,6 +62,7 @@ public record BodyBinder(Catalog catalog, SessionContext session) {
   private BindContext context(List<SqlType> parameters) {
     BindContext context = new BindContext(catalog, session, parameters, true, BodyBinder::target);
     context.seesVariables = false;
+    context.expectsTriggers = true;
     return context;
   }
 

@@ -96,6 +96,9 @@ public final class UpdatableViews {
         && !(assigns && found.updatableColumns().isEmpty())) {
       return found;
     }
+    if (context.expectsTriggers) {
+      return TargetRelation.of(view, context.catalog);
+    }
     Refusal refusal = finding instanceof Refusal given ? given : new Refusal(view, NO_COLUMNS);
     throw new SqlError(
             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,

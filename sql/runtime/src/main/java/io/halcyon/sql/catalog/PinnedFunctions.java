@@ -112,6 +112,11 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
               StoredTexts.sqlOf(each),
               each.bound() ? ofBoundBody(each) : ofQuotedBody(each)));
     }
+    List<SqlType> passed =
+        Lists.any(functions, this::takesAnyType)
+            ? Lists.map(table.columns(), ColumnDescriptor::sqlType)
+            : List.of();
+    parts.addAll(new PinnedTypes(catalog, functions).fingerprint(passed));
     for (CustomObject used : result.searchObjects(table, catalog, result::refersTo)) {
       parts.add(List.of(used.id(), catalog.customObjects().definition(used)));
     }
@@ -149,7 +154,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
         customMeanings(function));
   }
 
-  private List<Descriptor> typesAndCollations() {
+  List<Descriptor> typesAndCollations() {
     return Stream.of(
             CompositeDescriptor.class,
             EnumDescriptor.class,
@@ -237,6 +242,8 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
     }
     boolean anyMay =
         change.latest() instanceof CompositeDescriptor
+            || change.latest() instanceof EnumDescriptor
+            || change.latest() instanceof DomainDescriptor
             || old instanceof RoleDescriptor
             || (old instanceof SchemaDescriptor && now != null && !old.name().equals(now.name()));
     if (anyMay) {

@@ -43,6 +43,7 @@ import io.halcyon.sql.pgcatalog.SystemTables;
 import io.halcyon.sql.pgcatalog.deparse.DdlDeparser;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.reference.TextBinder;
 import io.halcyon.sql.reference.TextPrinter;
 import io.halcyon.sql.reference.TextResolver;
 import io.halcyon.sql.table.dml.ForeignKeyTypes;
@@ -202,7 +203,7 @@ final class TypeChanger {
     return value;
   }
 
-  /// Requires that no generated column, publication, policy or view depends on the column.
+  /// Requires that no generated column, publication, policy, view or trigger depends on the column.
   private void requireUnused() {
     for (ColumnDescriptor other : table.columns()) {
       String text = other.defaultText();
@@ -240,6 +241,24 @@ final class TypeChanger {
                   .formatted(views.getFirst().described(), column.name()));
     }
     CatalogSnapshot catalog = editor.snapshot();
+    for (StoredText text : StoredTexts.of(table)) {
+      if (text.kind() == StoredText.Kind.TRIGGER_CONDITION
+          && Lists.any(
+              TextBinder.bind(text, catalog).references(),
+              each -> each.isColumn(table.id(), column.id()))) {
+        throw new SqlError(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "cannot alter type of a column used in a trigger definition")
+            .withDetail(
+                "trigger %s on table %s depends on column \"%s\""
+                    .formatted(
+                        Lists.filter(table.triggers(), each -> each.id() == text.slot().id())
+                            .getFirst()
+                            .name(),
+                        table.name(),
+                        column.name()));
+      }
+    }
     for (StoredText text : catalog.references().textsUsing(table.id())) {
       if (text.owner() instanceof FunctionDescriptor function
           && Lists.any(

@@ -3,7 +3,6 @@ package io.halcyon.sql.ddl.expression;
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
-import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.auth.check.DmlPrivilegeChecker;
 import io.halcyon.sql.bind.NamedParameters;
@@ -38,6 +37,9 @@ public final class StoredSql {
 
   private static final Pattern SERIAL =
       Pattern.compile("nextval\\(\\d+" + Pattern.quote(RegclassIds.AS_SEQUENCE) + "\\)");
+
+  /// No printed expression has a comment.
+  private static final String COPIED = "/* copied */ ";
 
   private StoredSql() {}
 
@@ -126,32 +128,16 @@ public final class StoredSql {
     return RegclassIds.withStoredRelations(Printer.print(expression, spelling));
   }
 
-  private static QualifiedName inPgCatalog(QualifiedName name) {
-    return new QualifiedName(name.at(), List.of("pg_catalog", name.last()));
-  }
-
-  /// Returns the text of a default that has not been resolved yet. A default copied from another
-  /// table keeps calling the same built-in functions.
-  public static String unresolved(Expression value, CatalogView view) {
-    return Printer.print(
-        value,
-        new Spelling() {
-          @Override
-          public QualifiedName function(QualifiedName name) {
-            boolean overloaded =
-                name.at().stored()
-                    && name.parts().size() == 1
-                    && view.userFunctions(name.parts()).isEmpty()
-                    && !view.visibleUserFunctions(name.parts()).isEmpty();
-            return overloaded ? inPgCatalog(name) : name;
-          }
-        });
+  /// Returns the text of a default that has not been resolved yet. One that is copied from another
+  /// table is marked, so that its names still denote no user's object.
+  public static String unresolved(Expression value) {
+    return (value.at().stored() ? COPIED : "") + Printer.print(value);
   }
 
   /// Parses an unresolved default. The default of a serial column is already resolved; no
   /// user-written default prints in that form.
   public static Expression parseUnresolved(String text) {
-    return SERIAL.matcher(text).matches()
+    return text.startsWith(COPIED) || SERIAL.matcher(text).matches()
         ? parse(text)
         : new Parser(ParserConfig.DEFAULT).newExpression(text);
   }

@@ -261,10 +261,9 @@ public final class CreateTableExecutor {
     for (Constraint constraint : column.constraints()) {
       switch (constraint.body()) {
         case Constraint.Nullability(boolean nullable) -> notNull = !nullable;
-        case Constraint.DefaultValue(Expression value) ->
-            defaultText = StoredSql.unresolved(value, editor.view());
+        case Constraint.DefaultValue(Expression value) -> defaultText = StoredSql.unresolved(value);
         case Constraint.Generated(Expression value) -> {
-          defaultText = StoredSql.unresolved(value, editor.view());
+          defaultText = StoredSql.unresolved(value);
           generated = Generated.STORED;
         }
         case Constraint.Identity(boolean always, var options) -> {

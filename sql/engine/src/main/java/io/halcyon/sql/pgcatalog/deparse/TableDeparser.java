@@ -10,6 +10,8 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.lexer.QuotedLiteral;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.reference.TextPrinter;
+import io.halcyon.sql.type.AsciiMarks;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import java.util.ArrayList;
@@ -147,7 +149,6 @@ public final class TableDeparser {
   }
 
   private String deparse(String stored) {
-    return ExpressionDeparser.deparse(
-        stored, ExpressionDeparser.NameScope.table(table), List.of(), catalog);
+    return AsciiMarks.removed(TextPrinter.withSchemas(catalog).expression(stored, table));
   }
 }

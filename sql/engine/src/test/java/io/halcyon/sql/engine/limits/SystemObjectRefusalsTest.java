@@ -39,6 +39,7 @@ class SystemObjectRefusalsTest {
           alter table if exists by_name add size int | on an index
           alter table by_name rename name to other | of an index
           create table names (name information_schema.sql_identifier) | outside a cast
+          create type link as (r regclass); create view linked as select '(person)'::link | names of objects
           delete from person | ctid
           """)
   void isRefused(String sql, String named) {

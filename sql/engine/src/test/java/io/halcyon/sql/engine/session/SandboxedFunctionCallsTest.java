@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What an index has stored stays what its functions return, where PostgreSQL takes their makers'
@@ -193,5 +194,46 @@ class SandboxedFunctionCallsTest {
         "create function deep(i int) returns int immutable language plpgsql as 'begin return deep(i); end'");
 
     assertThat(session.sqlState("create index on t (deep(id))")).isEqualTo("54001");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          v::humor | alter type humor add value 'glad'
+          v::humor[] | alter type humor add value 'glad'
+          length(v)::small | alter domain small add check (value > 9)
+          row(length(v))::sized | alter domain small drop constraint few
+          to_json('sad'::humor) | create cast (humor as json) with function as_json
+          """)
+  void theTypesThatDecideAKeyCannotChange(String value, String change) {
+    session.run(
+        """
+        create type humor as enum ('sad'); create domain small as int constraint few check (value < 3);
+        create type sized as (n small); create table words (v text); insert into words values ('glad');
+        create function as_json(humor) returns json immutable return '1'::json;
+        create function tried(v text) returns text immutable language plpgsql
+        as $$ begin return %s; exception when others then return null; end $$;
+        create index by_try on words (tried(v))
+        """
+            .formatted(value));
+
+    assertThat(session.sqlState(change)).isEqualTo("2BP01");
+    session.run("drop index by_try");
+    assertThat(session.sqlState(change)).isNull();
+  }
+
+  @Test
+  void anEnumGetsLabelsBesideAFunctionThatCatchesNothing() {
+    session.run(
+        """
+        create type humor as enum ('sad'); create table diary (m humor);
+        create function shown(humor) returns text immutable language sql as 'select $1::text';
+        create index on diary (shown(m))
+        """);
+
+    assertThat(session.sqlState("alter type humor add value 'glad'")).isNull();
   }
 }

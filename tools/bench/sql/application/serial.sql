@@ -1,1 +1,0 @@
-INSERT INTO tasks (state) VALUES ('ready') RETURNING id;
