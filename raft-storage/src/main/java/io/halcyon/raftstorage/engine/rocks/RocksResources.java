@@ -21,6 +21,8 @@ import org.rocksdb.WriteBufferManager;
 ///
 /// Thread-safe. Close it after the databases that were opened with it.
 public final class RocksResources implements AutoCloseable {
+  private static final double HIGH_PRIORITY_RATIO = 0.5;
+
   private final RocksSettings settings;
   private final Cache cache;
   private final ReadPool readPool = new ReadPool();
@@ -33,7 +35,8 @@ public final class RocksResources implements AutoCloseable {
 
   private RocksResources(RocksSettings settings, long processFilesMax) {
     this.settings = settings;
-    this.cache = new LRUCache(settings.cacheBytes());
+    // Without a pool for the blocks that were hit again, one scan would evict them all.
+    this.cache = new LRUCache(settings.cacheBytes(), -1, false, HIGH_PRIORITY_RATIO);
     this.writeBuffers = new WriteBufferManager(settings.writeBufferBytesMax(), cache);
     this.stores = new OpenStores(settings, processFilesMax);
     this.memtables = new MemtableBudget(settings.writeBufferBytesMax(), stores);
