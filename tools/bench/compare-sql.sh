@@ -5,8 +5,7 @@
 # STEPS may also name `sysbench` (its oltp_read_write), `tpch`, and `failover`, which always runs last.
 #
 #   tools/bench/compare-sql.sh
-#   STEPS="increment serial" SHARDS=3 SYSTEMS=halcyon tools/bench/compare-sql.sh
-#   SUITE=application tools/bench/compare-sql.sh      what ORMs send, from tools/bench/sql/application
+#   STEPS="increment scan" SHARDS=3 SYSTEMS=halcyon tools/bench/compare-sql.sh
 #
 # Environment, with times in seconds:
 #   STEPS, SYSTEMS ("halcyon postgres"), CLIENTS (32)
@@ -27,12 +26,7 @@ begin sql
 results=$work/results.txt
 step_limit=${STEP_LIMIT:-600}
 compile=${COMPILE:-180}
-case ${SUITE:-} in
-  "") steps="point index keyset update insert transfer tpcb tpcc" ;;
-  application) steps="serial comment queue page keyset max subquery or" ;;
-  *) usage_error "SUITE is empty or application, not $SUITE" ;;
-esac
-steps=${STEPS:-$steps}
+steps=${STEPS:-point index update insert transfer tpcb tpcc}
 layouts=${SHARDS:-default 3 3-spread}
 for layout in $layouts; do
   [[ $layout =~ ^(default|[0-9]+)(-colocated|-spread|-colocated\+spread)?$ ]] ||
@@ -45,7 +39,6 @@ for step in $steps; do
   [ "$step" != sysbench ] || command -v sysbench >/dev/null || usage_error "sysbench not found; on Debian: apt-get install sysbench"
   case $step in tpcb | tpcc | sysbench | tpch | failover) continue ;; esac
   directory=$basic_sql
-  [ -f "$directory/$step.sql" ] || directory=$bench/sql/application
   [ -f "$directory/$step.sql" ] || usage_error "STEPS names $step, but there is no $step.sql"
   scripts[$step]=$directory/$step.sql
   schemas[$directory/schema.sql]=1

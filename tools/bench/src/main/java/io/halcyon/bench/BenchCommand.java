@@ -1,6 +1,7 @@
 package io.halcyon.bench;
 
 import io.halcyon.bench.compare.CompareCommand;
+import io.halcyon.bench.everyday.EverydayCommand;
 import io.halcyon.bench.isolation.IsolationCommand;
 import io.halcyon.bench.scaleout.ScaleOutCommand;
 import io.halcyon.bench.summary.SummarizeCommand;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Spec;
       TransferCommand.class,
       TpccCommand.class,
       TpchCommand.class,
+      EverydayCommand.class,
       VectorCommand.class,
       IsolationCommand.class,
       ScaleOutCommand.class,
