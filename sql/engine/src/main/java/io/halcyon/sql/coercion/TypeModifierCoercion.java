@@ -45,14 +45,18 @@ public final class TypeModifierCoercion {
     if (modifier < 0) {
       return UnaryOperator.identity();
     }
-    BoundExpression input = new BoundExpression.Column(new Position(0), type, -1, 0, 0, "", "");
-    CompiledExpression fitted =
-        CompiledExpression.of(RowExpressions.fitted(input, type, modifier), 1);
+    CompiledExpression fitted = compile(type, modifier);
     EvaluationContext evaluation = Executor.contextWithoutTables(context);
     return value -> {
       Batch row = new Batch(1, List.of(Vector.repeat(type.physicalType(), value, 1)));
       return Objects.requireNonNull(fitted.evaluate(row, evaluation).get(0));
     };
+  }
+
+  /// Returns the coercion as an expression over one column.
+  public static CompiledExpression compile(SqlType type, int modifier) {
+    BoundExpression input = new BoundExpression.Column(new Position(0), type, -1, 0, 0, "", "");
+    return CompiledExpression.of(RowExpressions.fitted(input, type, modifier), 1);
   }
 
   /// Coerces a value to a field of a row.

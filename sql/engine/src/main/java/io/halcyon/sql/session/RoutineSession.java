@@ -12,7 +12,7 @@ import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.plpgsql.interpreter.CallStack;
 import io.halcyon.sql.plpgsql.interpreter.RoutineHost;
 import io.halcyon.sql.plpgsql.interpreter.RoutineStatementCache;
-import io.halcyon.sql.plpgsql.interpreter.Variables;
+import io.halcyon.sql.plpgsql.interpreter.VariableResolver;
 import io.halcyon.sql.settings.ParsedSettings;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.CommitActions;
@@ -124,7 +124,7 @@ public final class RoutineSession implements RoutineHost {
   }
 
   @Override
-  public SessionContext context(@Nullable Variables variables) {
+  public SessionContext context(@Nullable VariableResolver variables) {
     ParsedSettings parsed = settings.parsed();
     return new SessionContext(
         new StatementSettings(settings, parsed),

@@ -31,11 +31,13 @@ import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.plpgsql.interpreter.FunctionRunner;
 import io.halcyon.sql.plpgsql.interpreter.PlpgsqlEnvironment;
-import io.halcyon.sql.plpgsql.interpreter.Variables;
+import io.halcyon.sql.plpgsql.interpreter.VariableResolver;
 import io.halcyon.sql.settings.SettingValues;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.StatementExecutor;
+import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Lsn;
+import io.halcyon.sql.value.Vector;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +65,7 @@ final class SqlSessionServices
   private final SecurityContext securityContext;
   private final Sessions sessions;
   private final Notices notices;
-  private final @Nullable Variables variables;
+  private final @Nullable VariableResolver variables;
   private @Nullable Map<Integer, SortedSet<Integer>> blockers;
   private @Nullable ClusterLocks locks;
 
@@ -77,7 +79,7 @@ final class SqlSessionServices
       Identity identity,
       Sessions sessions,
       Notices notices,
-      @Nullable Variables variables) {
+      @Nullable VariableResolver variables) {
     this.session = session;
     this.engine = engine;
     this.settings = settings;
@@ -325,6 +327,14 @@ final class SqlSessionServices
   @Override
   public <R extends @Nullable Object> R storing(Supplier<R> work) {
     return session.callStack().<R>storing(work);
+  }
+
+  @Override
+  public @Nullable Vector runBodyForAll(Routine routine, Batch arguments) {
+    return calling.equals(settings.parsed().securityContext())
+        ? FunctionRunner.runForAll(
+            PlpgsqlEnvironment.ofFunction(session, notices::add), routine, arguments)
+        : null;
   }
 
   @Override

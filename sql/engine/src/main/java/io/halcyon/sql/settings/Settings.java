@@ -30,24 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// thread.
 public final class Settings {
   static final String MAX_CONNECTIONS = "max_connections";
-  private static final String IS_SUPERUSER = "is_superuser";
-
-  /// The settings that are reported to the client when it connects and whenever they change.
-  private static final List<String> REPORTED =
-      List.of(
-          "server_version",
-          "server_encoding",
-          "client_encoding",
-          "application_name",
-          "default_transaction_read_only",
-          "in_hot_standby",
-          IS_SUPERUSER,
-          "session_authorization",
-          "DateStyle",
-          "IntervalStyle",
-          "TimeZone",
-          "integer_datetimes",
-          "standard_conforming_strings");
+  static final String IS_SUPERUSER = "is_superuser";
+  private static final int FOUND_MAX = 64;
 
   private final String user;
   // Overrides the session's security context while a function runs as another user.
@@ -71,8 +55,9 @@ public final class Settings {
   private @Nullable Map<String, String> saved;
   private final Savepoints<Savepoint> savepoints = new Savepoints<>();
 
-  private final Map<String, String> lastReported = new HashMap<>();
-  private boolean allReported;
+  private final ReportedSettings reported = new ReportedSettings();
+  // The values that have been asked for since the last change. Each statement asks for several.
+  private final Map<String, String> found = new HashMap<>();
   // Whether a value may differ from its initial one.
   private boolean modified;
   private final SettingMemory memory = new SettingMemory(this::bytes);
@@ -147,6 +132,7 @@ public final class Settings {
           }
         });
     applied = now;
+    found.clear();
   }
 
   private void markAssigned(String name, boolean is) {
@@ -179,6 +165,7 @@ public final class Settings {
   public void connectionsMax(int count) {
     initial.put(MAX_CONNECTIONS, Integer.toString(count));
     values.put(MAX_CONNECTIONS, Integer.toString(count));
+    found.clear();
   }
 
   /// Sets `lc_collate` and `lc_ctype` to the database's locale, if that is a libc locale. Called
@@ -188,6 +175,7 @@ public final class Settings {
       for (String name : List.of("lc_collate", "lc_ctype")) {
         initial.put(name, collation.locale());
         values.put(name, collation.locale());
+        found.clear();
       }
     }
   }
@@ -220,6 +208,11 @@ public final class Settings {
   }
 
   public @Nullable String find(String name) {
+    String known = found.get(name);
+    if (known != null) {
+      return known;
+    }
+
     if (name.equalsIgnoreCase(IS_SUPERUSER)) {
       // As in PostgreSQL, a SECURITY DEFINER function sees the status of its caller's session.
       return superuser.test(ofSession()) ? "on" : "off";
@@ -227,11 +220,13 @@ public final class Settings {
     if (SystemSettingRules.isOfRouter(name) && !applied.ofRouter().isEmpty()) {
       return applied.ofRouter().get(name.toLowerCase(Locale.ROOT));
     }
-    String value =
-        TransactionModes.isProperty(name)
-            ? TransactionModes.property(mode(), name)
-            : values.get(name);
-    return value == null ? SettingValues.defaultOf(name) : value;
+    boolean ofMode = TransactionModes.isProperty(name);
+    String own = ofMode ? TransactionModes.property(mode(), name) : values.get(name);
+    String value = own == null ? SettingValues.defaultOf(name) : own;
+    if (value != null && !ofMode && found.size() < FOUND_MAX) {
+      found.put(name, value);
+    }
+    return value;
   }
 
   /// Returns the mode of the current transaction, or else the default for the next one.
@@ -310,11 +305,16 @@ public final class Settings {
     if (mode != null && beforeTransaction == null) {
       beforeTransaction = new TreeMap<>(values);
     }
-    parsed = null;
+    onChange();
     saved = null;
-    allReported = false;
     modified = true;
     return values;
+  }
+
+  private void onChange() {
+    parsed = null;
+    found.clear();
+    reported.invalidate();
   }
 
   private void put(String name, String value) {
@@ -556,8 +556,7 @@ public final class Settings {
       }
       values = beforeTransaction;
       assigned = assignedBeforeTransaction;
-      allReported = false;
-      parsed = null;
+      onChange();
     } else if (!beforeLocal.isEmpty()) {
       mutableValues().putAll(beforeLocal);
     }
@@ -574,15 +573,7 @@ public final class Settings {
   /// reason. Must be called before the client is notified that the session is ready for the next
   /// query.
   public void reportChanges(Client client) {
-    if (!allReported) {
-      allReported = true;
-      for (String name : REPORTED) {
-        String value = get(name);
-        if (!value.equals(lastReported.put(name, value))) {
-          client.setting(name, value);
-        }
-      }
-    }
+    reported.sendChanges(client, this::get);
   }
 
   /// Sends a warning, subject to `client_min_messages`.

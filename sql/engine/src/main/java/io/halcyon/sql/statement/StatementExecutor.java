@@ -9,6 +9,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -46,6 +48,30 @@ public interface StatementExecutor {
   default Rows executeLast(
       Prepared prepared, @Nullable Object[] parameters, SessionContext context) {
     return execute(prepared, parameters, context);
+  }
+
+  /// Like {@link #execute}, for a statement in a routine's body. A query that is a single
+  /// expression is evaluated at once, without a plan.
+  default Rows executeInRoutine(
+      Prepared prepared, @Nullable Object[] parameters, SessionContext context) {
+    return execute(prepared, parameters, context);
+  }
+
+  /// Returns the value of a query that is a single expression, if that needs no statement of its
+  /// own. Otherwise returns null, and the caller must {@linkplain #executeInRoutine execute} it.
+  ///
+  /// @param prepared {@linkplain #isCurrent is current} in this context
+  /// @param memory accounts for intermediate values
+  @Nullable TypedValue evaluate(
+      Prepared prepared,
+      @Nullable Object[] parameters,
+      SessionContext context,
+      MemoryBudget memory);
+
+  /// Like {@link #evaluate}, for many rows of parameters. Also returns null if a row fails.
+  default @Nullable Vector evaluateAll(
+      Prepared prepared, Batch parameters, SessionContext context, MemoryBudget memory) {
+    return null;
   }
 
   /// Opens a memory budget for a statement that the session runs itself. The budget also reports

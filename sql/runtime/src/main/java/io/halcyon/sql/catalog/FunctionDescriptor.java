@@ -52,6 +52,12 @@ public record FunctionDescriptor(
   /// can have collations. Unlike a field, it is kept by dumps and can be read by all releases.
   public static final String STANDARD_BODY = "/* SQL-standard body */ ";
 
+  /// Hashes few components, because each call looks up the parsed body by its descriptor.
+  @Override
+  public int hashCode() {
+    return 31 * id + body.hashCode();
+  }
+
   /// The language of a body.
   public enum Language {
     SQL,

@@ -4,6 +4,8 @@ import io.halcyon.sql.catalog.RecordedSetting;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,13 @@ public interface FunctionCalls {
       List<SqlType> types,
       @Nullable Object[] arguments,
       @Nullable TriggerContext triggerContext);
+
+  /// Returns a function's values for many rows at once. Returns null if it must be {@linkplain
+  /// #call called} for each: its body is more than an expression of its arguments, or a row fails.
+  /// The statement has just called it with these types.
+  default @Nullable Vector callForAll(int function, List<SqlType> types, Batch arguments) {
+    return null;
+  }
 
   /// Returns the context in which an index or a partition key calls user-defined functions. There
   /// the results do not depend on the writer or the time.

@@ -6,6 +6,8 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,11 @@ public interface RoutineScope {
   /// Runs the body of a function that is {@linkplain FunctionCalls#call called}.
   @Nullable Object runBody(
       Routine routine, @Nullable Object[] arguments, @Nullable TriggerContext triggerContext);
+
+  /// Evaluates the body of a function for {@link FunctionCalls#callForAll}.
+  default @Nullable Vector runBodyForAll(Routine routine, Batch arguments) {
+    return null;
+  }
 
   /// Runs work whose results a table stores, or which decides what it stores. No exception handler
   /// within it catches a refusal or a lack of resources, since the handler's value is not the one

@@ -46,6 +46,16 @@ public record EvaluationContext(
         BoundSlots.NONE);
   }
 
+  /// Returns the context of expressions that are known to have no subqueries.
+  public static EvaluationContext withoutSubqueries(
+      SessionContext session, List<@Nullable Object> parameters, ExpressionMemory memory) {
+    Subqueries none =
+        (_, _, _) -> {
+          throw new IllegalStateException("an unexpected subquery");
+        };
+    return new EvaluationContext(session, parameters, none, List.of(), memory);
+  }
+
   /// Runs subqueries.
   public interface Subqueries {
     /// Returns a function from a row index in a batch to the subquery's rows for that row. Nothing

@@ -108,7 +108,7 @@ public final class Kernels {
                   function,
                   types,
                   session);
-      return new RowKernel(call, function.strict(), types.result().physicalType());
+      return new UserFunctionKernel(function, types, call);
     }
     if (function.asciiOnly()) {
       String name = function.implementation();

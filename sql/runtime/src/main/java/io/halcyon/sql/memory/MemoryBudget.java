@@ -114,7 +114,8 @@ public final class MemoryBudget implements ExpressionMemory, AutoCloseable {
     }
   }
 
-  private void releaseComputed() {
+  /// Releases the values that expressions have computed so far.
+  public void releaseComputed() {
     if (computedBytes > 0) {
       process.releaseComputed(computedBytes);
       computedBytes = 0;

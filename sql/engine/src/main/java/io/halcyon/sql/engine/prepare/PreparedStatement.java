@@ -59,6 +59,8 @@ public record PreparedStatement(
     List<Integer> written,
     PlanCache plans) {
   private static final StatementProperty SCANS_NOTHING = new StatementProperty();
+  private static final StatementProperty QUERIES_NOTHING = new StatementProperty();
+  private static final StatementProperty QUERY_CALLS_WRITERS = new StatementProperty();
   private static final StatementProperty WRITES_IN_STEPS = new StatementProperty();
   private static final StatementProperty LOCKS_ROWS = new StatementProperty();
   private static final StatementProperty CALLS_WRITERS = new StatementProperty();
@@ -253,7 +255,7 @@ public record PreparedStatement(
     return bound instanceof OfQuery(var query, var changes)
         && changes.isEmpty()
         && uses.isEmpty()
-        && ScannedRelations.of(query).isEmpty();
+        && has(QUERIES_NOTHING, () -> ScannedRelations.of(query).isEmpty());
   }
 
   /// Returns whether the statement is a query that neither writes nor calls a function that may
@@ -262,7 +264,7 @@ public record PreparedStatement(
     return bound instanceof OfQuery(var query, var changes)
         && changes.isEmpty()
         && !(Lists.any(uses, use -> use.privilege() == Privilege.EXECUTE)
-            && catalog.routines().mayWrite(UserCalls.in(query)));
+            && has(QUERY_CALLS_WRITERS, () -> catalog.routines().mayWrite(UserCalls.in(query))));
   }
 
   /// Returns whether the statement is a query that certainly neither writes nor locks. Even a

@@ -12,6 +12,8 @@ import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.StatementStack;
 import io.halcyon.sql.settings.FixedSettings;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -67,6 +69,34 @@ record DistributedFunctionCalls(AttachedStatement statement, DistributedSessionS
                         : body.get();
                 transaction.catalogCheck().verifyIfUnconfirmed();
                 return result;
+              } finally {
+                var _ = services.reattachTo(frame.callContext(), transaction);
+              }
+            });
+  }
+
+  @Override
+  public @Nullable Vector callForAll(int function, List<SqlType> types, Batch arguments) {
+    EngineTransaction transaction = statement.transaction();
+    if (transaction == null) {
+      return null;
+    }
+    Routine routine = transaction.snapshot().routines().of(function).taking(types);
+    if (routine.reach() != Reach.NONE) {
+      return null;
+    }
+    statement.privileges().require(Privilege.EXECUTE, function);
+    return transaction
+        .statementStack()
+        .<@Nullable Vector>call(
+            routine,
+            frame -> {
+              try {
+                return frame
+                    .callContext()
+                    .services()
+                    .routineScope()
+                    .runBodyForAll(routine, arguments);
               } finally {
                 var _ = services.reattachTo(frame.callContext(), transaction);
               }

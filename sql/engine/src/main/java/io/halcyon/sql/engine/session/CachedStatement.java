@@ -13,6 +13,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.engine.dml.BatchedInserts;
 import io.halcyon.sql.engine.dml.BatchedUpdates;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
+import io.halcyon.sql.engine.prepare.SimpleExpression;
 import io.halcyon.sql.plan.optimizer.PlanCache;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.type.SqlType;
@@ -31,6 +32,10 @@ final class CachedStatement implements Prepared {
   private @Nullable LongPredicate planAccount;
   // Whether `latest` is a pure query; null until first computed.
   private @Nullable Boolean pureQuery;
+  // What `latest` is as a simple expression, once that is known.
+  private @Nullable SimpleExpression simple;
+  private boolean simpleKnown;
+  private long simpleBytes;
 
   CachedStatement(PreparedStatement original) {
     this.original = original;
@@ -55,6 +60,28 @@ final class CachedStatement implements Prepared {
     return pureQuery;
   }
 
+  /// Returns the latest binding as a simple expression; null if it is none. It counts as the
+  /// statement's plan, and is compiled for each execution if there is no memory to keep it.
+  @Nullable SimpleExpression simpleExpression() {
+    if (simpleKnown) {
+      return simple;
+    }
+    SimpleExpression compiled = SimpleExpression.of(latest);
+    simpleKnown =
+        compiled == null
+            || planAccount == null
+            || planAccount.test(compiled.bytes() + latest.plans().executorState().bytes());
+    simpleBytes = simpleKnown && compiled != null ? compiled.bytes() : 0;
+    simple = simpleKnown ? compiled : null;
+    return compiled;
+  }
+
+  /// Returns whether the statement has never been bound again.
+  @SuppressWarnings("ReferenceEquality") // comparing the trees would take long
+  boolean hasOriginalBinding() {
+    return latest == original;
+  }
+
   /// Returns the binding for a catalog and session, rebinding if necessary.
   ///
   /// @param binder prepares a statement with the given parameter types
@@ -65,6 +92,9 @@ final class CachedStatement implements Prepared {
     if (!latest.isValidFor(catalog, context)) {
       unbound = true;
       pureQuery = null;
+      simple = null;
+      simpleKnown = false;
+      simpleBytes = 0;
       PlanCache previous = latest.plans();
       latest = binder.apply(original.statement(), original.parameters());
       latest.plans().continueFrom(previous);
@@ -150,7 +180,8 @@ final class CachedStatement implements Prepared {
   @Override
   public void chargePlansTo(LongPredicate account) {
     planAccount = account;
-    original.plans().chargeTo(account);
-    latest.plans().chargeTo(account);
+    LongPredicate withSimple = bytes -> account.test(bytes + simpleBytes);
+    original.plans().chargeTo(withSimple);
+    latest.plans().chargeTo(withSimple);
   }
 }

@@ -14,6 +14,7 @@ import io.halcyon.sql.engine.dml.BlindWritePlanner;
 import io.halcyon.sql.engine.dml.TableSink;
 import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
+import io.halcyon.sql.engine.prepare.SimpleExpression;
 import io.halcyon.sql.engine.schemachange.Backfills;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.engine.schemachange.Jobs;
@@ -36,12 +37,17 @@ import io.halcyon.sql.statement.RowSink;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.StatementOptions;
 import io.halcyon.sql.statement.TransactionControl;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.TransactionOptions;
 import io.halcyon.sql.storage.TransactionOptions.Scope;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -169,23 +175,85 @@ public final class DistributedEngineSession implements EngineSession {
   ///
   /// @param parameters the values of all executions, concatenated
   /// @param context as the SQL session supplied it
-  /// @param last whether the commit follows
   private record Request(
       CachedStatement statement,
       @Nullable Object[] parameters,
       int executions,
       SessionContext context,
-      boolean last) {}
+      Kind kind) {
+    enum Kind {
+      PLAIN,
+      /// The commit follows.
+      LAST,
+      IN_ROUTINE
+    }
+  }
 
   @Override
   public Rows execute(Prepared prepared, @Nullable Object[] parameters, SessionContext context) {
-    return execute(new Request((CachedStatement) prepared, parameters, 1, context, false));
+    return execute(
+        new Request((CachedStatement) prepared, parameters, 1, context, Request.Kind.PLAIN));
   }
 
   @Override
   public Rows executeLast(
       Prepared prepared, @Nullable Object[] parameters, SessionContext context) {
-    return execute(new Request((CachedStatement) prepared, parameters, 1, context, true));
+    return execute(
+        new Request((CachedStatement) prepared, parameters, 1, context, Request.Kind.LAST));
+  }
+
+  @Override
+  public Rows executeInRoutine(
+      Prepared prepared, @Nullable Object[] parameters, SessionContext context) {
+    return execute(
+        new Request((CachedStatement) prepared, parameters, 1, context, Request.Kind.IN_ROUTINE));
+  }
+
+  @Override
+  public @Nullable TypedValue evaluate(
+      Prepared prepared,
+      @Nullable Object[] parameters,
+      SessionContext context,
+      MemoryBudget memory) {
+    return withoutStatement(
+        (CachedStatement) prepared,
+        context,
+        (simple, attached) ->
+            new TypedValue(simple.type(), simple.evaluate(attached, parameters, memory).get(0)));
+  }
+
+  @Override
+  public @Nullable Vector evaluateAll(
+      Prepared prepared, Batch parameters, SessionContext context, MemoryBudget memory) {
+    return withoutStatement(
+        (CachedStatement) prepared,
+        context,
+        (simple, attached) -> simple.evaluateAll(attached, parameters, memory));
+  }
+
+  /// Evaluates a current binding that needs no snapshot, no locks and no newer catalog. Returns
+  /// null for any other.
+  private <T> @Nullable T withoutStatement(
+      CachedStatement cached,
+      SessionContext context,
+      BiFunction<SimpleExpression, SessionContext, @Nullable T> evaluation) {
+    SimpleExpression simple = cached.simpleExpression();
+    EngineTransaction transaction = current.attempt();
+    if (simple == null
+        || !simple.isSelfContained()
+        || !cached.hasOriginalBinding()
+        || transaction == null
+        || !transaction.keepsCatalog()
+        || !cached.latest().catalog().equals(transaction.snapshot())) {
+      return null;
+    }
+    return scope
+        .call(() -> {
+          var _ = admit(context, 1);
+          return Optional.ofNullable(
+              evaluation.apply(simple, scope.withServices(context, transaction)));
+        })
+        .orElse(null);
   }
 
   @Override
@@ -206,13 +274,14 @@ public final class DistributedEngineSession implements EngineSession {
     return new BatchedInserts(control, cached.latest(), parameters)
         .run(
             current.options().mode().isolation(),
-            all -> execute(new Request(cached, all, parameters.size(), context, false)));
+            all ->
+                execute(new Request(cached, all, parameters.size(), context, Request.Kind.PLAIN)));
   }
 
   private Rows execute(Request request) {
     SessionContext context = request.context();
     return scope.call(() -> {
-      boolean nested = admit(request);
+      boolean nested = admit(context, request.executions());
       PreparedStatement given = request.statement().latest();
       EngineTransaction transaction = chooseAttempt(request, given);
       beginStatement(given, transaction, context);
@@ -228,11 +297,11 @@ public final class DistributedEngineSession implements EngineSession {
   }
 
   /// Checks that the session may start a statement, and returns whether a function runs it.
-  private boolean admit(Request request) {
+  private boolean admit(SessionContext context, int executions) {
     services.requireNotCancelled();
     boolean nested = current.startStatement();
-    for (int i = 0; !nested && i < request.executions(); i++) {
-      request.context().services().identity().auditHook().beforeStatement();
+    for (int i = 0; !nested && i < executions; i++) {
+      context.services().identity().auditHook().beforeStatement();
     }
     services.locks().requireHeld();
     return nested;
@@ -243,7 +312,7 @@ public final class DistributedEngineSession implements EngineSession {
   private EngineTransaction chooseAttempt(Request request, PreparedStatement given) {
     current.discardIfUnused();
     CachedStatement cached = request.statement();
-    if (request.last()
+    if (request.kind() == Request.Kind.LAST
         && current.mayBeginQuery()
         && !temporary.hasOnCommitActions()
         && cached.isPureQuery()) {
@@ -313,7 +382,9 @@ public final class DistributedEngineSession implements EngineSession {
       transaction.markUsed();
     }
     MemoryBudget budget = memory();
-    var execution = new StatementDispatcher.Execution(transaction, context, options, blind);
+    SimpleExpression simple =
+        request.kind() == Request.Kind.IN_ROUTINE ? request.statement().simpleExpression() : null;
+    var execution = new StatementDispatcher.Execution(transaction, context, options, blind, simple);
     PreparedStatement all =
         request.executions() == 1
             ? statement

@@ -19,6 +19,8 @@ import io.halcyon.sql.context.SessionSettings;
 import io.halcyon.sql.context.SessionlessServices;
 import io.halcyon.sql.ddl.expression.ScannedRelations;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
+import io.halcyon.sql.engine.prepare.RepeatableFunctions;
+import io.halcyon.sql.engine.prepare.SimpleExpression;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
@@ -26,6 +28,7 @@ import io.halcyon.sql.settings.FixedSettings;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.StatementExecutor;
+import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.table.key.SettingAnalyzer;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -34,21 +37,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The executor of {@link SandboxedFunctionCalls}. It runs only queries whose results depend on
 /// nothing but their text, and rejects all other statements. It therefore has no transaction and
 /// nothing to roll back. Owned by one thread.
 final class SandboxedExecutor implements StatementExecutor {
-  /// The built-in stable functions whose results depend on more than the settings.
-  private static final Pattern CONTEXT_DEPENDENT =
-      Pattern.compile(
-          "now|age|(transaction|statement)_timestamp|current_.*|session_user|getpgusername|version"
-              + "|pg_.*|has_.*|to_reg.*|reg(?!exp).*|.*_description|format_type|txid_.*"
-              + "|inet_(client|server)_.*|enum_(first|last|range)|row_security_active|halcyon_.*"
-              + "|oidvectortypes|.*_to_xml.*");
-
   /// The errors of binding that may be due to the sandbox's role and search path.
   private static final Set<String> OF_SANDBOX =
       Set.of(
@@ -151,15 +145,8 @@ final class SandboxedExecutor implements StatementExecutor {
       return;
     }
     for (var function : BoundTrees.functions(expression)) {
-      String name = function.name();
-      boolean repeatable =
-          switch (function.volatility()) {
-            case IMMUTABLE -> true;
-            case STABLE -> !CONTEXT_DEPENDENT.matcher(name).matches();
-            case VOLATILE -> false;
-          };
-      if (!repeatable && !function.isOfUsers()) {
-        throw notAllowed("call " + name + "()");
+      if (!function.isOfUsers() && !RepeatableFunctions.includes(function)) {
+        throw notAllowed("call " + function.name() + "()");
       }
     }
   }
@@ -192,6 +179,21 @@ final class SandboxedExecutor implements StatementExecutor {
                         query,
                         executor.context(
                             withServices(sessionContext), Arrays.asList(parameters)))));
+  }
+
+  @Override
+  public @Nullable TypedValue evaluate(
+      Prepared prepared,
+      @Nullable Object[] parameters,
+      SessionContext context,
+      MemoryBudget budget) {
+    SimpleExpression simple = ((CachedStatement) prepared).simpleExpression();
+    if (simple == null) {
+      return null;
+    }
+    budget.checkNotCancelled();
+    return new TypedValue(
+        simple.type(), simple.evaluate(withServices(context), parameters, budget).get(0));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.halcyon.sql.engine.dml.DmlStatementRunner;
 import io.halcyon.sql.engine.dml.MaterializeRunner;
 import io.halcyon.sql.engine.maintenance.AnalyzeRunner;
 import io.halcyon.sql.engine.prepare.PreparedStatement;
+import io.halcyon.sql.engine.prepare.SimpleExpression;
 import io.halcyon.sql.engine.prepare.StatementPreparer;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
@@ -28,6 +29,7 @@ import io.halcyon.sql.plan.explain.ExecutionProfile;
 import io.halcyon.sql.statement.Outcome;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.StatementOptions;
+import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -51,13 +53,15 @@ record StatementDispatcher(
   ///
   /// @param context the statement's context, with the engine's services
   /// @param mayWriteBlindly whether it may skip reads, if it is a DML statement
+  /// @param simple the statement as an expression; null if it runs by a plan
   record Execution(
       EngineTransaction transaction,
       SessionContext context,
       StatementOptions options,
-      boolean mayWriteBlindly) {
+      boolean mayWriteBlindly,
+      @Nullable SimpleExpression simple) {
     Execution in(SessionContext other) {
-      return new Execution(transaction, other, options, mayWriteBlindly);
+      return new Execution(transaction, other, options, mayWriteBlindly, simple);
     }
   }
 
@@ -180,6 +184,11 @@ record StatementDispatcher(
       StatementFrame frame) {
     EngineTransaction transaction = execution.transaction();
     SessionContext context = execution.context();
+    if (execution.simple() instanceof SimpleExpression simple) {
+      statement.plans().executorState().beginExecution();
+      Batch row = new Batch(1, List.of(simple.evaluate(context, parameters, budget)));
+      return Outcome.of("SELECT 1", statement.columns(), List.of(row));
+    }
     ExecutionProfile profile =
         statement.bound() instanceof PreparedStatement.OfExplain
             ? new ExecutionProfile(clock::monotonicNanos)

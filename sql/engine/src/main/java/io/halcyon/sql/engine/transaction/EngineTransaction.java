@@ -242,6 +242,17 @@ public final class EngineTransaction implements DdlTransaction {
     var _ = catalog.switchToLatest();
   }
 
+  /// Returns whether a statement that began now would get the same catalog, even in a new attempt.
+  public boolean keepsCatalog() {
+    boolean fixed =
+        !restartable
+            && !hasSnapshotPerStatement()
+            && !schema.isLeaseUnconfirmed()
+            && mode.readAt() == null;
+    return (!restartable && statementStack().isSnapshotPinned())
+        || (catalog.isLatest() && (fixed || schema.hasValidLease()));
+  }
+
   /// Returns whether the next statement may meet a table's move, and can follow it once the earlier
   /// ones have {@linkplain #finishReads finished reading}.
   public boolean mayFollowMove() {

@@ -214,7 +214,12 @@ public final class StatementStack {
   }
 
   private boolean any(Predicate<StatementFrame> test) {
-    return running.stream().anyMatch(test);
+    for (StatementFrame each : running) {
+      if (test.test(each)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean isVolatile(Routine routine) {

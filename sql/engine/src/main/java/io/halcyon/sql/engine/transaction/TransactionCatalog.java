@@ -139,7 +139,7 @@ public final class TransactionCatalog {
     return true;
   }
 
-  private boolean isLatest() {
+  boolean isLatest() {
     return storage.latest().snapshot().version() == committed.snapshot().version();
   }
 

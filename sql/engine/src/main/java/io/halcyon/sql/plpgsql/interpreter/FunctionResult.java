@@ -49,7 +49,7 @@ final class FunctionResult {
 
   /// Adds the value of an expression.
   void add(String expression) {
-    if (sqlExecutor.variables().named(expression) instanceof Variables.Composite row
+    if (sqlExecutor.named(expression) instanceof Variables.Composite row
         && isRow
         && row.has(columns)) {
       keep(row.values());
@@ -95,11 +95,16 @@ final class FunctionResult {
           for (OutputColumn column : query.columns()) {
             values.add(new TypedValue(column.type(), batch.columns().get(values.size()).get(row)));
           }
-          add(takesRow(values) ? List.of(row(query.columns(), values)) : values, false);
+          addRow(query.columns(), values);
         }
       }
       return count;
     }
+  }
+
+  /// Adds one row of a query with the given columns.
+  void addRow(List<OutputColumn> given, List<TypedValue> values) {
+    add(takesRow(values) ? List.of(row(given, values)) : values, false);
   }
 
   private void requireWidth(int given) {
@@ -152,7 +157,8 @@ final class FunctionResult {
       if (!lenient
           && value.value() != null
           && !value.type().equals(Types.TEXT)
-          && !sqlExecutor.isAssignable(value.type(), type.declaredAs(null))) {
+          && !new PlpgsqlConversions(sqlExecutor)
+              .isAssignable(value.type(), type.declaredAs(null))) {
         throw mismatch()
             .withDetail(
                 "Column %d is of type %s, where %s is expected."

@@ -2,7 +2,6 @@ package io.halcyon.sql.plpgsql.interpreter;
 
 import io.halcyon.core.failure.SqlState;
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.auth.privilege.ReplicationRole;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
@@ -26,15 +25,16 @@ import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
-import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs one call of a user-defined function or procedure in the current transaction
@@ -53,19 +53,25 @@ public final class FunctionRunner {
   /// A parsed function body.
   ///
   /// @param block null for a SQL function
+  /// @param numbers the names `$1`, `$2` and so on
   private record Body(
       Step.@Nullable Block block,
-      Map<String, List<Statement>> statements,
-      TriggerSystemColumns systemColumns) {
+      RoutineTexts texts,
+      List<String> numbers,
+      TriggerSystemColumns systemColumns,
+      TriggerVariables triggerVariables) {
     static Body of(FunctionDescriptor function) {
-      Map<String, List<Statement>> statements = new ConcurrentHashMap<>();
+      RoutineTexts texts = new RoutineTexts();
       if (function.bound()) {
-        statements.put(function.body(), Parser.storedScript(function.body()));
+        texts.define(function.body(), Parser.storedScript(function.body()));
       }
+      String ofTrigger = function.result() == Types.TRIGGER.oid() ? function.body() : "";
       return new Body(
           FunctionBodyParser.block(function),
-          statements,
-          TriggerSystemColumns.in(function.result() == Types.TRIGGER.oid() ? function.body() : ""));
+          texts,
+          IntStream.rangeClosed(1, function.parameters().size()).mapToObj(i -> "$" + i).toList(),
+          TriggerSystemColumns.in(ofTrigger),
+          TriggerVariables.in(ofTrigger));
     }
   }
 
@@ -74,7 +80,7 @@ public final class FunctionRunner {
     this.memory = memory;
     this.body = BODIES.computeIfAbsent(routine.descriptor(), Body::of);
     this.variables = new Variables(memory, body.block() == null);
-    this.sqlExecutor = new PlpgsqlSqlExecutor(environment, variables, body.statements());
+    this.sqlExecutor = new PlpgsqlSqlExecutor(environment, variables, body.texts(), memory);
   }
 
   /// See {@link FunctionCalls#call}.
@@ -89,6 +95,30 @@ public final class FunctionRunner {
         .depth()
         .<@Nullable Object>call(
             () -> runWithSettings(environment, routine, arguments, triggerContext));
+  }
+
+  /// See {@link FunctionCalls#callForAll}.
+  public static @Nullable Vector runForAll(
+      PlpgsqlEnvironment environment, Routine routine, Batch arguments) {
+    if (!BatchedCall.suits(routine)) {
+      return null;
+    }
+    CallStack stack = environment.session().callStack();
+    Routine caller = stack.running();
+    stack.setRunning(routine);
+    try (MemoryBudget memory = environment.session().engine().memory()) {
+      FunctionRunner runner = new FunctionRunner(environment, routine, memory);
+      return runner.variables.<@Nullable Vector>inNewScope(
+          routine.descriptor().name(),
+          () -> {
+            var _ = runner.declare(new @Nullable Object[arguments.columns().size()]);
+            return new BatchedCall(routine, runner.sqlExecutor, arguments).run(runner.body.block());
+          });
+    } catch (SqlError e) {
+      throw e.withoutPosition();
+    } finally {
+      stack.setRunning(caller);
+    }
   }
 
   private static @Nullable Object runWithSettings(
@@ -195,7 +225,7 @@ public final class FunctionRunner {
       // In a SQL function, OUT parameters only name the result's columns.
       if (mode.takes() || body.block() != null) {
         variables.declare(column.name(), variable);
-        variables.declare("$" + ((body.block() == null ? given : i) + 1), variable);
+        variables.declare(body.numbers().get(body.block() == null ? given : i), variable);
       }
       if (mode.takes()) {
         sqlExecutor.assign(
@@ -218,11 +248,7 @@ public final class FunctionRunner {
           () -> "SQL function \"%s\" statement %d".formatted(routine.descriptor().name(), number));
       try {
         if (result != null && i == statements.size() - 1) {
-          boolean all = routine.descriptor().returnsSet();
-          // Rows that are not returned must cause no side effects, locks or errors.
-          Statement last = statements.get(i);
-          boolean first = !all && last instanceof Query query && !query.changesRows();
-          var _ = result.addAll(sqlExecutor.openStatic(last, first ? 1 : 0), all);
+          sqlExecutor.runInto(result, statements.get(i), routine.descriptor().returnsSet());
         } else {
           var _ = sqlExecutor.run(statements.get(i), List.of(), true);
         }
@@ -256,27 +282,7 @@ public final class FunctionRunner {
                     .lookUp(context -> question.applyAsLong(context.services().transaction())));
     variables.declareTable(trigger.oldTable(), columns, triggerContext.transitions().oldRows());
     variables.declareTable(trigger.newTable(), columns, triggerContext.transitions().newRows());
-    Map.of(
-            "tg_op", triggerContext.event().name(),
-            "tg_when", trigger.timing(triggerContext.table()),
-            "tg_level", trigger.eachRow() ? "ROW" : "STATEMENT")
-        .forEach((name, value) -> variables.declare(name, Types.TEXT, value));
-    Map.of(
-            "tg_name", trigger.name(),
-            "tg_table_name", triggerContext.table().name(),
-            "tg_relname", triggerContext.table().name(),
-            "tg_table_schema", triggerContext.schema())
-        .forEach((name, value) -> variables.declare(name, Types.NAME, value));
-    var _ = variables.declare("tg_relid", Types.OID, (long) triggerContext.table().id());
-    Object[] words = trigger.arguments().toArray();
-    var _ = variables.declare("tg_nargs", Types.INT4, words.length);
-    var _ =
-        variables.declare(
-            "tg_argv",
-            Objects.requireNonNull(Types.arrayOf(Types.TEXT)),
-            words.length == 0
-                ? null
-                : new SqlArray(Types.TEXT, new int[] {words.length}, new int[] {0}, words));
+    body.triggerVariables().declare(variables, triggerContext);
     FunctionResult result =
         new FunctionResult(columns, true, false, List.of(), sqlExecutor, memory);
     if (!new PlpgsqlInterpreter(sqlExecutor, memory, result)

@@ -64,7 +64,10 @@ record PlpgsqlChecks(PlpgsqlSqlExecutor sqlExecutor) {
           .toList();
     }
     Variables variables = sqlExecutor.variables();
-    return variables.usedBy(() -> sqlExecutor.columns(source.text())).entrySet().stream()
+    return variables
+        .usedBy(() -> sqlExecutor.prepareWithConstants(source.text()))
+        .entrySet()
+        .stream()
         .sorted(Comparator.comparingInt(each -> variables.position(each.getValue())))
         .map(each -> shown(each.getKey(), typed(each.getValue())))
         .toList();

@@ -20,7 +20,6 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +35,7 @@ public final class PlpgsqlInterpreter {
   private static final AtomicLong SAVEPOINTS = new AtomicLong();
 
   private static final String OPERAND = "case operand";
+  private static final String OPERAND_IN = QuotedName.of(OPERAND) + " IN (";
 
   private final RoutineHost session;
   private final MemoryBudget memory;
@@ -75,7 +75,8 @@ public final class PlpgsqlInterpreter {
     Step.Block block = PlpgsqlParser.parse(code, PlpgsqlParser.Returns.NOTHING);
     try (MemoryBudget memory = environment.session().engine().memory()) {
       PlpgsqlSqlExecutor sqlExecutor =
-          new PlpgsqlSqlExecutor(environment, new Variables(memory, false), new HashMap<>());
+          new PlpgsqlSqlExecutor(
+              environment, new Variables(memory, false), new RoutineTexts(), memory);
       var _ =
           new PlpgsqlInterpreter(sqlExecutor, memory, null)
               .runOutermost(block, () -> "inline_code_block");
@@ -185,7 +186,10 @@ public final class PlpgsqlInterpreter {
         return block(block);
       }
       case Step.Conditional conditional -> {
-        return run(variables.inNewScope(null, () -> chooseBranch(conditional)));
+        return run(
+            conditional.operand() == null
+                ? chooseBranch(conditional)
+                : variables.inNewScope(null, () -> chooseBranch(conditional)));
       }
       case Step.Loop loop -> {
         return loop(loop);
@@ -296,14 +300,17 @@ public final class PlpgsqlInterpreter {
   }
 
   private List<LocatedStep> chooseBranch(Step.Conditional conditional) {
-    String form = "%s";
+
     if (conditional.operand() != null) {
       TypedValue operand = sqlExecutor.parameter(conditional.operand());
       var _ = variables.declare(OPERAND, variables.local(operand.type()), operand.value());
-      form = QuotedName.of(OPERAND) + " IN (%s)";
     }
     for (Step.Branch branch : conditional.branches()) {
-      if (sqlExecutor.isTrue(form.formatted(branch.condition()))) {
+      String condition =
+          conditional.operand() == null
+              ? branch.condition()
+              : OPERAND_IN + branch.condition() + ")";
+      if (sqlExecutor.isTrue(condition)) {
         return branch.steps();
       }
     }

@@ -11,13 +11,11 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.CatalogView;
-import io.halcyon.sql.coercion.TypeModifierCoercion;
 import io.halcyon.sql.context.Client;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Batches;
-import io.halcyon.sql.function.Cast;
-import io.halcyon.sql.function.Coercibility;
+import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.memory.SizeEstimator;
 import io.halcyon.sql.parser.Scripts;
@@ -33,7 +31,6 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Row;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates the expressions and runs the SQL of a `DO`, function or procedure through the engine,
@@ -44,15 +41,19 @@ public final class PlpgsqlSqlExecutor {
   private final PlpgsqlEnvironment environment;
   private final RoutineHost session;
   private final Variables variables;
-  private final Map<String, List<Statement>> parsed;
+  private final RoutineTexts texts;
+  private final MemoryBudget memory;
 
-  /// @param parsed the cache of the body's parsed SQL texts
   PlpgsqlSqlExecutor(
-      PlpgsqlEnvironment environment, Variables variables, Map<String, List<Statement>> parsed) {
+      PlpgsqlEnvironment environment,
+      Variables variables,
+      RoutineTexts texts,
+      MemoryBudget memory) {
     this.environment = environment;
     this.session = environment.session();
     this.variables = variables;
-    this.parsed = parsed;
+    this.texts = texts;
+    this.memory = memory;
   }
 
   /// The result of a statement.
@@ -76,15 +77,18 @@ public final class PlpgsqlSqlExecutor {
 
   /// Returns the columns of a query, without running it.
   List<OutputColumn> columns(String query) {
-    return session
-        .engine()
-        .prepare(singleStatement(query), List.of(), session.context(variables))
-        .columns();
+    RoutineStatementCache.Bound bound = bindStatic(singleStatement(query), 0);
+    return (bound == null ? prepareWithConstants(query) : bound.prepared()).columns();
+  }
+
+  /// Binds a query anew, so that it looks up its variables.
+  Prepared prepareWithConstants(String query) {
+    return session.engine().prepare(singleStatement(query), List.of(), session.context(variables));
   }
 
   /// Returns the parsed statements of a static text in the body.
   List<Statement> statements(String sql) {
-    return parsed.computeIfAbsent(sql, _ -> Scripts.parse(sql).statements());
+    return texts.statements(sql);
   }
 
   private List<Statement> statements(Step.Source source) {
@@ -105,10 +109,46 @@ public final class PlpgsqlSqlExecutor {
 
   /// Returns the value of an expression, which may be followed by clauses as a select list is.
   TypedValue value(String expression) {
-    if (variables.named(expression) instanceof Variables.Single variable) {
+    RoutineTexts.Expression parsed = texts.expression(expression);
+    if (variables.named(parsed) instanceof Variables.Single variable) {
       return variable.typed();
     }
-    Result result = run(singleStatement("SELECT " + expression), List.of(), true);
+    Statement query = singleStatement(parsed.query());
+    return value(query, bindStatic(query, 0));
+  }
+
+  private TypedValue value(Statement query, RoutineStatementCache.@Nullable Bound bound) {
+    TypedValue simple = evaluate(bound);
+    return simple == null ? onlyValue(result(query, open(query, 0, bound), List.of())) : simple;
+  }
+
+  /// Returns the variable if the expression is just its name; otherwise null.
+  Variables.@Nullable Variable named(String expression) {
+    return variables.named(texts.expression(expression));
+  }
+
+  /// Returns the value of a query that the engine need not run as a statement; otherwise null.
+  private @Nullable TypedValue evaluate(RoutineStatementCache.@Nullable Bound bound) {
+    TypedValue value =
+        bound == null
+            ? null
+            : session
+                .engine()
+                .evaluate(bound.prepared(), bound.parameters(), bound.context(), memory);
+    if (value != null) {
+      sendNotices();
+    }
+    return value;
+  }
+
+  private void sendNotices() {
+    Client client = environment.client();
+    if (client != null) {
+      session.sendNotices(client);
+    }
+  }
+
+  private static TypedValue onlyValue(Result result) {
     if (result.columns().size() != 1) {
       throw new SqlError(
           SqlState.SYNTAX_ERROR, "query returned %d columns".formatted(result.columns().size()));
@@ -249,27 +289,54 @@ public final class PlpgsqlSqlExecutor {
       for (Batch batch = first; batch != null; batch = rows.next()) {
         count += batch.size();
       }
-      Client client = environment.client();
-      if (client != null) {
-        session.sendNotices(client);
-      }
-      String tag = rows.tag(count);
-      String last = tag.substring(tag.lastIndexOf(' ') + 1);
-      long tagCount =
-          !last.isEmpty() && last.chars().allMatch(Character::isDigit) ? Long.parseLong(last) : -1;
+      sendNotices();
       return new Result(
           rows.columns(),
           first,
-          first == null ? tagCount : count,
+          first == null ? countIn(rows.tag(0)) : count,
           statement instanceof DataStatement,
           using);
+    }
+  }
+
+  /// Returns the row count at the end of a command tag; -1 if it has none.
+  private static long countIn(String tag) {
+    int start = tag.lastIndexOf(' ') + 1;
+    return start < tag.length() && Character.isDigit(tag.charAt(start))
+        ? Long.parseLong(tag, start, tag.length(), 10)
+        : -1;
+  }
+
+  /// Adds the rows of a SQL function's last statement to its result.
+  ///
+  /// @param all false to add only the first row
+  void runInto(FunctionResult result, Statement last, boolean all) {
+    // Rows that are not returned must cause no side effects, locks or errors.
+    int rowsMax = !all && last instanceof Query query && !query.changesRows() ? 1 : 0;
+    RoutineStatementCache.Bound bound = bindStatic(last, rowsMax);
+    TypedValue simple = evaluate(bound);
+    if (bound != null && simple != null) {
+      result.addRow(bound.prepared().columns(), List.of(simple));
+    } else {
+      var _ = result.addAll(open(last, rowsMax, bound), all);
     }
   }
 
   /// Opens a statement of the body's own text.
   ///
   /// @param rowsMax the limit of a query that has none; 0 for all rows
-  Rows openStatic(Statement statement, int rowsMax) {
+  private Rows openStatic(Statement statement, int rowsMax) {
+    return open(statement, rowsMax, bindStatic(statement, rowsMax));
+  }
+
+  private Rows open(Statement statement, int rowsMax, RoutineStatementCache.@Nullable Bound bound) {
+    return bound == null
+        ? openWithConstants(RoutineStatementCache.limited(statement, rowsMax), List.of(), true)
+        : session.engine().executeInRoutine(bound.prepared(), bound.parameters(), bound.context());
+  }
+
+  /// Returns the cached binding of a statement; null if it must be bound with constants.
+  RoutineStatementCache.@Nullable Bound bindStatic(Statement statement, int rowsMax) {
     boolean cacheable =
         switch (statement) {
           case Query query -> query.intoTable() == null;
@@ -280,21 +347,7 @@ public final class PlpgsqlSqlExecutor {
               true;
           default -> false;
         };
-    Variables.Parameters parameters = cacheable ? variables.asParameters() : null;
-    if (parameters == null) {
-      return openWithConstants(RoutineStatementCache.limited(statement, rowsMax), List.of(), true);
-    }
-    SessionContext context = session.context(parameters.scope());
-    Prepared prepared =
-        session
-            .statementCache()
-            .binding(statement, rowsMax, parameters.signature(), List.of())
-            .in(session.engine(), context);
-    if (!prepared.parameters().isEmpty()) {
-      // The text has a parameter that is no argument, which this reports.
-      return openWithConstants(statement, List.of(), true);
-    }
-    return session.engine().execute(prepared, parameters.values(), context);
+    return cacheable ? session.statementCache().bind(session, statement, rowsMax, variables) : null;
   }
 
   private Rows openWithConstants(
@@ -327,8 +380,7 @@ public final class PlpgsqlSqlExecutor {
   /// @param rows null for a row of NULLs
   void assign(
       List<List<String>> targets, List<OutputColumn> columns, @Nullable Batch rows, int row) {
-    List<? extends Variables.Variable> destinations =
-        targets.stream().map(variables::target).toList();
+    List<? extends Variables.Variable> destinations = Lists.map(targets, variables::target);
     if (destinations.size() == 1
         && destinations.getFirst() instanceof Variables.Composite composite) {
       assignRow(composite, Types.RECORD, columns, rows, row);
@@ -417,7 +469,9 @@ public final class PlpgsqlSqlExecutor {
     @Nullable Object[] values = new Object[fields.size()];
     for (int i = 0; i < values.length; i++) {
       OutputColumn field = fields.get(i).column;
-      values[i] = converted(cell(columns, rows, row, i), field.type(), field.modifier());
+      TypedValue given = cell(columns, rows, row, i);
+      // A record has just taken the types of these columns.
+      values[i] = target.fixed ? converted(given, field.type(), field.modifier()) : given.value();
     }
     target.requireAccepts(values, session::context);
     for (int i = 0; i < values.length; i++) {
@@ -443,58 +497,27 @@ public final class PlpgsqlSqlExecutor {
     variables.set(target, next);
   }
 
-  /// Converts by an assignment cast, or else through text (PostgreSQL manual, 43.5.1).
   @Nullable Object converted(TypedValue given, SqlType type, int modifier) {
-    SqlType plain = type.declaredAs(null);
-    SessionContext context = session.context();
-    Object value = given.value();
-    if (value != null && !given.type().equals(plain)) {
-      value =
-          isAssignable(given.type(), plain)
-              ? cast(given, plain)
-              : session.parse(plain, TextFormats.write(given.type(), value, context));
-    }
-    value = value == null ? null : TypeModifierCoercion.coerce(plain, modifier, value, context);
-    boolean checked = type.domain() == null || given.type().declaredOid() == type.declaredOid();
-    return checked ? value : cast(new TypedValue(plain, value), type);
+    return new PlpgsqlConversions(this).converted(given, type, modifier);
   }
 
-  boolean isAssignable(SqlType from, SqlType to) {
-    if (Coercibility.possible(from, to, Cast.Context.ASSIGNMENT)) {
-      return true;
+  /// Returns the value of a query that names no variable and has one parameter.
+  @Nullable Object value(Statement query, TypedValue parameter) {
+    SqlType type = parameter.type();
+    if (type.physicalType() == PhysicalType.OBJECT && !type.equals(Types.NUMERIC)) {
+      // Such a type may have fields or a collation, which its OID does not determine.
+      return onlyValue(run(query, List.of(parameter), false)).value();
     }
-    return session.lookUp(context -> {
-      CatalogView view = context.services().lastCatalogView();
-      return view != null
-          && Coercibility.possible(
-              from, to, Cast.Context.ASSIGNMENT, view.snapshot().customObjects());
-    });
+    return value(query, session.statementCache().bind(session, query, parameter, variables))
+        .value();
   }
 
-  private @Nullable Object cast(TypedValue given, SqlType type) {
-    String name =
-        session.lookUp(context ->
-            String.valueOf(context.services().displayNames().typeName(type.declaredOid(), -1)));
-    Statement cast = singleStatement("SELECT $1::" + name);
-    SqlType from = given.type();
-    Result result;
-    if (from.physicalType() == PhysicalType.OBJECT && !from.equals(Types.NUMERIC)) {
-      // Such a type may have fields or a collation, which its name does not determine.
-      result = run(cast, List.of(given), false);
-    } else {
-      SessionContext context = session.context();
-      Prepared prepared =
-          session
-              .statementCache()
-              .binding(cast, 0, List.of(from.declaredOid()), List.of(from))
-              .in(session.engine(), context);
-      result =
-          result(
-              cast,
-              session.engine().execute(prepared, new @Nullable Object[] {given.value()}, context),
-              List.of(given));
-    }
-    return cell(result.columns(), result.first(), 0, 0).value();
+  RoutineTexts texts() {
+    return texts;
+  }
+
+  MemoryBudget memory() {
+    return memory;
   }
 
   PlpgsqlEnvironment environment() {

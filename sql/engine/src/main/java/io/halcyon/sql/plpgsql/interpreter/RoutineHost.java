@@ -30,7 +30,7 @@ public interface RoutineHost {
   /// Returns the context of a statement.
   ///
   /// @param variables null if no variables are in scope
-  SessionContext context(@Nullable Variables variables);
+  SessionContext context(@Nullable VariableResolver variables);
 
   default SessionContext context() {
     return context(null);

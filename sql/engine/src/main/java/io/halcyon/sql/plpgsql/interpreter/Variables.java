@@ -21,41 +21,32 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Row;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The variables of a `DO` or a function that are currently in scope, with memory accounting for
 /// their values. Owned by the session's thread.
-public final class Variables {
-  private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z_]\\w*");
-
+public final class Variables implements VariableResolver {
   private final MemoryBudget memory;
   private boolean yieldToColumns;
   private boolean hideColumns;
   // Collects the variables that a statement references, during {@link #usedBy}; otherwise null.
   private @Nullable Map<String, Variable> used;
-  private Deque<VariableScope> scopes = new ArrayDeque<>();
-  // The variables that are bound as `$1`, `$2` and so on; null if they are bound as constants.
-  private @Nullable List<Single> numbered;
+  private final Deque<VariableScope> scopes = new ArrayDeque<>(4);
   private Map<String, BoundQuery.TransitionTable> tables = Map.of();
   private long boundBytes;
   private @Nullable SqlType ofCall;
 
   /// The scope of one block or loop.
   private record VariableScope(
-      @Nullable String label, Map<String, Variable> variables, Set<String> aliases) {}
+      @Nullable String label, Map<String, Variable> variables, List<String> aliases) {}
 
   /// A scalar or row variable.
   sealed interface Variable {}
@@ -128,7 +119,7 @@ public final class Variables {
     }
 
     private void shape(List<OutputColumn> columns) {
-      fields = columns.stream().map(Single::new).toList();
+      fields = Lists.map(columns, Single::new);
       fields.forEach(field -> field.owner = this);
     }
 
@@ -139,6 +130,19 @@ public final class Variables {
           Objects.requireNonNull(fields).stream()
               .map(field -> new TypeDetails.Field(field.column.name(), field.column.type()))
               .toList());
+    }
+
+    /// Returns its fields; none for a record that has not been assigned yet.
+    List<Single> fields() {
+      return fields == null ? List.of() : fields;
+    }
+
+    boolean isAssigned() {
+      return fields != null;
+    }
+
+    boolean isAbsent() {
+      return absent;
     }
 
     private boolean hasDomain() {
@@ -157,16 +161,19 @@ public final class Variables {
 
     /// Returns whether its fields are fixed and are exactly the given columns.
     boolean has(List<OutputColumn> columns) {
-      return fixed
-          && Objects.requireNonNull(fields).stream()
-              .map(field -> field.column)
-              .toList()
-              .equals(columns);
+      return fixed && Lists.map(fields(), field -> field.column).equals(columns);
     }
 
     /// Returns the values of its fields; null if it is NULL.
     @Nullable Object @Nullable [] values() {
-      return fields == null || absent ? null : fields.stream().map(field -> field.value).toArray();
+      if (fields == null || absent) {
+        return null;
+      }
+      @Nullable Object[] values = new Object[fields.size()];
+      for (int i = 0; i < values.length; i++) {
+        values[i] = fields.get(i).value;
+      }
+      return values;
     }
   }
 
@@ -197,6 +204,11 @@ public final class Variables {
     hideColumns = conflict.equals("use_variable");
   }
 
+  boolean yieldToColumns() {
+    return yieldToColumns;
+  }
+
+  @Override
   public boolean hideColumns() {
     return hideColumns;
   }
@@ -226,12 +238,12 @@ public final class Variables {
 
   /// Runs `body` in a new scope.
   <T extends @Nullable Object> T inNewScope(@Nullable String label, Supplier<T> body) {
-    scopes.push(new VariableScope(label, new LinkedHashMap<>(), new HashSet<>()));
+    scopes.push(new VariableScope(label, LinkedHashMap.newLinkedHashMap(3), new ArrayList<>(0)));
     try {
       return body.get();
     } finally {
       VariableScope ended = scopes.pop();
-      ended.variables().keySet().removeAll(ended.aliases());
+      ended.aliases().forEach(ended.variables()::remove);
       ended.variables().values().forEach(this::clear);
     }
   }
@@ -271,6 +283,7 @@ public final class Variables {
     }
   }
 
+  @Override
   public BoundQuery.@Nullable TransitionTable table(String name) {
     return tables.get(name);
   }
@@ -280,80 +293,6 @@ public final class Variables {
     Variables known = new Variables(memory, yieldToColumns);
     known.tables = tables;
     return known;
-  }
-
-  /// The variables in scope as the parameters of a statement.
-  ///
-  /// @param scope resolves names to parameters
-  /// @param signature equal for all scopes in which a statement is bound alike
-  record Parameters(Variables scope, List<Object> signature, List<Single> variables) {
-    @Nullable Object[] values() {
-      @Nullable Object[] values = new Object[variables.size()];
-      Arrays.setAll(values, i -> variables.get(i).value);
-      return values;
-    }
-  }
-
-  /// A type with what `SqlType.equals` ignores.
-  private record Declared(
-      String name,
-      SqlType type,
-      int modifier,
-      long oid,
-      @Nullable Object collation,
-      List<Declared> fields) {
-    static Declared of(String name, SqlType type, int modifier) {
-      return new Declared(
-          name,
-          type,
-          modifier,
-          type.declaredOid(),
-          type.collation(),
-          Lists.map(type.fields(), field -> of(field.name(), field.type(), -1)));
-    }
-  }
-
-  /// Returns all variables in scope as parameters. Returns null if a binding must contain values:
-  /// the rows of transition tables, or a value without a usable type.
-  @Nullable Parameters asParameters() {
-    if (!tables.isEmpty()) {
-      return null;
-    }
-    List<Single> singles = new ArrayList<>();
-    List<Object> signature = new ArrayList<>(List.of(yieldToColumns, hideColumns));
-    for (VariableScope level : scopes.reversed()) {
-      signature.add(Optional.ofNullable(level.label()));
-      level
-          .variables()
-          .forEach((name, variable) -> {
-            List<Single> own =
-                switch (variable) {
-                  case Single single -> List.of(single);
-                  case Composite row -> Objects.requireNonNullElse(row.fields, List.of());
-                };
-            singles.addAll(own);
-            signature.add(name);
-            // An alias has the number of the variable that it names.
-            signature.add(own.isEmpty() ? -1 : singles.indexOf(own.getFirst()));
-            if (variable instanceof Composite row) {
-              signature.add(List.of(row.named, row.absent, row.fields == null));
-            }
-            own.forEach(each ->
-                signature.add(
-                    Declared.of(each.column.name(), each.column.type(), each.column.modifier())));
-          });
-    }
-    if (Lists.any(
-        singles,
-        each ->
-            each.column.type().equals(Types.UNKNOWN) || each.column.type().equals(Types.VOID))) {
-      return null;
-    }
-    Variables scope = new Variables(memory, yieldToColumns);
-    scope.hideColumns = hideColumns;
-    scope.scopes = scopes;
-    scope.numbered = singles;
-    return new Parameters(scope, signature, singles);
   }
 
   void declare(String name, Variable variable) {
@@ -415,10 +354,8 @@ public final class Variables {
   }
 
   /// Returns the variable if the expression is just its name; otherwise null.
-  @Nullable Variable named(String expression) {
-    return PLAIN_NAME.matcher(expression).matches()
-        ? find(List.of(expression.toLowerCase(Locale.ROOT)), false)
-        : null;
+  @Nullable Variable named(RoutineTexts.Expression expression) {
+    return expression.name().isEmpty() ? null : find(expression.name(), false);
   }
 
   /// Returns the fields that receive a row with the given columns, reshaping a record variable to
@@ -465,15 +402,26 @@ public final class Variables {
     return found;
   }
 
-  /// See {@link RoutineScope#variable}.
+  /// Returns the variable that a name in SQL refers to; see {@link RoutineScope#variable}.
+  @Nullable Variable lookUp(List<String> name, boolean required) {
+    return yieldToColumns && !required ? null : find(name, required);
+  }
+
+  /// Binds variables as constants.
+  @Override
   public @Nullable BoundExpression value(List<String> name, boolean required, Position at) {
-    Variable found = yieldToColumns && !required ? null : find(name, required);
+    Variable found = lookUp(name, required);
     if (used != null && found != null) {
       used.put(name.getLast(), found);
     }
-    return switch (found) {
-      case null -> null;
-      case Single single -> bound(single, at);
+    return found == null ? null : expressionOf(found, at, each -> constantOf(each, at));
+  }
+
+  /// @param bound binds a scalar variable or a field
+  static BoundExpression expressionOf(
+      Variable variable, Position at, Function<Single, BoundExpression> bound) {
+    return switch (variable) {
+      case Single single -> bound.apply(single);
       case Composite row when row.fields == null ->
           new BoundExpression.Constant(at, Types.RECORD, -1, null);
       case Composite row when row.absent -> new BoundExpression.Constant(at, row.type(), -1, null);
@@ -483,7 +431,7 @@ public final class Variables {
             at,
             row.type(),
             -1,
-            fields.stream().map(field -> bound(field, at)).toList(),
+            fields.stream().map(bound).toList(),
             fields.stream().map(field -> field.column.name()).toList());
       }
     };
@@ -494,11 +442,7 @@ public final class Variables {
     return boundBytes;
   }
 
-  private BoundExpression bound(Single variable, Position at) {
-    if (numbered != null) {
-      return new BoundExpression.Parameter(
-          at, variable.column.type(), variable.column.modifier(), numbered.indexOf(variable) + 1);
-    }
+  BoundExpression constantOf(Single variable, Position at) {
     boundBytes += variable.bytes;
     return new BoundExpression.Constant(
         at, variable.column.type(), variable.column.modifier(), variable.value);
