@@ -3,11 +3,15 @@ package io.halcyon.sql.statement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.lexer.Lexer;
+import io.halcyon.sql.lexer.TokenKind;
+import io.halcyon.sql.lexer.TokenList;
 import io.halcyon.sql.type.SqlType;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the binding of a statement, and with it its plans, for as long as binding the statement
@@ -16,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReusableBinding {
   /// Binding converts such a literal to the current time.
   private static final Pattern RELATIVE_TIME =
-      Pattern.compile("(?i)'[^']*(now|today|tomorrow|yesterday)");
+      Pattern.compile("(?i)(?<![a-z])(now|today|tomorrow|yesterday)(?![a-z])");
 
   private final Statement statement;
   private final List<SqlType> declared;
@@ -46,8 +50,14 @@ public final class ReusableBinding {
       Statement statement, String text, List<SqlType> declared, LongPredicate planAccount) {
     this.statement = statement;
     this.declared = declared;
-    this.readsClock = RELATIVE_TIME.matcher(text).find();
+    this.readsClock = hasRelativeTime(Lexer.scan(text));
     this.planAccount = planAccount;
+  }
+
+  private static boolean hasRelativeTime(TokenList tokens) {
+    return IntStream.range(0, tokens.count())
+        .anyMatch(i ->
+            tokens.kind(i) == TokenKind.STRING && RELATIVE_TIME.matcher(tokens.text(i)).find());
   }
 
   /// Returns the statement, bound for a context.

@@ -24,7 +24,6 @@ import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.Rows;
 import io.halcyon.sql.statement.TypedValue;
 import io.halcyon.sql.text.TextFormats;
-import io.halcyon.sql.type.PhysicalType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -504,8 +503,12 @@ public final class PlpgsqlSqlExecutor {
   /// Returns the value of a query that names no variable and has one parameter.
   @Nullable Object value(Statement query, TypedValue parameter) {
     SqlType type = parameter.type();
-    if (type.physicalType() == PhysicalType.OBJECT && !type.equals(Types.NUMERIC)) {
-      // Such a type may have fields or a collation, which its OID does not determine.
+    if (type.isContainer()
+        || type.isArray()
+        || type.isRow()
+        || type.equals(Types.UNKNOWN)
+        || type.equals(Types.VOID)) {
+      // Its OID does not determine the fields that the value has.
       return onlyValue(run(query, List.of(parameter), false)).value();
     }
     return value(query, session.statementCache().bind(session, query, parameter, variables))

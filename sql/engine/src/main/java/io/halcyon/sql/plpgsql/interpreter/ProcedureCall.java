@@ -40,10 +40,22 @@ public record ProcedureCall(
       List<TypedValue> parameters,
       @Nullable Variables variables) {
     StatementExecutor engine = environment.session().engine();
-    SessionContext context = environment.session().context(variables);
-    Prepared prepared = engine.prepareFor(statement, parameters, context);
-    try (Rows rows =
-        engine.execute(prepared, parameters.stream().map(TypedValue::value).toArray(), context)) {
+    RoutineHost session = environment.session();
+    RoutineStatementCache.Bound bound =
+        variables != null && parameters.isEmpty()
+            ? session.statementCache().bind(session, statement, 0, variables)
+            : null;
+    if (bound == null) {
+      SessionContext context = session.context(variables);
+      bound =
+          new RoutineStatementCache.Bound(
+              engine.prepareFor(statement, parameters, context),
+              parameters.stream().map(TypedValue::value).toArray(),
+              List.of(),
+              context);
+    }
+    Prepared prepared = bound.prepared();
+    try (Rows rows = engine.execute(prepared, bound.parameters(), bound.context())) {
       @Nullable Object[] row = Objects.requireNonNull(rows.next()).row(0);
       return new ProcedureCall(
           statement, environment, prepared.procedure(), Arrays.copyOfRange(row, 1, row.length));

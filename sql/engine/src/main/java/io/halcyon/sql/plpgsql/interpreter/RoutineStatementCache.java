@@ -10,6 +10,7 @@ import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.statement.Prepared;
 import io.halcyon.sql.statement.ReusableBinding;
 import io.halcyon.sql.statement.TypedValue;
+import io.halcyon.sql.type.Collation;
 import io.halcyon.sql.type.SqlType;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -24,14 +25,16 @@ public final class RoutineStatementCache {
 
   /// @param rowsMax the limit of a query that has none; 0 for all rows
   /// @param variant tells the bindings of one statement apart
-  private record Key(Statement statement, int rowsMax, int variant) {
+  /// @param collation that of a declared parameter
+  private record Key(Statement statement, int rowsMax, int variant, @Nullable Collation collation) {
     @Override
     @SuppressWarnings("ReferenceEquality") // the same text may be in bodies of different functions
     public boolean equals(@Nullable Object other) {
       return other instanceof Key key
           && key.statement == statement
           && key.rowsMax == rowsMax
-          && key.variant == variant;
+          && key.variant == variant
+          && Objects.equals(key.collation, collation);
     }
 
     @Override
@@ -94,7 +97,7 @@ public final class RoutineStatementCache {
   /// @param rowsMax the limit of a query that has none; 0 for all rows
   @Nullable Bound bind(RoutineHost session, Statement statement, int rowsMax, Variables variables) {
     for (int variant = 0; ; variant++) {
-      Key key = new Key(statement, rowsMax, variant);
+      Key key = new Key(statement, rowsMax, variant, null);
       Entry entry = entries.get(key);
       if (entry == null || entry.references.isIncomplete()) {
         entry = add(key, List.of(), variables);
@@ -135,9 +138,10 @@ public final class RoutineStatementCache {
     return new Bound(prepared, values, Arrays.asList(named), context);
   }
 
-  /// Binds a query that names no variable and has one parameter, whose OID determines its type.
+  /// Binds a query that names no variable and has one parameter. Its OID and its collation must
+  /// determine its type.
   Bound bind(RoutineHost session, Statement query, TypedValue parameter, Variables variables) {
-    Key key = new Key(query, 0, parameter.type().declaredOid());
+    Key key = new Key(query, 0, parameter.type().declaredOid(), parameter.type().collation());
     Entry entry = entries.get(key);
     entry = entry == null ? add(key, List.of(parameter.type()), variables) : entry;
     SessionContext context = session.context();

@@ -82,6 +82,24 @@ class RoutineCostsTest {
     assertThat(CompiledExpression.compilations() - before).isLessThan(20);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "v = 'a' || i; t = lower(v)",
+        "insert into log values (lower('unknown'), now() + i * interval '1 s')",
+        "call p(i + 1)",
+        "declare n numeric(6, 1) = i / 3.0; begin t = n; end"
+      })
+  void noStatementInALoopIsBoundInEachRound(String body) {
+    setup.run(
+        "create table log (what text, at timestamptz); create procedure p(n int) language plpgsql as 'begin null; end'");
+    long before = CompiledExpression.compilations();
+    sql.run(
+        "do $$ declare v varchar(9); t text; begin for i in 1..200 loop %s; end loop; end $$"
+            .formatted(body));
+    assertThat(CompiledExpression.compilations() - before).isLessThan(100);
+  }
+
   @Test
   void unusedVariablesCostNothingInEachRound() {
     awaitLease();
