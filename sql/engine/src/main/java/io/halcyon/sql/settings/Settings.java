@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -57,7 +58,8 @@ public final class Settings {
 
   private final ReportedSettings reported = new ReportedSettings();
   // The values that have been asked for since the last change. Each statement asks for several.
-  private final Map<String, String> found = new HashMap<>();
+  // Concurrent, so that threads which work for a waiting statement may still read settings.
+  private final Map<String, String> found = new ConcurrentHashMap<>();
   // Whether a value may differ from its initial one.
   private boolean modified;
   private final SettingMemory memory = new SettingMemory(this::bytes);

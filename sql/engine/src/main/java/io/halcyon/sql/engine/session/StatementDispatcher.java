@@ -184,7 +184,8 @@ record StatementDispatcher(
       StatementFrame frame) {
     EngineTransaction transaction = execution.transaction();
     SessionContext context = execution.context();
-    if (execution.simple() instanceof SimpleExpression simple) {
+    SimpleExpression simple = execution.simple();
+    if (simple != null) {
       statement.plans().executorState().beginExecution();
       Batch row = new Batch(1, List.of(simple.evaluate(context, parameters, budget)));
       return Outcome.of("SELECT 1", statement.columns(), List.of(row));
