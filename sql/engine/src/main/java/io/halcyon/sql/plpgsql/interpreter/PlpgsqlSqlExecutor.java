@@ -80,7 +80,7 @@ public final class PlpgsqlSqlExecutor {
     return (bound == null ? prepareWithConstants(query) : bound.prepared()).columns();
   }
 
-  /// Binds a query anew, so that it looks up its variables.
+  /// Binds a query without the cache, so that it looks up its variables.
   Prepared prepareWithConstants(String query) {
     return session.engine().prepare(singleStatement(query), List.of(), session.context(variables));
   }
