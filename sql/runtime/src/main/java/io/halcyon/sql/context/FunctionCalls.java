@@ -26,9 +26,7 @@ public interface FunctionCalls {
   /// Returns a function's values for many rows at once. Returns null if it must be {@linkplain
   /// #call called} for each: its body is more than an expression of its arguments, or a row fails.
   /// The statement has just called it with these types.
-  default @Nullable Vector callForAll(int function, List<SqlType> types, Batch arguments) {
-    return null;
-  }
+  @Nullable Vector callForAll(int function, List<SqlType> types, Batch arguments);
 
   /// Returns the context in which an index or a partition key calls user-defined functions. There
   /// the results do not depend on the writer or the time.
@@ -49,6 +47,11 @@ public interface FunctionCalls {
             @Nullable Object[] arguments,
             @Nullable TriggerContext triggerContext) {
           throw SqlError.unsupported("a user's function outside of a session");
+        }
+
+        @Override
+        public @Nullable Vector callForAll(int function, List<SqlType> types, Batch arguments) {
+          return null;
         }
 
         @Override

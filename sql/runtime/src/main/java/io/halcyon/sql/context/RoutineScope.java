@@ -37,9 +37,7 @@ public interface RoutineScope {
       Routine routine, @Nullable Object[] arguments, @Nullable TriggerContext triggerContext);
 
   /// Evaluates the body of a function for {@link FunctionCalls#callForAll}.
-  default @Nullable Vector runBodyForAll(Routine routine, Batch arguments) {
-    return null;
-  }
+  @Nullable Vector runBodyForAll(Routine routine, Batch arguments);
 
   /// Runs work whose results a table stores, or which decides what it stores. No exception handler
   /// within it catches a refusal or a lack of resources, since the handler's value is not the one
@@ -49,6 +47,11 @@ public interface RoutineScope {
   /// Is in no routine, and refuses to run one.
   RoutineScope NONE =
       new RoutineScope() {
+        @Override
+        public @Nullable Vector runBodyForAll(Routine routine, Batch arguments) {
+          return null;
+        }
+
         @Override
         public <R extends @Nullable Object> R storing(Supplier<R> work) {
           return work.get();

@@ -30,6 +30,8 @@ import io.halcyon.sql.settings.FixedSettings;
 import io.halcyon.sql.settings.Settings;
 import io.halcyon.sql.table.key.SettingAnalyzer;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +108,11 @@ public final class SandboxedFunctionCalls implements PartialServices, FunctionCa
   @Override
   public CatalogView lastCatalogView() {
     return SystemTables.viewForStoredSql(catalog);
+  }
+
+  @Override
+  public @Nullable Vector callForAll(int function, List<SqlType> types, Batch arguments) {
+    return null;
   }
 
   @Override

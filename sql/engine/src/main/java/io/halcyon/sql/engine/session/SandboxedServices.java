@@ -31,6 +31,8 @@ import io.halcyon.sql.pgcatalog.deparse.DeparsedNames;
 import io.halcyon.sql.settings.FixedSettings;
 import io.halcyon.sql.settings.ReadOnlySettings;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +123,11 @@ record SandboxedServices(CatalogSnapshot catalog, FixedSettings fixed, SessionCo
       throw e.from(SqlError.Origin.REFUSAL);
     }
     return routineScope().runBody(catalog.routines().of(function).taking(types), arguments, null);
+  }
+
+  @Override
+  public @Nullable Vector callForAll(int function, List<SqlType> types, Batch arguments) {
+    return null;
   }
 
   @Override

@@ -13,6 +13,8 @@ import io.halcyon.sql.context.SessionIdentity;
 import io.halcyon.sql.context.TriggerContext;
 import io.halcyon.sql.context.UserPrivileges;
 import io.halcyon.sql.error.Position;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -65,6 +67,11 @@ record ParameterScope(Routine runningRoutine) implements RoutineScope, PartialSe
   public @Nullable Object runBody(
       Routine routine, @Nullable Object[] arguments, @Nullable TriggerContext triggerContext) {
     return RoutineScope.NONE.runBody(routine, arguments, triggerContext);
+  }
+
+  @Override
+  public @Nullable Vector runBodyForAll(Routine routine, Batch arguments) {
+    return null;
   }
 
   @Override
