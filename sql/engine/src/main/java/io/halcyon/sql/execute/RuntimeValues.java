@@ -1,5 +1,6 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.SizeEstimator;
@@ -10,6 +11,7 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Order;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,8 +30,16 @@ final class RuntimeValues {
   static EvaluationContext bind(
       List<Binding> bindings, List<Batch> rows, EvaluationContext context) {
     EvaluationContext bound = context;
+    List<Binding> columns = Lists.filter(bindings, each -> each.target().tuples() != null);
+    Set<List<Object>> tuples = columns.isEmpty() ? Set.of() : tuples(columns, rows, context);
     for (Binding binding : bindings) {
       SqlType type = binding.target().type();
+      if (binding.target().tuples() != null) {
+        int column = columns.indexOf(binding);
+        Object[] values = tuples.stream().map(each -> each.get(column)).toArray();
+        bound = bound.with(binding.target().slot(), SqlArray.of(Types.elementOf(type), values));
+        continue;
+      }
       Set<Object> values = distinct(binding, rows, context);
       bound =
           bound.with(
@@ -41,6 +51,31 @@ final class RuntimeValues {
               });
     }
     return bound;
+  }
+
+  /// Returns the distinct combinations of values that have no NULL.
+  private static Set<List<Object>> tuples(
+      List<Binding> columns, List<Batch> rows, EvaluationContext context) {
+    int width = rows.getFirst().columns().size();
+    List<CompiledExpression> sources =
+        Lists.map(columns, each -> CompiledExpression.folded(each.source(), width, context));
+    Set<List<Object>> tuples = new LinkedHashSet<>();
+    for (Batch batch : rows) {
+      List<Vector> values = Lists.map(sources, each -> each.evaluate(batch, context));
+      for (int row = 0; row < batch.size(); row++) {
+        List<Object> tuple = new ArrayList<>(values.size());
+        for (Vector column : values) {
+          Object value = column.get(row);
+          if (value != null) {
+            tuple.add(value);
+          }
+        }
+        if (tuple.size() == values.size()) {
+          tuples.add(tuple);
+        }
+      }
+    }
+    return tuples;
   }
 
   private static Set<Object> distinct(

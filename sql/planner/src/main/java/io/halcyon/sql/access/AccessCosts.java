@@ -29,8 +29,8 @@ public final class AccessCosts {
   private AccessCosts() {}
 
   /// Returns what a scan costs besides its start and its entries.
-  static double reach(IndexMatch match) {
-    if (!match.isSingleShard()) {
+  static double reach(IndexMatch match, boolean oneShard) {
+    if (!oneShard) {
       return FAN_OUT;
     }
     return match.isUnbounded() && !match.fixesShardKey() ? WHOLE_TABLE : 0;

@@ -20,7 +20,9 @@ import java.util.List;
 /// @param oneShard whether only one shard is read
 /// @param points whether all keys are known, so that one request reads many; otherwise each
 ///   combination of values needs a request
-/// @param rowsEach how many rows are needed for each combination of values; more may be returned
+/// @param disjuncts how many operands of an `OR` bound the keys, each with ranges of its own; 0 if
+///   only conjuncts do
+/// @param demand which of the rows are needed
 public record AccessPath(
     String name,
     int index,
@@ -33,52 +35,61 @@ public record AccessPath(
     boolean orderedPerValue,
     boolean oneShard,
     boolean points,
-    long rowsEach) {
+    int disjuncts,
+    Demand demand) {
   public AccessPath {
     ordering = List.copyOf(ordering);
   }
 
+  /// Which rows of a scan are needed. The scan may return more.
+  ///
+  /// @param rowsEach how many rows are needed for each combination of values
+  /// @param eachInOrder whether these must be the first in the index
+  /// @param discarded how many leading rows are only counted, so that their columns may be NULL
+  public record Demand(long rowsEach, boolean eachInOrder, long discarded) {
+    public static final Demand ALL = new Demand(Long.MAX_VALUE, false, 0);
+  }
+
+  /// Returns how many rows are needed for each combination of values.
+  public long rowsEach() {
+    return demand.rowsEach;
+  }
+
   /// Returns this path without its ordering guarantee.
   public AccessPath inAnyOrder() {
-    return taken(List.of(), false, rowsEach);
+    return taken(List.of(), false, demand, 1);
   }
 
-  /// Returns this path limited to the first rows of each combination of values.
-  public AccessPath firstOfEach(long count) {
-    return taken(ordering, orderedPerValue, count);
+  public AccessPath with(Demand needed) {
+    return taken(ordering, orderedPerValue, needed, 1);
   }
 
-  private AccessPath taken(List<SortKey> order, boolean orderApart, long count) {
+  /// Returns this path with the estimates for a part of its entries.
+  public AccessPath fraction(double part) {
+    return taken(ordering, orderedPerValue, demand, part);
+  }
+
+  private AccessPath taken(List<SortKey> order, boolean orderApart, Demand needed, double part) {
     return new AccessPath(
         name,
         index,
         reverse,
-        rows,
-        cost,
-        costInAnyOrder,
+        rows * part,
+        cost * part,
+        Math.min(costInAnyOrder, cost * part),
         guessed,
         order,
         orderApart,
         oneShard,
         points,
-        count);
+        disjuncts,
+        needed);
   }
 
   /// Creates the path of a full scan.
   public AccessPath(
       String name, int index, boolean reverse, double rows, double cost, List<SortKey> ordering) {
     this(
-        name,
-        index,
-        reverse,
-        rows,
-        cost,
-        cost,
-        true,
-        ordering,
-        false,
-        false,
-        false,
-        Long.MAX_VALUE);
+        name, index, reverse, rows, cost, cost, true, ordering, false, false, false, 0, Demand.ALL);
   }
 }

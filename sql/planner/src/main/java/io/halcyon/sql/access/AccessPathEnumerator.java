@@ -12,6 +12,7 @@ import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
 import io.halcyon.sql.error.Position;
+import io.halcyon.sql.index.DisjunctionMatch;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.index.IndexedTable;
@@ -36,6 +37,9 @@ public final class AccessPathEnumerator {
 
   /// The assumed size of a relation whose rows are computed, such as a system table.
   private static final double COMPUTED_ROWS = 100;
+
+  /// The ranges of an `OR` lose the order of the index, so they must be this much narrower.
+  private static final double DISJUNCTION_GAIN_MIN = 2;
 
   private AccessPathEnumerator() {}
 
@@ -117,6 +121,13 @@ public final class AccessPathEnumerator {
       return List.of();
     }
     IndexedTable table = tables.indexes(access.relation());
+    DisjunctionMatch operands =
+        path.disjuncts() == 0
+            ? null
+            : DisjunctionMatch.of(table.scannedIndex(path.index()), access.conditions());
+    if (operands != null) {
+      return operands.boundingPredicates(access.conditions());
+    }
     IndexMatch match =
         table.scannedIndex(path.index()).match(Comparison.among(access.conditions()));
     List<BoundExpression> bounding = new ArrayList<>(match.boundingPredicates(access.conditions()));
@@ -156,10 +167,12 @@ public final class AccessPathEnumerator {
       double read = estimateEntries(match, selectivity);
       double rows = Math.min(read, Math.max(1, matching));
       boolean guessed = !match.isUnique() && Lists.any(match.bounds(), selectivity::guesses);
-      addIndexScans(paths, index, match, new PathEstimate(read, rows, covering, guessed), access);
+      PathEstimate estimate = new PathEstimate(read, rows, covering, guessed);
+      addIndexScans(paths, index, List.of(match), estimate, access);
       if (index.index().primary() && match.isUnique() && !paths.getLast().orderedPerValue()) {
         break; // No other index beats a single-row lookup by primary key.
       }
+      addDisjunctionScans(paths, index, match, estimate, selectivity, access);
     }
     paths.sort(Comparator.comparingDouble(AccessPath::cost));
     return paths;
@@ -182,19 +195,63 @@ public final class AccessPathEnumerator {
   /// @param guessed whether `read` was estimated without statistics
   private record PathEstimate(double read, double rows, boolean covering, boolean guessed) {}
 
+  /// Adds the paths that read the ranges of each operand of an `OR`.
+  ///
+  /// @param whole the bounds by the conjuncts alone, for which `estimate` holds
+  private static void addDisjunctionScans(
+      List<AccessPath> paths,
+      IndexLayout index,
+      IndexMatch whole,
+      PathEstimate estimate,
+      Selectivity selectivity,
+      TableAccess access) {
+    DisjunctionMatch match = DisjunctionMatch.of(index, access.conditions());
+    if (match == null) {
+      return;
+    }
+    double read = 0;
+    double ranges = 0;
+    boolean guessed = false;
+    for (IndexMatch operand : match.operands()) {
+      read += estimateEntries(operand, selectivity);
+      ranges += Selectivity.combinations(operand.equal());
+      guessed |= !operand.isUnique() && Lists.any(operand.bounds(), selectivity::guesses);
+    }
+    if (DISJUNCTION_GAIN_MIN * ranges <= Selectivity.combinations(whole.equal())) {
+      read = Math.min(read, estimate.read() / DISJUNCTION_GAIN_MIN);
+    }
+    if (DISJUNCTION_GAIN_MIN * read <= estimate.read()) {
+      PathEstimate narrower =
+          new PathEstimate(
+              read,
+              Math.clamp(read, 1, Math.max(1, estimate.rows())),
+              estimate.covering(),
+              guessed);
+      addIndexScans(paths, index, match.operands(), narrower, access);
+    }
+  }
+
+  /// @param matches one, or one for each operand of an `OR`
   private static void addIndexScans(
       List<AccessPath> paths,
       IndexLayout index,
-      IndexMatch match,
+      List<IndexMatch> matches,
       PathEstimate estimate,
       TableAccess access) {
+    IndexMatch match = matches.getFirst();
+    boolean several = matches.size() > 1;
+    boolean points = matches.stream().allMatch(IndexMatch::isUnique);
+    boolean oneShard = several ? match.isColocated() : match.isSingleShard();
     boolean covering = estimate.covering();
     double cost =
         AccessCosts.START
-            + AccessCosts.reach(match)
+            + AccessCosts.reach(match, oneShard)
             + estimate.read() * AccessCosts.entry(covering);
-    boolean canPushDown = covering && access.lock() == null && !match.isUnique();
-    double atShards = canPushDown ? Math.max(0, estimate.read() - AccessCosts.LONG_ROWS) : 0;
+    boolean canPushDown = covering && access.lock() == null && !points;
+    double atShards =
+        canPushDown
+            ? Math.max(0, estimate.read() - (double) AccessCosts.LONG_ROWS * matches.size())
+            : 0;
     double inAnyOrder = cost - atShards * (1 - AccessCosts.SHARD_ROW);
     String name;
     if (index.index().primary() && match.isUnbounded()) {
@@ -206,7 +263,8 @@ public final class AccessPathEnumerator {
               + index.index().name();
     }
     int number = index.index().number();
-    boolean orderedPerValue = Lists.any(match.equal(), c -> c.kind() == Comparison.Kind.IN);
+    boolean orderedPerValue =
+        several || Lists.any(match.equal(), c -> c.kind() == Comparison.Kind.IN);
     for (boolean reverse : new boolean[] {false, true}) {
       List<SortKey> ordering = ordering(index.entries(), access.relation(), reverse);
       if (!reverse || !ordering.isEmpty()) {
@@ -222,9 +280,10 @@ public final class AccessPathEnumerator {
                 estimate.guessed(),
                 ordering,
                 orderedPerValue,
-                match.isSingleShard(),
-                match.isUnique(),
-                Long.MAX_VALUE));
+                oneShard,
+                points,
+                several ? matches.size() : 0,
+                AccessPath.Demand.ALL));
       }
     }
   }
@@ -235,7 +294,7 @@ public final class AccessPathEnumerator {
     // The posting lists are read first, and then the rows.
     double cost =
         2 * AccessCosts.START
-            + AccessCosts.reach(keys)
+            + AccessCosts.reach(keys, keys.isSingleShard())
             + estimate.read() * AccessCosts.entry(false);
     return new AccessPath(
         "Inverted Index Scan using " + scan.index().index().name(),
@@ -249,18 +308,15 @@ public final class AccessPathEnumerator {
         false,
         keys.isSingleShard(),
         false,
-        Long.MAX_VALUE);
+        0,
+        AccessPath.Demand.ALL);
   }
 
   /// Returns the estimated number of entries to read.
   private static double estimateEntries(IndexMatch match, Selectivity selectivity) {
     double all = selectivity.rows();
     if (match.isUnique()) {
-      double points = 1;
-      for (Comparison point : match.equal()) {
-        points *= point.kind() == Comparison.Kind.IN ? Selectivity.length(point) : 1;
-      }
-      return Math.min(points, all);
+      return Math.min(Selectivity.combinations(match.equal()), all);
     }
     return Math.max(1, all * selectivity.of(match.bounds()));
   }

@@ -88,7 +88,8 @@ public record PartitionedPaths(
               path.orderedPerValue(),
               path.oneShard() && alike,
               path.points(),
-              path.rowsEach()));
+              path.disjuncts(),
+              path.demand()));
     }
     return paths;
   }

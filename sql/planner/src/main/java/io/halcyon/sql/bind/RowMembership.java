@@ -2,8 +2,9 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
-import io.halcyon.sql.bound.BoundQuery.OutputColumn;
-import io.halcyon.sql.bound.DeterminismAnalyzer;
+import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.KeyTuples;
 import io.halcyon.sql.error.Position;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
@@ -14,6 +15,7 @@ import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Binds `(a, b) IN (SELECT …)` and other `ANY` or `ALL` comparisons of a row with a subquery. The
@@ -31,6 +33,8 @@ public final class RowMembership {
           true,
           Function.Volatility.IMMUTABLE,
           List.of(Types.RECORD, ROWS, Types.TEXT, Types.BOOL));
+
+  private static final Set<String> WIDENING = Set.of("i2toi4", "int28", "int48");
 
   private RowMembership() {}
 
@@ -72,34 +76,101 @@ public final class RowMembership {
     return new BoundExpression.Call(at, QUANTIFIED, Types.BOOL, -1, arguments, false);
   }
 
-  /// Returns the implied predicate on the first field, `a IN (SELECT …)`, which can use an index.
-  /// Returns null if the predicate is not a row membership test, or if its subquery must not run
-  /// twice.
-  public static BoundExpression.@Nullable QuantifiedArray ofFirstField(BoundExpression condition) {
-    if (!(condition instanceof BoundExpression.Call(var at, var function, _, _, var operands, _)
+  /// A row membership test, taken apart.
+  ///
+  /// @param array the subquery, as the test has it
+  /// @param rows the input of the projection that makes the subquery's rows
+  /// @param fields the fields that have a built-in equality
+  /// @param complete whether all fields have one
+  public record Parts(
+      BoundExpression.Subquery array, BoundQuery rows, List<Field> fields, boolean complete) {
+    /// Returns the implied predicate `a = ANY (…)` of each field, which can use an index. They all
+    /// share the test's one execution of the subquery.
+    public List<BoundExpression> impliedByField() {
+      List<BoundExpression> implied = new ArrayList<>();
+      for (Field field : fields) {
+        SqlType type = Types.arrayOf(field.right.type());
+        if (type != null && Comparison.subject(field.left) instanceof BoundExpression.Column) {
+          implied.add(
+              new BoundExpression.QuantifiedArray(
+                  array.at(),
+                  field.equality,
+                  false,
+                  field.left,
+                  KeyTuples.column(array, field.index, type)));
+        }
+      }
+      return implied;
+    }
+  }
+
+  /// The comparison of one field.
+  ///
+  /// @param right over {@link Parts#rows}
+  public record Field(int index, BoundExpression left, Function equality, BoundExpression right) {}
+
+  /// Returns the parts of `(a, b) IN (SELECT …)`; null for any other predicate.
+  public static @Nullable Parts parts(BoundExpression condition) {
+    if (!(condition instanceof BoundExpression.Call(_, var function, _, _, var operands, _)
         && function.equals(MEMBER)
         && operands.getFirst() instanceof BoundExpression.RowConstructor row
-        && operands.getLast() instanceof BoundExpression.Subquery(_, _, _, var kind, var query)
-        && query instanceof BoundQuery.Project(var input, _, var made)
-        && made.getFirst() instanceof BoundExpression.RowConstructor found
-        && DeterminismAnalyzer.isDeterministicUnderAnyPlan(input))) {
+        && operands.getLast() instanceof BoundExpression.Subquery array
+        && array.query() instanceof BoundQuery.Project(var input, _, var made)
+        && made.getFirst() instanceof BoundExpression.RowConstructor found)) {
       return null;
     }
-    SqlType type = row.fields().getFirst().type();
-    SqlType array = type.isArray() ? null : Types.arrayOf(type);
-    Operator equality = Operators.exact("=", type, type);
-    Function equal = equality == null ? null : Functions.find(equality.function());
-    if (array == null || equal == null) {
+    List<Field> fields = new ArrayList<>();
+    for (int i = 0; i < row.fields().size(); i++) {
+      BoundExpression left = operand(row.fields().get(i));
+      BoundExpression right = asText(found.fields().get(i));
+      Function equality = equality(left.type(), right.type());
+      if (equality != null) {
+        fields.add(new Field(i, left, equality, right));
+      }
+    }
+    return new Parts(array, input, List.copyOf(fields), fields.size() == row.fields().size());
+  }
+
+  /// Integers of different sizes have operators of their own, and a cast would hide the column.
+  private static BoundExpression operand(BoundExpression field) {
+    return field instanceof BoundExpression.Call call
+            && WIDENING.contains(call.function().implementation())
+        ? call.arguments().getFirst()
+        : asText(field);
+  }
+
+  private static BoundExpression asText(BoundExpression field) {
+    return field.type().equals(Types.VARCHAR)
+        ? new BoundExpression.Relabel(
+            field.at(), Types.TEXT.collated(field.type().collation()), -1, field)
+        : field;
+  }
+
+  private static @Nullable Function equality(SqlType left, SqlType right) {
+    if (left.isNondeterministic() || right.isNondeterministic() || left.isArray() || left.isRow()) {
       return null;
     }
-    BoundQuery firsts =
-        new BoundQuery.Project(
-            input, List.of(new OutputColumn("", type, -1)), List.of(found.fields().getFirst()));
-    return new BoundExpression.QuantifiedArray(
-        at,
-        equal,
-        false,
-        row.fields().getFirst(),
-        new BoundExpression.Subquery(at, array, -1, kind, firsts));
+    Operator operator =
+        left.category() == 'E'
+            ? Operators.exact("=", Types.ANYENUM, Types.ANYENUM)
+            : Operators.exact("=", left, right);
+    return operator == null ? null : Functions.find(operator.function());
+  }
+
+  /// Returns the predicate that a row of a complete test's subquery equals the outer row's fields.
+  public static BoundExpression matches(Parts test) {
+    List<BoundExpression> equalities = new ArrayList<>();
+    for (Field field : test.fields) {
+      BoundExpression right = operand(field.right);
+      equalities.add(
+          new BoundExpression.Call(
+              test.array.at(),
+              Objects.requireNonNull(equality(field.left.type(), right.type())),
+              Types.BOOL,
+              -1,
+              List.of(BoundTrees.raise(field.left, 1), right),
+              false));
+    }
+    return new BoundExpression.And(test.array.at(), List.copyOf(equalities));
   }
 }

@@ -145,7 +145,12 @@ public record IndexMatch(
 
   /// Returns whether one shard has all the keys.
   public boolean isSingleShard() {
-    return layout.table().location(layout.index()).colocated() || fixesShardKey();
+    return isColocated() || fixesShardKey();
+  }
+
+  /// Returns whether one shard has the whole index.
+  public boolean isColocated() {
+    return layout.table().location(layout.index()).colocated();
   }
 
   /// Returns whether all the keys have the same shard key.

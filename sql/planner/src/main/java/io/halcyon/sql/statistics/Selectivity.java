@@ -8,6 +8,7 @@ import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.KeyTuples;
 import io.halcyon.sql.catalog.ColumnStatistics;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -137,10 +139,43 @@ public record Selectivity(
     comparisons.forEach(
         each -> bySubject.computeIfAbsent(each.subject(), _ -> new ArrayList<>()).add(each));
     double selectivity = 1;
+    // The columns of listed tuples are not independent.
+    double ofColumns = 1;
+    double ofOneTuple = 1;
+    int tuples = 1;
     for (List<Comparison> same : bySubject.values()) {
-      selectivity *= Lists.any(same, assumed::covers) ? assumed.of(same) : ofOneSubject(same);
+      double own = Lists.any(same, assumed::covers) ? assumed.of(same) : ofOneSubject(same);
+      Comparison column =
+          same.stream().filter(each -> KeyTuples.of(each) != null).findFirst().orElse(null);
+      if (column == null) {
+        selectivity *= own;
+      } else {
+        ofColumns *= own;
+        ofOneTuple *= Math.min(own, equal(null, column(column.subject())));
+        tuples = Math.max(tuples, tupleCount(column));
+      }
     }
-    return selectivity;
+    return selectivity * Math.min(ofColumns, tuples * ofOneTuple);
+  }
+
+  private static int tupleCount(Comparison column) {
+    return Math.max(length(column), Objects.requireNonNull(KeyTuples.of(column)).expected());
+  }
+
+  /// Returns the estimated number of combinations of values that the `IN`s among comparisons list.
+  public static double combinations(List<Comparison> comparisons) {
+    double count = 1;
+    double ofColumns = 1;
+    int tuples = 1;
+    for (Comparison each : comparisons) {
+      if (each.kind() == Comparison.Kind.IN && KeyTuples.of(each) == null) {
+        count *= length(each);
+      } else if (each.kind() == Comparison.Kind.IN) {
+        ofColumns *= length(each);
+        tuples = Math.max(tuples, tupleCount(each));
+      }
+    }
+    return count * Math.min(ofColumns, tuples);
   }
 
   private double ofOneSubject(List<Comparison> comparisons) {

@@ -79,8 +79,19 @@ public sealed interface BoundExpression {
   /// It occurs only in plans.
   ///
   /// @param expectedValues how many distinct values it is expected to select; 0 if unknown
-  record RuntimeValue(Position at, SqlType type, int modifier, int slot, int expectedValues)
-      implements Leaf {}
+  /// @param tuples the keys of which this array holds one column; null if it stands alone
+  record RuntimeValue(
+      Position at,
+      SqlType type,
+      int modifier,
+      int slot,
+      int expectedValues,
+      @Nullable KeyTuples tuples)
+      implements Leaf {
+    public RuntimeValue(Position at, SqlType type, int modifier, int slot, int expectedValues) {
+      this(at, type, modifier, slot, expectedValues, null);
+    }
+  }
 
   /// The value that an enclosing `Case` or `ElementConversion` provides, identified by `slot`.
   record Placeholder(Position at, SqlType type, int modifier, int slot) implements Leaf {}

@@ -90,7 +90,8 @@ public final class Kernels {
   /// Returns whether each kernel of a function retains its last arguments, so that executions must
   /// not share one.
   public static boolean cachesValues(Function function) {
-    return function.implementation().equals("row_member");
+    return function.implementation().equals("row_member")
+        || function.implementation().equals("row_fields");
   }
 
   /// Returns the kernel of a function.

@@ -35,6 +35,7 @@ final class RowFunctions {
                     (Integer) Objects.requireNonNull(a[1]),
                     types.result()));
     table.typed("row_member", _ -> RowSet.membership());
+    table.typed("row_fields", types -> fields(Types.elementOf(types.result())));
     table.four("row_quantified", RowFunctions::quantified);
   }
 
@@ -78,5 +79,25 @@ final class RowFunctions {
       }
     }
     return unknown ? null : symbol.contains("=");
+  }
+
+  /// Returns a function that collects one field of an array's rows. It keeps its last result,
+  /// because a subquery's array is the same for all rows.
+  @SuppressWarnings("ReferenceEquality") // comparing arrays would cost as much as collecting
+  private static RowFunction fields(SqlType type) {
+    @Nullable Object[] last = new @Nullable Object[2];
+    return (arguments, _) -> {
+      if (last[0] != arguments[0]) {
+        SqlArray rows = (SqlArray) Objects.requireNonNull(arguments[0]);
+        int index = (Integer) Objects.requireNonNull(arguments[1]);
+        @Nullable Object[] values = new @Nullable Object[rows.size()];
+        for (int i = 0; i < values.length; i++) {
+          values[i] = rows.elements()[i] instanceof Row row ? row.values()[index] : null;
+        }
+        last[0] = rows;
+        last[1] = SqlArray.of(type, values);
+      }
+      return last[1];
+    };
   }
 }

@@ -20,6 +20,7 @@ import io.halcyon.sql.value.Batch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,7 @@ public final class EntrySource {
   private @Nullable Postings postings;
   private @Nullable BlockReader blockReader;
   private DoubleSupplier density = () -> 1;
+  private @Nullable RangeQuota quota;
   private boolean peeks;
   private boolean hasLongPages;
   private @Nullable Runnable beforeFirstRead;
@@ -142,7 +144,27 @@ public final class EntrySource {
     hint = wanted;
   }
 
+  /// Makes this source leave each range once the consumer has counted enough matches in it.
+  void limitBy(RangeQuota matches) {
+    quota = matches;
+  }
+
+  private int rowsEach() {
+    return quota == null ? options.rowsEach() : quota.entriesEach();
+  }
+
+  private void dropSatisfiedRanges() {
+    RangeQuota matches = quota;
+    while (matches != null && !remaining.isEmpty() && matches.isMet(remaining.getFirst())) {
+      skipRemainder();
+    }
+  }
+
   private boolean hasMore() {
+    dropSatisfiedRanges();
+    if (remaining.isEmpty() && quota != null) {
+      remaining.addAll(quota.nextRound());
+    }
     if (remaining.isEmpty() && postings != null) {
       remaining.addAll(postings.next(pageRows));
       pageRows = Math.min(Batch.ROWS, pageRows * 4);
@@ -168,6 +190,7 @@ public final class EntrySource {
 
   /// Returns the unread part of a long range if shards can evaluate it; otherwise null.
   @Nullable KeyRange pushableRemainder() {
+    dropSatisfiedRanges();
     KeyRange rest = remaining.peekFirst();
     return rest != null
             && rest.end() != null
@@ -291,21 +314,31 @@ public final class EntrySource {
   }
 
   private Page range(KeyRange range) {
-    int most = Math.min(pageRows, options.rowsEach());
+    int most = Math.min(pageRows, rowsEach());
     ScanPage page =
         range.blocks() == BlockLayout.NONE
                 || range.part() != null
                 || StoredKey.colocationGroup(range.start()) != ColocationGroups.NONE
             ? transaction.scan(new ScanRequest(range, most, options.reverse(), hint, 0))
             : blockReader().read(range, most, options.reverse(), hint);
-    if (page.more() && page.keys().size() < options.rowsEach()) {
+    if (page.more() && page.keys().size() < rowsEach()) {
       remaining.addFirst(range.behind(page.keys().getLast(), options.reverse()));
       rangeRows += page.keys().size();
     } else {
+      if (page.more()) {
+        postpone(range, page.keys());
+      }
       finished++;
       rangeRows = 0;
     }
     return new Page(page.keys(), page.values(), null);
+  }
+
+  /// Leaves a range after its share of entries. A quota may ask for the rest later.
+  private void postpone(KeyRange range, List<byte[]> read) {
+    if (quota != null) {
+      quota.postpone(range.behind(read.getLast(), options.reverse()));
+    }
   }
 
   private BlockReader blockReader() {
@@ -323,14 +356,18 @@ public final class EntrySource {
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
     List<KeyRange> rests = new ArrayList<>();
+    Iterator<KeyRange> asked = ranges.iterator();
     for (RangePart part :
         transaction.scanAll(
-            new RangesRequest(ranges, pageRows, options.rowsEach(), options.reverse(), hint))) {
+            new RangesRequest(ranges, pageRows, rowsEach(), options.reverse(), hint))) {
+      KeyRange range = asked.next();
       keys.addAll(part.keys());
       values.addAll(part.values());
       if (part.rest() != null) {
         rangeRows = rests.isEmpty() ? part.keys().size() : rangeRows;
         rests.add(part.rest());
+      } else if (part.keys().size() >= rowsEach()) {
+        postpone(range, part.keys());
       }
     }
     rangeRows = rests.isEmpty() ? 0 : rangeRows;

@@ -5,6 +5,7 @@ import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TableAccess.RowLock;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.index.DisjunctionMatch;
 import io.halcyon.sql.index.IndexLayout;
 import io.halcyon.sql.index.IndexMatch;
 import io.halcyon.sql.index.TermScan;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param ranges in key order
 /// @param exact whether every row in the ranges satisfies the predicates
 /// @param rowsMax the number of entries to ask for in the first read
-/// @param rowsEach the number of entries that are needed from each range
+/// @param rowsEach the number of matching rows that are needed from each range
 record IndexScan(
     TableLayout layout,
     IndexLayout index,
@@ -42,7 +43,8 @@ record IndexScan(
     IndexLayout index = layout.indexed().scannedIndex(path.index());
     ScanBounds bounds = ScanBounds.of(layout, path.index(), access, context.executorState());
     IndexMatch match = bounds.match();
-    KeyRanges keys = KeyRanges.of(match, bounds.keyset(), context);
+    KeyRanges keys = path.disjuncts() == 0 ? null : ofDisjunction(index, access, match, context);
+    keys = keys == null ? KeyRanges.of(match, bounds.keyset(), context) : keys;
     // If the ranges are not exact, some of the rows that are read will be filtered out.
     boolean exact = keys.exact() && access.conditions().size() == match.equal().size();
     boolean bounded =
@@ -54,11 +56,31 @@ record IndexScan(
     long rowsMax = bounded || wanted > Batch.ROWS ? wanted : wanted + SPARE_ROWS;
     // The leading entries of a lossy key may be those of another value.
     int rowsEach =
-        exact && !match.equatesLossyKeys()
+        keys.exact() && !match.equatesLossyKeys()
             ? Math.clamp(path.rowsEach(), 1, Integer.MAX_VALUE)
             : Integer.MAX_VALUE;
     return new IndexScan(
         layout, index, access, path, bounds, keys.ranges(), exact, rowsMax, rowsEach);
+  }
+
+  /// Returns null if the conjuncts have to bound the keys.
+  private static @Nullable KeyRanges ofDisjunction(
+      IndexLayout index, TableAccess access, IndexMatch whole, EvaluationContext context) {
+    DisjunctionMatch match = DisjunctionMatch.of(index, access.conditions());
+    // Whole keys are read and locked as points.
+    if (match == null
+        || (whole.isUnique() && !match.operands().stream().allMatch(IndexMatch::isUnique))) {
+      return null;
+    }
+    List<KeyRange> ranges = RangeUnion.of(match, context);
+    return ranges == null ? null : new KeyRanges(ranges, false);
+  }
+
+  /// Returns what ends the ranges that have had enough matches; null if no rows need counting.
+  @Nullable RangeQuota quota() {
+    return rowsEach == Integer.MAX_VALUE || exact || match().isUnique()
+        ? null
+        : RangeQuota.of(match(), rowsEach);
   }
 
   IndexMatch match() {
@@ -72,7 +94,9 @@ record IndexScan(
   RangeReadOptions readOptions() {
     // With a deferred lock, some of the candidates may be skipped.
     return new RangeReadOptions(
-        path.reverse(), defersLock() ? Math.max(rowsMax, SPARE_ROWS) : rowsMax, rowsEach);
+        path.reverse(),
+        defersLock() ? Math.max(rowsMax, SPARE_ROWS) : rowsMax,
+        exact ? rowsEach : Integer.MAX_VALUE);
   }
 
   /// Returns whether the rows are locked by an operator above the scan.
@@ -82,7 +106,7 @@ record IndexScan(
   }
 
   boolean isFullScan() {
-    return match().isUnbounded() && bounds.keyset() == null;
+    return match().isUnbounded() && bounds.keyset() == null && path.disjuncts() == 0;
   }
 
   /// Returns whether each range is a whole primary key.
@@ -102,12 +126,14 @@ record IndexScan(
   }
 
   boolean isInAnyOrder() {
-    return path.ordering().isEmpty() && path.rowsEach() == Long.MAX_VALUE;
+    return path.ordering().isEmpty() && !path.demand().eachInOrder();
   }
 
   /// Returns whether the shards should evaluate the scan.
   boolean runsAtShards() {
-    return isInAnyOrder() && (access.rowsMax() > SHARD_ROWS_MIN || !exact);
+    return isInAnyOrder()
+        && !(exact && rowsEach < Integer.MAX_VALUE)
+        && (access.rowsMax() > SHARD_ROWS_MIN || !exact);
   }
 
   private boolean isPointLookup() {

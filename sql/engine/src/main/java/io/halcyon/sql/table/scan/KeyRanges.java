@@ -4,6 +4,7 @@ import io.halcyon.core.key.KeyCodecException;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.KeyTuples;
 import io.halcyon.sql.encoding.BlockLayout;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.EntryLayout.KeyPart;
@@ -22,6 +23,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +40,8 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
   /// A key prefix under construction.
   ///
   /// @param partEnd the end of the bytes that determine the token; -1 until they are complete
-  private record Prefix(byte[] bytes, int partStart, int partEnd) {}
+  /// @param tuple the position in the {@link KeyTuples} that it was made of; -1 if there is none
+  private record Prefix(byte[] bytes, int partStart, int partEnd, int tuple) {}
 
   public static KeyRanges of(IndexMatch match, EvaluationContext context) {
     return of(match, null, context);
@@ -46,16 +50,27 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
   static KeyRanges of(IndexMatch match, @Nullable KeysetBound keyset, EvaluationContext context) {
     EntryLayout layout = match.layout();
     byte[] base = layout.prefix().toBytes();
-    List<Prefix> prefixes = List.of(new Prefix(base, base.length, -1));
+    List<Prefix> prefixes = List.of(new Prefix(base, base.length, -1, -1));
     int used = 0;
+    KeyTuples tuples = tuples(match);
     for (Comparison comparison : match.equal()) {
-      List<@Nullable Object> values = values(comparison, layout.parts().get(used), context);
-      if ((long) prefixes.size() * values.size() > RANGES_MAX) {
-        break;
+      List<Prefix> longer =
+          tuples != null && tuples.equals(KeyTuples.of(comparison))
+              ? extendedByTuples(prefixes, layout, used, evaluate(comparison, context))
+              : null;
+      if (longer == null) {
+        List<byte[]> values =
+            encoded(
+                layout.parts().get(used), values(comparison, layout.parts().get(used), context));
+        if ((long) prefixes.size() * values.size() > RANGES_MAX) {
+          break;
+        }
+        longer = extended(prefixes, layout, used, values);
       }
-      prefixes = extended(prefixes, layout, used, values);
+      prefixes = longer;
       used++;
     }
+    prefixes = tuples == null ? prefixes : sortedDistinct(prefixes);
     List<KeyRange> ranges = new ArrayList<>();
     boolean point = used == layout.parts().size() && match.isUnique();
     boolean bounded =
@@ -81,7 +96,8 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
         }
         if (padded != null && lower != null && lower.kind().fromBelow()) {
           List<@Nullable Object> below = new ArrayList<>(padded.keysBelow());
-          for (Prefix each : extended(List.of(prefix), layout, used, below)) {
+          for (Prefix each :
+              extended(List.of(prefix), layout, used, encoded(layout.parts().get(used), below))) {
             ranges.add(new KeyRange(each.bytes(), end(each.bytes()), part(each, layout, used + 1)));
           }
           ranges
@@ -155,43 +171,94 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
         : Arrays.copyOfRange(prefix.bytes(), prefix.partStart(), prefix.partEnd());
   }
 
-  private static List<Prefix> extended(
-      List<Prefix> prefixes, EntryLayout layout, int at, List<@Nullable Object> values) {
+  /// Returns the list of keys that gives several parts their values; null if there is none.
+  private static @Nullable KeyTuples tuples(IndexMatch match) {
+    KeyTuples seen = null;
+    for (Comparison comparison : match.equal()) {
+      KeyTuples tuples = KeyTuples.of(comparison);
+      if (tuples != null && tuples.equals(seen)) {
+        return tuples;
+      }
+      seen = tuples == null ? seen : tuples;
+    }
+    return null;
+  }
+
+  /// Extends each prefix by the value of its own tuple, or by that of every tuple if it has none
+  /// yet. Returns null if that would make too many.
+  private static @Nullable List<Prefix> extendedByTuples(
+      List<Prefix> prefixes, EntryLayout layout, int at, @Nullable Object column) {
+    if (prefixes.isEmpty() || !(column instanceof SqlArray values)) {
+      return List.of();
+    }
+    boolean first = prefixes.getFirst().tuple() < 0;
+    if (first && (long) prefixes.size() * values.size() > RANGES_MAX) {
+      return null;
+    }
     KeyPart part = layout.parts().get(at);
-    List<byte[]> encoded = new ArrayList<>();
+    List<Prefix> extended = new ArrayList<>();
+    for (Prefix prefix : prefixes) {
+      int end = first ? values.size() : prefix.tuple() + 1;
+      for (int tuple = Math.max(0, prefix.tuple()); tuple < end; tuple++) {
+        byte[] bytes = column(part, values.elements()[tuple]);
+        if (bytes != null) {
+          extend(prefix, layout, at, bytes, tuple, extended);
+        }
+      }
+    }
+    return extended;
+  }
+
+  private static List<Prefix> sortedDistinct(List<Prefix> prefixes) {
+    Set<Prefix> sorted =
+        new TreeSet<>(Comparator.comparing(Prefix::bytes, Arrays::compareUnsigned));
+    sorted.addAll(prefixes);
+    return List.copyOf(sorted);
+  }
+
+  /// Returns the distinct encodings of values, in key order.
+  private static List<byte[]> encoded(KeyPart part, List<@Nullable Object> values) {
+    Set<byte[]> encoded = new TreeSet<>(Arrays::compareUnsigned);
     for (Object value : values) {
       byte[] bytes = encode(part, value);
       if (bytes != null) {
         encoded.add(bytes);
       }
     }
-    encoded.sort(Arrays::compareUnsigned);
-    int from = layout.index().partFrom();
-    int last = from + layout.index().partCount() - 1;
+    return List.copyOf(encoded);
+  }
+
+  private static List<Prefix> extended(
+      List<Prefix> prefixes, EntryLayout layout, int at, List<byte[]> values) {
     List<Prefix> extended = new ArrayList<>();
     for (Prefix prefix : prefixes) {
-      byte[] before = null;
-      for (byte[] bytes : encoded) {
-        if (before != null && Arrays.equals(before, bytes)) {
-          continue;
-        }
-        before = bytes;
-        byte[] longer = concat(prefix.bytes(), bytes);
-        if (longer.length + StoredKey.SQL_TRAILER_BYTES > StoredKey.KEY_BYTES_MAX) {
-          continue; // No key can have this prefix.
-        }
-        int partStart = at == from ? prefix.bytes().length : prefix.partStart();
-        int partEnd = partStart + layout.blocks().partBytes(longer.length - partStart);
-        extended.add(new Prefix(longer, partStart, at == last ? partEnd : prefix.partEnd()));
+      for (byte[] bytes : values) {
+        extend(prefix, layout, at, bytes, prefix.tuple(), extended);
       }
     }
     return extended;
   }
 
+  private static void extend(
+      Prefix prefix, EntryLayout layout, int at, byte[] value, int tuple, List<Prefix> extended) {
+    byte[] longer = concat(prefix.bytes(), value);
+    if (longer.length + StoredKey.SQL_TRAILER_BYTES > StoredKey.KEY_BYTES_MAX) {
+      return; // No key can have this prefix.
+    }
+    int from = layout.index().partFrom();
+    int last = from + layout.index().partCount() - 1;
+    int partStart = at == from ? prefix.bytes().length : prefix.partStart();
+    int partEnd = partStart + layout.blocks().partBytes(longer.length - partStart);
+    extended.add(new Prefix(longer, partStart, at == last ? partEnd : prefix.partEnd(), tuple));
+  }
+
   /// Encodes the value of a comparison as a key column. Returns null if no column value can equal
   /// it.
   static byte @Nullable [] column(KeyPart part, Comparison comparison, EvaluationContext context) {
-    Object value = evaluate(comparison, context);
+    return column(part, evaluate(comparison, context));
+  }
+
+  static byte @Nullable [] column(KeyPart part, @Nullable Object value) {
     return value != null && fits(value, part.type())
         ? encode(part, converted(value, part.type()))
         : null;

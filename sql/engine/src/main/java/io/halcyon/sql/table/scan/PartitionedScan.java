@@ -166,7 +166,8 @@ final class PartitionedScan {
         path.orderedPerValue(),
         path.oneShard(),
         path.points(),
-        path.rowsEach());
+        path.disjuncts(),
+        path.demand());
   }
 
   /// Partial aggregates use the parent's ordinals, so the router groups the rows of a partition

@@ -58,6 +58,7 @@ public final class RowSource implements BatchSource {
   private final RowDecoder decoder;
   private final Conjunction conditions;
   private @Nullable IndexConditionPushdown indexFilter;
+  private @Nullable RangeQuota quota;
   private @Nullable RowLocker locker;
   private boolean pushesDownScan;
   private PushdownSpec pushdown = PushdownSpec.NONE;
@@ -181,6 +182,12 @@ public final class RowSource implements BatchSource {
     return this;
   }
 
+  /// Makes the scan leave each range after enough matches.
+  void limitBy(RangeQuota matches) {
+    quota = matches;
+    entries.limitBy(matches);
+  }
+
   RowSource countedBy(ScanCounter counter) {
     this.counter = counter;
     return this;
@@ -286,6 +293,9 @@ public final class RowSource implements BatchSource {
       Batch rows = matchingRows(page);
       passed += rows.size();
       counter.matched(rows.size());
+      if (quota != null && rows.size() > 0) {
+        quota.count(rows);
+      }
       if (locker != null && page.lock() == null && rows.size() > 0) {
         RowLocker.Locked locked = locker.lock(rows);
         rows =

@@ -2,6 +2,7 @@ package io.halcyon.sql.table.scan;
 
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.KeyTuples;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.fragment.StateCodec;
@@ -22,17 +23,18 @@ final class SubqueryResultInliner {
   private SubqueryResultInliner() {}
 
   static BoundExpression inline(BoundExpression expression, EvaluationContext context) {
-    if (!(expression instanceof BoundExpression.Subquery subquery)) {
+    BoundExpression rows = KeyTuples.rowsOf(expression);
+    if (!((rows == null ? expression : rows) instanceof BoundExpression.Subquery subquery)) {
       return BoundTrees.replaceChildren(expression, child -> inline(child, context));
     }
-    SqlType type = subquery.type();
+    SqlType type = expression.type();
     if (!context.subqueries().hasAnswered(subquery)
         || !StateCodec.writes(type.isArray() ? Types.elementOf(type) : type)) {
-      return subquery;
+      return expression;
     }
-    Object value = CompiledExpression.value(subquery, context);
+    Object value = CompiledExpression.value(expression, context);
     return SizeEstimator.ofValue(value) > BYTES_MAX
-        ? subquery
-        : new BoundExpression.Constant(subquery.at(), type, subquery.modifier(), value);
+        ? expression
+        : new BoundExpression.Constant(expression.at(), type, expression.modifier(), value);
   }
 }

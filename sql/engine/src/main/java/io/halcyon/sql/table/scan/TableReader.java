@@ -288,6 +288,10 @@ public final class TableReader implements Tables {
     if (lock != null && lock.namedOnly()) {
       found.readLongPages();
     }
+    RangeQuota quota = lock == null && byTerms == null ? scan.quota() : null;
+    if (quota != null) {
+      found.limitBy(quota);
+    }
     if (!scan.runsAtShards() || (scan.defersLock() && access.rowsMax() < Long.MAX_VALUE)) {
       return found;
     }

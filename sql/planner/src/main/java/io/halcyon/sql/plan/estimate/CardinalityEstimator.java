@@ -15,6 +15,7 @@ import io.halcyon.sql.bound.BoundQuery.Group;
 import io.halcyon.sql.bound.BoundQuery.Join;
 import io.halcyon.sql.bound.BoundQuery.Project;
 import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.KeyTuples;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
@@ -198,12 +199,17 @@ public final class CardinalityEstimator {
   /// Returns `x IN (SELECT …)` with an array of the estimated length in place of the subquery, and
   /// any other predicate unchanged. The result is only for estimates.
   public BoundExpression sized(BoundExpression predicate) {
-    if (predicate instanceof QuantifiedArray in
-        && in.array() instanceof Subquery subquery
+    if (!(predicate instanceof QuantifiedArray in)) {
+      return predicate;
+    }
+    BoundExpression tuples = KeyTuples.rowsOf(in.array());
+    if ((tuples == null ? in.array() : tuples) instanceof Subquery subquery
         && subquery.kind() == SubqueryKind.ARRAY
         && Conjuncts.movable(in)) {
+      int rows = (int) ofSubquery(subquery.query()).rows();
       RuntimeValue values =
-          context.runtimeValue(subquery.type(), (int) ofSubquery(subquery.query()).rows());
+          context.runtimeValue(
+              in.array().type(), rows, tuples == null ? null : new KeyTuples(tuples, rows));
       return new QuantifiedArray(in.at(), in.function(), in.all(), in.left(), values);
     }
     return predicate;

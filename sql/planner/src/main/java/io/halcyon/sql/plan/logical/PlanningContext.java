@@ -9,6 +9,7 @@ import io.halcyon.sql.bound.BoundExpression.Constant;
 import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.KeyTuples;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TableAccess.RowLock;
@@ -380,7 +381,17 @@ public final class PlanningContext {
 
   /// Returns a runtime value with a new slot.
   public RuntimeValue runtimeValue(SqlType type, int expectedValues) {
-    return new RuntimeValue(new Position(0), type, -1, slots++, expectedValues);
+    return runtimeValue(type, expectedValues, null);
+  }
+
+  /// @param tuples the keys of which the value is a column; null if it stands alone
+  public RuntimeValue runtimeValue(SqlType type, int expectedValues, @Nullable KeyTuples tuples) {
+    return new RuntimeValue(new Position(0), type, -1, slots++, expectedValues, tuples);
+  }
+
+  /// Returns a new list of keys with several columns; null for fewer.
+  public @Nullable KeyTuples keyTuples(int columns, int expected) {
+    return columns < 2 ? null : new KeyTuples(slots++, expected);
   }
 
   /// Returns the value of an expression, or null if it is known only at execution. User-defined

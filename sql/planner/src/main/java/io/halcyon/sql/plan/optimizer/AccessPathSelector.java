@@ -48,7 +48,7 @@ record AccessPathSelector(TableAccess access, RequiredProperties required) {
             deliversEach(path)
                 ? Math.min(rows, (double) required.rowsEach() * combinations(access.conditions()))
                 : rows;
-        cost = path.cost() * read / rows + CostModel.sort(read);
+        cost = path.cost() * read / rows + (required.order().isEmpty() ? 0 : CostModel.sort(read));
       }
       if (cost < least) {
         least = cost;
@@ -158,6 +158,7 @@ record AccessPathSelector(TableAccess access, RequiredProperties required) {
   /// the rows of each combination in the required order.
   boolean deliversEach(AccessPath path) {
     return required.rowsEach() < Long.MAX_VALUE
+        && path.disjuncts() == 0
         && ordered(path, required.order(), fixed(access.conditions(), true))
         && lossyOrder(true).isEmpty();
   }
@@ -203,14 +204,7 @@ record AccessPathSelector(TableAccess access, RequiredProperties required) {
 
   /// Returns the number of value combinations of the `IN` predicates.
   private static double combinations(List<BoundExpression> conditions) {
-    double count = 1;
-    for (BoundExpression condition : conditions) {
-      Comparison in = Comparison.of(condition);
-      if (in != null && in.kind() == Comparison.Kind.IN) {
-        count *= Math.max(1, Selectivity.length(in));
-      }
-    }
-    return count;
+    return Math.max(1, Selectivity.combinations(Comparison.among(conditions)));
   }
 
   /// Returns the columns that equality predicates fix to a single value.

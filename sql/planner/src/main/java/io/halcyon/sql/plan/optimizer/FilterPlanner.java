@@ -3,11 +3,11 @@ package io.halcyon.sql.plan.optimizer;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.RowMembership;
 import io.halcyon.sql.bound.BoundExpression;
-import io.halcyon.sql.bound.BoundExpression.QuantifiedArray;
 import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Filter;
 import io.halcyon.sql.bound.BoundQuery.Project;
+import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.plan.estimate.CardinalityEstimator;
 import io.halcyon.sql.plan.estimate.Estimate;
@@ -32,6 +32,13 @@ record FilterPlanner(Planner planner) {
   /// A subquery may drive the read of an input that has at least this many times its rows.
   private static final double DRIVING_RATIO_MIN = 5;
 
+  /// A smaller `IN` subquery is read in about the time that a lookup in it takes.
+  private static final double LOOKED_UP_ROWS_MIN = 500;
+
+  /// A request for each row must be this much cheaper than a join, which is safer if the rows are
+  /// underestimated.
+  private static final double FOR_EACH_ROW_GAIN_MIN = 2;
+
   PhysicalPlan plan(Filter filter, RequiredProperties required) {
     List<BoundExpression> conjuncts = Conjuncts.of(filter.condition());
     List<BoundExpression> plain = new ArrayList<>();
@@ -45,7 +52,9 @@ record FilterPlanner(Planner planner) {
             && VolatileCalls.in(conjuncts).areUnobservable();
 
     for (BoundExpression conjunct : conjuncts) {
-      if (beforeLocks || planner.rules().isPushable(conjunct, conjuncts)) {
+      if (beforeLocks
+          || (planner.rules().isPushable(conjunct, conjuncts)
+              && !outweighsTable(conjunct, filter.input(), conjuncts))) {
         plain.add(conjunct);
         continue;
       }
@@ -91,7 +100,7 @@ record FilterPlanner(Planner planner) {
       BoundQuery input, List<BoundExpression> predicates, RequiredProperties required) {
     return switch (input) {
       case BoundQuery.Scan scan ->
-          new ScanPlanner(planner, scan).plan(withFirstFields(scan, predicates), required);
+          new ScanPlanner(planner, scan).plan(withFields(scan, predicates), required);
       case Project project ->
           new ProjectPlanner(planner).plan(project, List.copyOf(predicates), required);
       default ->
@@ -103,20 +112,31 @@ record FilterPlanner(Planner planner) {
     };
   }
 
-  /// Adds the indexable `a IN (SELECT …)` for each selective `(a, b) IN (SELECT …)`.
-  private List<BoundExpression> withFirstFields(
-      BoundQuery.Scan scan, List<BoundExpression> predicates) {
-    List<BoundExpression> all = new ArrayList<>(predicates);
+  /// Adds the indexable `a = ANY (…)` and `b = ANY (…)` for a selective `(a, b) IN (SELECT …)`.
+  /// Only one test gets them, so that all their arrays are columns of the same {@link KeyTuples}.
+  private List<BoundExpression> withFields(BoundQuery.Scan scan, List<BoundExpression> predicates) {
     for (BoundExpression predicate : predicates) {
-      QuantifiedArray in = RowMembership.ofFirstField(predicate);
-      if (in != null
-          && planner.rules().isPushable(in)
-          && in.array() instanceof Subquery values
-          && isMuchSmaller(values.query(), scan)) {
-        all.add(in);
+      RowMembership.Parts in = RowMembership.parts(predicate);
+      if (in != null && planner.rules().isPushable(predicate) && isMuchSmaller(in.rows(), scan)) {
+        return Conjuncts.union(predicates, in.impliedByField());
       }
     }
-    return all;
+    return predicates;
+  }
+
+  /// Returns whether an `IN` subquery has more rows than it costs to read the table without it.
+  /// Looking up the table's rows in the subquery then beats reading the subquery.
+  private boolean outweighsTable(
+      BoundExpression in, BoundQuery input, List<BoundExpression> conjuncts) {
+    double listed = planner.rules().listedRows(in);
+    if (listed < LOOKED_UP_ROWS_MIN || !(input instanceof BoundQuery.Scan scan)) {
+      return false;
+    }
+    List<BoundExpression> others =
+        Lists.filter(
+            conjuncts, each -> !BoundTrees.has(each, Subquery.class) && Conjuncts.movable(each));
+    PhysicalPlan table = new ScanPlanner(planner, scan).plan(others, RequiredProperties.all(scan));
+    return table.cost().total() + DRIVING_RATIO_MIN * table.rows() < listed;
   }
 
   private boolean isMuchSmaller(BoundQuery subquery, BoundQuery input) {
@@ -181,11 +201,28 @@ record FilterPlanner(Planner planner) {
       // The join loses the order, and sorting again would read all rows despite the limit.
       if (rows.sorted() && !joined.sorted() && required.rowsMax() < RequiredProperties.ALL) {
         checked.add(join.condition());
+      } else if (isCheaperForEachRow(join, rows, joined, required)) {
+        checked.add(join.condition());
       } else {
         rows = joined;
       }
     }
     return check(node, rows, checked, required);
+  }
+
+  /// An `EXISTS` that runs for each row stops at its first match, where a join may read many.
+  private boolean isCheaperForEachRow(
+      SubqueryToSemiJoin join,
+      PhysicalPlan input,
+      PhysicalPlan joined,
+      RequiredProperties required) {
+    BoundExpression test =
+        join.condition() instanceof BoundExpression.Not not ? not.operand() : join.condition();
+    double joining = joined.cost().total() - input.cost().total();
+    return test instanceof Subquery
+        && required.rowsMax() == RequiredProperties.ALL
+        && joining > FOR_EACH_ROW_GAIN_MIN * CostModel.ROUND_TRIP * input.rows()
+        && joining > FOR_EACH_ROW_GAIN_MIN * planner.subqueries().of(List.of(test), input.rows());
   }
 
   private PhysicalPlan semiJoin(

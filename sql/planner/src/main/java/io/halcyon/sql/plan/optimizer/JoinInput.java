@@ -7,10 +7,12 @@ import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.DeterminismAnalyzer;
+import io.halcyon.sql.bound.KeyTuples;
 import io.halcyon.sql.bound.SortKey;
 import io.halcyon.sql.plan.estimate.Estimate;
 import io.halcyon.sql.plan.logical.JoinKey;
 import io.halcyon.sql.plan.logical.LogicalPlans;
+import io.halcyon.sql.plan.logical.PlanningContext;
 import io.halcyon.sql.plan.logical.RuleName;
 import io.halcyon.sql.plan.physical.Binding;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
@@ -31,9 +33,17 @@ final class JoinInput {
   private final Estimate estimate;
   private final @Nullable BoundQuery node;
   private final BitSet needed;
-  private final Map<List<Shape>, Restricted> restricted = new HashMap<>();
+  private final Map<Map.Entry<List<Shape>, Keys>, Restricted> restricted = new HashMap<>();
 
-  private record Shape(BoundExpression column, int arrayType, int values, boolean byIndex) {}
+  private record Shape(BoundExpression column, int arrayType) {}
+
+  /// What a restricted plan is for.
+  ///
+  /// @param values the expected number of values for each key
+  /// @param tuples the expected number of their combinations
+  /// @param byIndex false to check the keys on each row even if an index covers them
+  /// @param rowsEach how many rows are needed for each combination
+  record Keys(List<Integer> values, int tuples, boolean byIndex, long rowsEach) {}
 
   /// A plan for the rows whose keys are in some arrays.
   record Restricted(PhysicalPlan plan, List<RuntimeValue> arrays) {
@@ -96,9 +106,13 @@ final class JoinInput {
   }
 
   PhysicalPlan filtered(Planner planner, List<BoundExpression> predicates) {
+    return filtered(planner, predicates, RequiredProperties.ALL);
+  }
+
+  private PhysicalPlan filtered(Planner planner, List<BoundExpression> predicates, long rowsEach) {
     return planner.replan(
         LogicalPlans.filter(Objects.requireNonNull(node), predicates),
-        RequiredProperties.of(needed));
+        RequiredProperties.of(needed).limitedForEachKey(rowsEach));
   }
 
   /// Returns a plan that reads a table along an index on a key; null if there is none.
@@ -112,26 +126,25 @@ final class JoinInput {
     return ordered != null && ordered.sorted() ? ordered : null;
   }
 
-  /// @param values the expected number of values for each key
-  /// @param byIndex false to check the keys on each row even if an index covers them
-  Restricted restricted(
-      Planner planner, List<JoinKey> keys, List<Integer> values, boolean byIndex) {
-    List<Shape> shapes = new ArrayList<>();
-    keys.forEach(key ->
-        shapes.add(
-            new Shape(key.right(), key.arrayType().oid(), values.get(shapes.size()), byIndex)));
+  Restricted restricted(Planner planner, List<JoinKey> keys, Keys wanted) {
+    List<Shape> shapes = Lists.map(keys, key -> new Shape(key.right(), key.arrayType().oid()));
     return restricted.computeIfAbsent(
-        shapes,
+        Map.entry(shapes, wanted),
         _ -> {
+          PlanningContext context = planner.context();
+          KeyTuples tuples = wanted.byIndex ? context.keyTuples(keys.size(), wanted.tuples) : null;
           List<RuntimeValue> arrays = new ArrayList<>();
           List<BoundExpression> predicates = new ArrayList<>();
           for (JoinKey key : keys) {
-            arrays.add(planner.context().runtimeValue(key.arrayType(), values.get(arrays.size())));
+            arrays.add(
+                context.runtimeValue(key.arrayType(), wanted.values.get(arrays.size()), tuples));
             BoundExpression among = key.restriction(arrays.getLast());
             predicates.add(
-                byIndex ? among : new BoundExpression.IsTruth(among.at(), among, true, false));
+                wanted.byIndex
+                    ? among
+                    : new BoundExpression.IsTruth(among.at(), among, true, false));
           }
-          return new Restricted(filtered(planner, predicates), arrays);
+          return new Restricted(filtered(planner, predicates, wanted.rowsEach), arrays);
         });
   }
 

@@ -175,7 +175,8 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
     }
     PhysicalPlan left = join.left.plan();
     Estimate batch = join.left.estimate().withRows(Math.min(left.rows(), Batch.ROWS));
-    JoinInput.Restricted matches = join.right.restricted(planner, keys, values(batch, keys), true);
+    JoinInput.Restricted matches =
+        join.right.restricted(planner, keys, wanted(join, batch, keys, true));
     PhysicalPlan each = matches.plan();
     if (!JoinInput.seeks(each)
         || !CostModel.fitsInMemory(each.rows(), each.width(), LOOKUP_BYTES_MAX)) {
@@ -214,7 +215,7 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
       return null;
     }
     JoinInput.Restricted matches =
-        join.right.restricted(planner, keys, values(join.left.estimate(), keys), byIndex);
+        join.right.restricted(planner, keys, wanted(join, join.left.estimate(), keys, byIndex));
     return hash(
         join,
         new Restriction(
@@ -224,15 +225,25 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
             streaming || byIndex ? rowsMax : FILTER_ACTUAL_ROWS_MAX));
   }
 
-  /// Returns the number of distinct values of each key, rounded down to three significant bits so
+  private static JoinInput.Keys wanted(
+      Candidate join, Estimate left, List<JoinKey> keys, boolean byIndex) {
+    boolean oneMatchDecides =
+        byIndex
+            && !join.kind.pairs()
+            && join.condition.residual().isEmpty()
+            && keys.size() == join.condition.keys().size();
+    return new JoinInput.Keys(
+        Lists.map(keys, key -> values(left, List.of(key))),
+        values(left, keys),
+        byIndex,
+        oneMatchDecides ? 1 : RequiredProperties.ALL);
+  }
+
+  /// Returns the number of distinct values of some keys, rounded down to three significant bits so
   /// that join orders can share plans.
-  private static List<Integer> values(Estimate left, List<JoinKey> keys) {
-    return Lists.map(
-        keys,
-        key -> {
-          int count = (int) Math.round(left.groups(List.of(key.left())));
-          return count & -Math.max(1, Integer.highestOneBit(count) >> 2);
-        });
+  private static int values(Estimate left, List<JoinKey> keys) {
+    int count = (int) Math.round(left.groups(Lists.map(keys, JoinKey::left)));
+    return count & -Math.max(1, Integer.highestOneBit(count) >> 2);
   }
 
   private @Nullable PhysicalPlan merge(Candidate join) {

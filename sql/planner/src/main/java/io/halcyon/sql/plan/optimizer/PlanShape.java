@@ -37,6 +37,7 @@ record PlanShape(List<Object> nodes) {
                   scan.path().reverse(),
                   scan.path().ordering().isEmpty(),
                   scan.bounds().size(),
+                  scan.path().disjuncts(),
                   scan.fallback() == null ? -1 : scan.fallback().path().index());
           case PhysicalOperator.HashJoin join ->
               List.of(join.kind(), join.restriction() == null ? "" : join.restriction().mode());

@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.QuantifiedArray;
+import io.halcyon.sql.bound.BoundExpression.RuntimeValue;
 import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
@@ -32,6 +33,9 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
   /// An exact search through another index may cost this many unfiltered vector index scans,
   /// because selective predicates make those take several rounds.
   private static final int EXACT_SEARCH_COST_FACTOR = 16;
+
+  /// A scan that filters the first rows of each key reads about this many times the needed rows.
+  private static final int FILTERED_EACH_FACTOR = 8;
 
   PhysicalPlan plan(List<BoundExpression> predicates, RequiredProperties required) {
     PhysicalPlan whole = single(predicates, required);
@@ -158,11 +162,14 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
             required.rowsWanted(sorted),
             scan.lock());
     AccessPath taken = sorted ? path : path.inAnyOrder();
-    boolean firstOfEach = selector.deliversEach(path);
+    boolean firstOfEach = deliversEach(access, bounds, path, required);
     PhysicalOperator.Scan operator =
         new PhysicalOperator.Scan(
             access,
-            firstOfEach ? taken.firstOfEach(required.rowsEach()) : taken,
+            firstOfEach
+                ? taken.with(
+                    new AccessPath.Demand(required.rowsEach(), !required.order().isEmpty(), 0))
+                : taken,
             bounds,
             sorted ? null : required.topN(),
             sorted ? fallback(all, paths, required, selector.needsSecondPass()) : null,
@@ -177,23 +184,50 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
             ? planner.estimator().scanRows(scan, predicates)
             : path.rows();
     int width = CostModel.width(scan.columns(), required.needed());
-    double seeks = seeks(bounds);
+    double seeks = Math.max(1, path.disjuncts()) * seeks(bounds);
+    if (firstOfEach) {
+      int spare = bounds.size() == access.conditions().size() ? 1 : FILTERED_EACH_FACTOR;
+      double part = Math.min(1, spare * seeks * required.rowsEach() / Math.max(1, rows));
+      path = path.fraction(part);
+      rows *= part;
+    }
     // A writer would conflict with any change to a range that shards have scanned for it.
     Cost cost =
         table.kind().computed()
             ? Cost.ZERO.plus(path.cost())
             : CostModel.scan(path, seeks, !sorted && context.readsFreely(), rows, width);
-    PhysicalPlan plan =
-        new PhysicalPlan(
-            operator,
-            scan.columns(),
-            rows,
-            width,
-            cost.plus(planner.subqueries().of(predicates, rows)),
-            sorted);
-    return firstOfEach && bounds.size() == access.conditions().size()
-        ? plan.stoppedAfter(seeks * required.rowsEach())
-        : plan;
+    return new PhysicalPlan(
+        operator,
+        scan.columns(),
+        rows,
+        width,
+        cost.plus(planner.subqueries().of(predicates, rows)),
+        sorted);
+  }
+
+  /// Returns whether a scan may leave each of its key ranges after the rows that are needed for one
+  /// looked-up key. The ranges must tell these keys apart.
+  private static boolean deliversEach(
+      TableAccess access,
+      List<BoundExpression> bounds,
+      AccessPath path,
+      RequiredProperties required) {
+    if (required.rowsEach() == RequiredProperties.ALL
+        || Lists.any(
+            access.conditions(),
+            each -> !bounds.contains(each) && BoundTrees.has(each, RuntimeValue.class))) {
+      return false;
+    }
+    // A list fixes a column within each range only if it bounds the keys.
+    List<BoundExpression> fixing =
+        Lists.filter(
+            access.conditions(),
+            each -> bounds.contains(each) || !(each instanceof QuantifiedArray));
+    return new AccessPathSelector(
+            new TableAccess(
+                access.relation(), access.columns(), fixing, access.rowsMax(), access.lock()),
+            required)
+        .deliversEach(path);
   }
 
   private PhysicalOperator.@Nullable Scan fallback(
@@ -210,14 +244,7 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
   }
 
   private double seeks(List<BoundExpression> bounds) {
-    double seeks = 1;
-    for (BoundExpression bound : bounds) {
-      Comparison in =
-          bound instanceof QuantifiedArray ? Comparison.of(planner.estimator().sized(bound)) : null;
-      if (in != null) {
-        seeks *= Selectivity.length(in);
-      }
-    }
-    return seeks;
+    return Selectivity.combinations(
+        Comparison.among(Lists.map(bounds, planner.estimator()::sized)));
   }
 }

@@ -39,6 +39,7 @@ final class Shippable {
             && scan.access().rowsMax() == RequiredProperties.ALL
             && scan.path().rowsEach() == RequiredProperties.ALL
             && scan.access().relation().kind() != RelationDescriptor.Kind.UNPOPULATED
+            && scan.path().disjuncts() == 0
             && !Lists.any(scan.bounds(), QuantifiedArray.class::isInstance)
             && scan.access().conditions().stream()
                 .allMatch(

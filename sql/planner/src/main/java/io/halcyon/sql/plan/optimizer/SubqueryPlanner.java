@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.ScanSearch;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
+import io.halcyon.sql.bound.KeyTuples;
 import io.halcyon.sql.plan.estimate.CardinalityEstimator;
 import io.halcyon.sql.plan.logical.JoinKey;
 import io.halcyon.sql.plan.logical.LogicalPlans;
@@ -41,7 +42,7 @@ record SubqueryPlanner(Planner planner) {
     DecorrelateByKeys keyed =
         planner.explores(RuleName.DECORRELATE_BY_KEYS) ? DecorrelateByKeys.of(query, exists) : null;
     if (keyed != null) {
-      return byKeys(query, keyed);
+      return byKeys(query, keyed, exists);
     }
     boolean readsShards = ScanSearch.any(query, scan -> !scan.relation().kind().computed());
     DecorrelateByJoin.Result joined =
@@ -52,11 +53,14 @@ record SubqueryPlanner(Planner planner) {
     return joined == null ? null : byJoin(forOneRow(query, exists), joined);
   }
 
-  private @Nullable BatchedSubquery byKeys(BoundQuery query, DecorrelateByKeys keyed) {
-    LimitBounds bounds = LimitBounds.of(keyed.limit(), planner.context()::limit);
+  private @Nullable BatchedSubquery byKeys(
+      BoundQuery query, DecorrelateByKeys keyed, boolean exists) {
+    LimitBounds bounds =
+        exists ? new LimitBounds(0, 1) : LimitBounds.of(keyed.limit(), planner.context()::limit);
     if (bounds == null) {
       return null;
     }
+    KeyTuples tuples = planner.context().keyTuples(keyed.equalities().size(), 1);
     List<Binding> bindings = new ArrayList<>();
     List<BoundExpression> predicates = new ArrayList<>();
     for (int i = 0; i < keyed.equalities().size(); i++) {
@@ -64,24 +68,27 @@ record SubqueryPlanner(Planner planner) {
       if (key.canRestrict()) {
         bindings.add(
             new Binding(
-                planner.context().runtimeValue(key.arrayType(), 1),
+                planner.context().runtimeValue(key.arrayType(), 1, tuples),
                 Binding.Summary.VALUES,
                 key.left()));
         predicates.add(key.restriction(bindings.getLast().target()));
       }
     }
     RequiredProperties all = RequiredProperties.all(keyed.rows());
-    PhysicalPlan restricted =
-        planner.optimize(
-            LogicalPlans.filter(keyed.rows(), predicates),
-            predicates.size() == keyed.equalities().size()
-                ? all.limitedForEachKey(bounds.end())
-                : all);
+    RequiredProperties each =
+        predicates.size() == keyed.equalities().size() ? all.limitedForEachKey(bounds.end()) : all;
+    PhysicalPlan restricted = planner.optimize(LogicalPlans.filter(keyed.rows(), predicates), each);
+    if (exists && keyed.rows() instanceof BoundQuery.Group keys) {
+      // Without the grouping, the scan can stop at the first row of each key.
+      BoundQuery rows = new BoundQuery.Project(keys.input(), keys.columns(), keys.keys());
+      PhysicalPlan first = planner.optimize(LogicalPlans.filter(rows, predicates), each);
+      restricted = JoinInput.seeks(first) ? restricted.orCheaper(first) : restricted;
+    }
     double perKey = CostModel.variable(restricted.cost());
-    // An index may have the first rows of one key, where a batch would read all rows of each.
-    if (bounds.end() < RequiredProperties.ALL
+    // One key's first rows or extremes may be at hand, where a batch would read all rows of each.
+    if (perKey > CostModel.ROUND_TRIP
         && JoinInput.seeks(restricted)
-        && forOneRow(query, false).cost().total() < perKey) {
+        && forOneRow(query, exists).cost().total() < perKey) {
       return null;
     }
     PhysicalPlan whole = planner.optimize(keyed.rows(), all);

@@ -2,6 +2,7 @@ package io.halcyon.sql.plan.rule;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.ConditionOrder;
+import io.halcyon.sql.bind.RowMembership;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.QuantifiedArray;
 import io.halcyon.sql.bound.BoundExpression.Subquery;
@@ -27,11 +28,18 @@ public record RuleContext(PlanningContext planning, CardinalityEstimator estimat
   /// Returns whether a predicate is best checked as early as possible. The others are volatile or
   /// correlated, or are to become semi joins.
   public boolean isPushable(BoundExpression predicate) {
-    return Conjuncts.movable(predicate)
-        && !(predicate instanceof QuantifiedArray in
-            && !in.all()
-            && in.array() instanceof Subquery subquery
-            && estimator.ofSubquery(subquery.query()).rows() > IN_LIST_ROWS_MAX);
+    return Conjuncts.movable(predicate) && listedRows(predicate) <= IN_LIST_ROWS_MAX;
+  }
+
+  /// Returns the estimated rows of the subquery of an `IN`; 0 for any other predicate.
+  public double listedRows(BoundExpression predicate) {
+    if (predicate instanceof QuantifiedArray in) {
+      return !in.all() && in.array() instanceof Subquery subquery
+          ? estimator.ofSubquery(subquery.query()).rows()
+          : 0;
+    }
+    RowMembership.Parts rows = RowMembership.parts(predicate);
+    return rows == null ? 0 : estimator.ofSubquery(rows.rows()).rows();
   }
 
   /// As {@link #isPushable(BoundExpression)}, for one of the conjuncts of a filter.

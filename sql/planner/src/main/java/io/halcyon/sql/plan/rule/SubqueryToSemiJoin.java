@@ -1,6 +1,7 @@
 package io.halcyon.sql.plan.rule;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.RowMembership;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.bound.BoundExpression.Subquery.SubqueryKind;
@@ -53,8 +54,27 @@ public record SubqueryToSemiJoin(
               && hasRowForEachElement(in, subquery)
               && !canFailForOtherRows(subquery.query()) ->
           of(condition, JoinKind.SEMI, subquery.query(), member(in, subquery.query()), width);
-      default -> null;
+      default -> ofRows(condition, width);
     };
+  }
+
+  private static @Nullable SubqueryToSemiJoin ofRows(BoundExpression condition, int width) {
+    RowMembership.Parts in = RowMembership.parts(condition);
+    if (in == null
+        || !in.complete()
+        || !in.fields().stream().allMatch(field -> Conjuncts.movable(field.left()))
+        || canFailForOtherRows(in.rows())) {
+      return null;
+    }
+
+    BoundQuery rows = in.rows() instanceof BoundQuery.Distinct step ? step.input() : in.rows();
+    BoundExpression equal = RowMembership.matches(in);
+    if (rows instanceof BoundQuery.Project step
+        && Conjuncts.substitutable(equal, step.expressions())) {
+      equal = Conjuncts.substitute(equal, step.expressions()::get);
+      rows = step.input();
+    }
+    return of(condition, JoinKind.SEMI, in.rows(), new BoundQuery.Filter(rows, equal), width);
   }
 
   /// Rewrites an `IN` conjunct to `EXISTS` if its subquery contains a nested subquery that
