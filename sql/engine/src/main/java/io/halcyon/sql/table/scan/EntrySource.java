@@ -133,6 +133,11 @@ public final class EntrySource {
     hasLongPages = options.rowsMax() == Long.MAX_VALUE;
   }
 
+  /// Skips the small first pages, because the consumer is known to take the expected entries.
+  void startWithFullPages() {
+    pageRows = (int) Math.min(options.rowsMax(), Batch.ROWS);
+  }
+
   /// Sets an action that runs just before the first entry is requested, if any is.
   void beforeFirstRead(Runnable action) {
     beforeFirstRead = action;

@@ -9,6 +9,7 @@ import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.RowByRowRetry;
@@ -59,6 +60,7 @@ public final class RowSource implements BatchSource {
   private final Conjunction conditions;
   private @Nullable IndexConditionPushdown indexFilter;
   private @Nullable RangeQuota quota;
+  private @Nullable OffsetSkipper skipper;
   private @Nullable RowLocker locker;
   private boolean pushesDownScan;
   private PushdownSpec pushdown = PushdownSpec.NONE;
@@ -188,6 +190,39 @@ public final class RowSource implements BatchSource {
     entries.limitBy(matches);
   }
 
+  /// Allows the scan to return NULLs for its first rows, which the consumer only counts.
+  void discardFirst(long rows) {
+    skipper = OffsetSkipper.of(index, access, rows, context);
+    if (skipper != null) {
+      limit = access.rowsMax();
+      entries.hint(null);
+      entries.startWithFullPages();
+    }
+  }
+
+  /// Returns placeholders for the discarded rows of the next page; null at the end of the scan.
+  private @Nullable Batch skipped(OffsetSkipper offset) {
+    EntrySource.Page page = nextPage();
+    if (page == null) {
+      return null;
+    }
+    context.expressionMemory().onPageRead(page.bytes());
+    OffsetSkipper.Outcome outcome = offset.skip(page, decoder);
+    examined += page.keys().size() - (outcome.rest() == null ? 0 : outcome.rest().keys().size());
+    passed += outcome.skipped();
+    counter.matched(outcome.skipped());
+    if (fetches) {
+      unfetched = outcome.rest();
+    } else {
+      undecoded = outcome.rest();
+    }
+    skipper = offset.isDone() ? null : offset;
+    if (offset.isDone() && fetches && access.rowsMax() - passed >= Batch.ROWS) {
+      hint(Batch.ROWS);
+    }
+    return projected(Batches.nulls(access.relation().outputs(), outcome.skipped()));
+  }
+
   RowSource countedBy(ScanCounter counter) {
     this.counter = counter;
     return this;
@@ -282,6 +317,13 @@ public final class RowSource implements BatchSource {
       }
       if (!shouldContinue.test(examined * AccessCosts.entry(!fetches))) {
         return null;
+      }
+      if (skipper != null) {
+        Batch placeholders = skipped(skipper);
+        if (placeholders == null || placeholders.size() > 0) {
+          return placeholders;
+        }
+        continue;
       }
       EntrySource.Page page = undecoded == null ? nextFetched() : undecoded;
       if (page == null) {

@@ -292,6 +292,10 @@ public final class TableReader implements Tables {
     if (quota != null) {
       found.limitBy(quota);
     }
+    long discarded = scan.path().demand().discarded();
+    if (discarded > 0 && byTerms == null && !scan.runsAtShards()) {
+      found.discardFirst(discarded);
+    }
     if (!scan.runsAtShards() || (scan.defersLock() && access.rowsMax() < Long.MAX_VALUE)) {
       return found;
     }

@@ -223,7 +223,7 @@ final class Planner {
                 .limited(bounds == null ? RequiredProperties.ALL : bounds.end()));
     return (bounds == null
             ? input.under(new PhysicalOperator.DeferredLimit(input, limit, required.needed()))
-            : limited(input, bounds))
+            : limited(SkippedRows.announce(input, bounds.offset()), bounds))
         .withSorted(false);
   }
 
