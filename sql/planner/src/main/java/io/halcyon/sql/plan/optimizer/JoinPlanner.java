@@ -60,17 +60,38 @@ record JoinPlanner(Planner planner) {
   }
 
   private PhysicalPlan lateral(Join join, RequiredProperties required) {
+    int leftWidth = join.left().columns().size();
+    BitSet read = required.reading(Conjuncts.of(join.condition())).needed();
+    BitSet ofRight = read.get(leftWidth, join.columns().size());
+    BoundQuery right =
+        ofRight.cardinality() == join.right().columns().size()
+            ? join.right()
+            : pruned(join.right(), ofRight);
+    Join narrowed =
+        new Join(join.kind(), join.left(), right, join.condition(), true, join.columns());
     BitSet needed = OuterReferences.columns(join.right());
-    needed.or(
-        required
-            .reading(Conjuncts.of(join.condition()))
-            .needed()
-            .get(0, join.left().columns().size()));
+    needed.or(read.get(0, leftWidth));
     PhysicalPlan left = planner.plan(join.left(), required.unordered(needed));
     return planner.of(
-        new PhysicalOperator.LateralJoin(left, join),
+        new PhysicalOperator.LateralJoin(left, narrowed),
         join,
         required,
-        left.cost().plus(left.rows() + planner.subqueries().of(join.right(), false, left.rows())));
+        left.cost()
+            .plus(left.rows() + planner.subqueries().of(narrowed.right(), false, left.rows())));
+  }
+
+  /// Returns a query whose select list computes only the needed columns. It is planned apart from
+  /// the join, so requirements do not reach it.
+  private static BoundQuery pruned(BoundQuery query, BitSet needed) {
+    return switch (query) {
+      case BoundQuery.Limit(var input, var count, var offset) ->
+          new BoundQuery.Limit(pruned(input, needed), count, offset);
+      case BoundQuery.Sort(var input, var keys, var columns) ->
+          new BoundQuery.Sort(
+              pruned(input, RequiredProperties.of(needed).ordered(keys).needed()), keys, columns);
+      case BoundQuery.Project(var input, var columns, var expressions) ->
+          new BoundQuery.Project(input, columns, ProjectPlanner.pruned(expressions, needed));
+      default -> query;
+    };
   }
 }

@@ -57,7 +57,7 @@ record ProjectPlanner(Planner planner) {
   }
 
   /// Replaces the expressions that are not needed and have no side effects with NULL.
-  private static List<BoundExpression> pruned(List<BoundExpression> all, BitSet needed) {
+  static List<BoundExpression> pruned(List<BoundExpression> all, BitSet needed) {
     List<BoundExpression> pruned = new ArrayList<>(all);
     for (int i = needed.nextClearBit(0); i < all.size(); i = needed.nextClearBit(i + 1)) {
       BoundExpression unused = all.get(i);
