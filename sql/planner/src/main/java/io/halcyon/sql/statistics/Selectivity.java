@@ -115,6 +115,8 @@ public record Selectivity(
     ColumnStatistics column = column(subject);
     return switch (operator == null ? "" : operator.symbol()) {
       case "<>" -> 1 - (column == null ? 0 : column.nullFraction()) - equal(operand, column);
+      case "~", "^@" ->
+          Lists.any(beside, each -> isRange(each) && each.subject().equals(subject)) ? 1 : UNKNOWN;
       case "~~", "~~*", "!~~", "!~~*" -> {
         // The bounds that were derived from a prefix have been counted.
         if (Lists.any(beside, each -> isRange(each) && each.subject().equals(subject))) {

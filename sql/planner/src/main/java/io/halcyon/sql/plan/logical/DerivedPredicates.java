@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// | predicate | implies |
 /// |---|---|
 /// | `t LIKE 'ab%c'` | `t >= 'ab'`, `t < 'ac'` |
+/// | `t ~ '^ab.*c'`, `t ^@ 'ab'` | the same |
 /// | `path @> 'a.b'` | `path IN ('', 'a', 'a.b')` |
 /// | `path ~ 'a.b.*'` | `path <@ 'a.b'` |
 /// | `ctid = x` | the primary key equals the one in `x` |
@@ -90,9 +92,12 @@ public record DerivedPredicates(PlanningContext context, RelationDescriptor tabl
   private void ofCall(Call call, List<BoundExpression> all) {
     BoundExpression left = call.arguments().getFirst();
     BoundExpression right = call.arguments().getLast();
-    if (call.function().implementation().equals("textlike")) {
-      if (context.value(right) instanceof Constant(_, _, _, String pattern)) {
-        ofPattern(BoundExpression.Relabel.collatingLike(Types.TEXT, left), pattern, all);
+    UnaryOperator<String> prefix = PatternPrefix.of(call.function());
+    if (prefix != null) {
+      if (context.value(right) instanceof Constant(_, _, _, String pattern)
+          && isValid(call, pattern)) {
+        ofPrefix(
+            BoundExpression.Relabel.collatingLike(Types.TEXT, left), prefix.apply(pattern), all);
       }
     } else if (!left.type().equals(right.type())
         && Comparisons.TIMES.contains(left.type())
@@ -108,15 +113,19 @@ public record DerivedPredicates(PlanningContext context, RelationDescriptor tabl
     }
   }
 
+  /// A malformed pattern must meet a row, so that it raises its error.
+  private boolean isValid(Call match, String pattern) {
+    List<BoundExpression> operands =
+        List.of(
+            new Constant(match.at(), match.arguments().getFirst().type(), -1, ""),
+            new Constant(match.at(), match.arguments().getLast().type(), -1, pattern));
+    return context.value(new Call(match.at(), match.function(), Types.BOOL, -1, operands, false))
+        != null;
+  }
+
   /// The bounds hold only in code point order.
-  private static void ofPattern(BoundExpression text, String pattern, List<BoundExpression> all) {
-    StringBuilder prefix = new StringBuilder();
-    for (int at = 0; at < pattern.length() && "%_".indexOf(pattern.charAt(at)) < 0; at++) {
-      if (pattern.charAt(at) == '\\' && ++at == pattern.length()) {
-        return;
-      }
-      prefix.append(pattern.charAt(at));
-    }
+  private static void ofPrefix(BoundExpression text, String start, List<BoundExpression> all) {
+    StringBuilder prefix = new StringBuilder(start);
     if (prefix.isEmpty()) {
       return;
     }

@@ -9,18 +9,22 @@ import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.Comparison;
+import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.DerivedPredicates;
+import io.halcyon.sql.plan.logical.Fallibility;
 import io.halcyon.sql.plan.logical.PlanningContext;
 import io.halcyon.sql.plan.logical.PredicateSimplifier;
 import io.halcyon.sql.plan.physical.Cost;
 import io.halcyon.sql.plan.physical.PhysicalOperator;
 import io.halcyon.sql.plan.physical.PhysicalPlan;
 import io.halcyon.sql.statistics.Selectivity;
+import io.halcyon.sql.value.Order;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -71,30 +75,44 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
     return Lists.filter(or.operands(), PredicateSimplifier::isRowIndependent);
   }
 
-  /// Returns a union with one scan for each operand, which excludes the rows of earlier operands;
-  /// null unless that reads much less.
+  /// Returns a union with one scan for each operand; null unless that reads much less.
   private @Nullable PhysicalPlan union(
       BoundExpression.Or or,
       List<BoundExpression> others,
       PhysicalPlan whole,
       RequiredProperties required) {
+    RequiredProperties each =
+        required.unordered(required.needed()).limited(required.rowsWanted(false));
     List<PhysicalPlan> scans = new ArrayList<>();
     List<BoundExpression> gates = gates(or);
+    List<BoundExpression> excluding = new ArrayList<>(others);
     for (BoundExpression operand : Conjuncts.union(gates, or.operands())) {
       List<BoundExpression> own = Conjuncts.of(operand);
-      own.addAll(others);
-      scans.add(
-          single(own, required.unordered(required.needed()).limited(required.rowsWanted(false))));
-      others.add(new BoundExpression.IsTruth(or.at(), operand, true, true));
+      own.addAll(excluding);
+      scans.add(single(own, each));
+      excluding.add(new BoundExpression.IsTruth(or.at(), operand, true, true));
     }
+    List<PhysicalPlan> expected = scans.subList(gates.size(), scans.size());
     double read =
         whole.sorted()
             ? AccessPathSelector.costOfFirst(path(whole), required.rowsMax())
             : path(whole).cost();
-    List<PhysicalPlan> expected = scans.subList(gates.size(), scans.size());
-    if (2 * expected.stream().mapToDouble(each -> path(each).cost()).sum() >= read) {
+    List<PhysicalPlan> overlapping = gates.isEmpty() ? overlapping(or, others, each, scans) : null;
+    if (2 * reading(overlapping == null ? expected : overlapping) >= read) {
       return null;
     }
+    return overlapping == null
+        ? union(scans, expected, whole)
+        : distinct(union(overlapping, overlapping, whole), withKey(required.needed()));
+  }
+
+  private static double reading(List<PhysicalPlan> scans) {
+    return scans.stream().mapToDouble(each -> path(each).cost()).sum();
+  }
+
+  /// @param expected the scans that are expected to read rows
+  private PhysicalPlan union(
+      List<PhysicalPlan> scans, List<PhysicalPlan> expected, PhysicalPlan whole) {
     return new PhysicalPlan(
         new PhysicalOperator.IndexUnion(scan.relation(), List.copyOf(scans)),
         scan.columns(),
@@ -102,6 +120,58 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
         whole.width(),
         expected.stream().map(PhysicalPlan::cost).reduce(Cost.ZERO, Cost::plus),
         false);
+  }
+
+  /// Returns scans that do not exclude the rows of earlier operands, and so need not fetch rows to
+  /// test these. Returns null unless they read much less than the disjoint scans.
+  private @Nullable List<PhysicalPlan> overlapping(
+      BoundExpression.Or or,
+      List<BoundExpression> others,
+      RequiredProperties required,
+      List<PhysicalPlan> disjoint) {
+    BitSet columns = withKey(required.needed());
+    if (scan.lock() != null
+        || scan.relation().key().isEmpty()
+        || reading(disjoint) < CostModel.ROUND_TRIP
+        || !DeterminismAnalyzer.isDeterministic(or)
+        || !others.stream().allMatch(DeterminismAnalyzer::isDeterministic)
+        || Fallibility.dependsOnRow(or)
+        || !columns.stream().allMatch(each -> Order.exists(scan.columns().get(each).type()))) {
+      return null;
+    }
+    RequiredProperties keyed = required.unordered(columns);
+    List<PhysicalPlan> scans =
+        Lists.map(
+            or.operands(),
+            operand -> single(Conjuncts.union(Conjuncts.of(operand), others), keyed));
+    return 2 * reading(scans) < reading(disjoint) ? scans : null;
+  }
+
+  private BitSet withKey(BitSet needed) {
+    BitSet columns = needed.get(0, scan.columns().size());
+    scan.relation().key().forEach(columns::set);
+    return columns;
+  }
+
+  /// Removes duplicates by some columns, and leaves the others NULL.
+  private PhysicalPlan distinct(PhysicalPlan union, BitSet columns) {
+    PhysicalPlan narrow = Planner.rearranged(union, columns.stream());
+    List<BoundExpression> widened = new ArrayList<>();
+    for (int i = 0; i < scan.columns().size(); i++) {
+      BoundExpression.Column column = Conjuncts.column(scan, i);
+      widened.add(
+          columns.get(i)
+              ? BoundTrees.shift(column, columns.get(0, i).cardinality() - i)
+              : new BoundExpression.Constant(column.at(), column.type(), column.modifier(), null));
+    }
+    return union
+        .under(
+            new PhysicalOperator.Project(
+                narrow.under(new PhysicalOperator.Distinct(narrow)),
+                List.copyOf(widened),
+                List.of(),
+                RequiredProperties.ALL))
+        .estimated(union.rows(), union.cost().plus(union.rows() * CostModel.HASH_INSERT));
   }
 
   private static AccessPath path(PhysicalPlan single) {

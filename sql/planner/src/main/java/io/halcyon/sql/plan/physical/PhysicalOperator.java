@@ -85,7 +85,8 @@ public sealed interface PhysicalOperator {
     }
   }
 
-  /// Reads a table by disjoint scans, one for each operand of an `OR`.
+  /// Reads a table by one scan for each operand of an `OR`. Either each scan excludes the rows of
+  /// the earlier ones, or a {@link Distinct} follows.
   record IndexUnion(RelationDescriptor table, List<PhysicalPlan> inputs)
       implements PhysicalOperator {}
 
