@@ -83,7 +83,8 @@ record JoinOperators(Executor executor, PhysicalPlan plan, EvaluationContext con
     OperatorMemory memory = executor.memory(plan);
     Restriction restriction = join.restriction();
     if (restriction == null) {
-      return new HashJoin(spec, lefts, all, null, context, memory);
+      return new HashJoin(spec, lefts, all, null, context, memory)
+          .sharing(executor.withQueries().keptTable(plan, join));
     }
     List<Binding> bindings =
         Lists.map(

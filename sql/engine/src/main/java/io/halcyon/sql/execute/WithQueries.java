@@ -6,6 +6,7 @@ import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.CommonTable.Definition;
 import io.halcyon.sql.bound.OuterReferences;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.join.KeptJoinTable;
 import io.halcyon.sql.execute.operator.BatchSources;
 import io.halcyon.sql.execute.operator.RecursionSource;
 import io.halcyon.sql.execute.operator.SharedSpool;
@@ -43,11 +44,18 @@ final class WithQueries {
     private final BoundQuery.WorkTable working;
     private final Spool last;
     private final BatchSource rows;
+    // The hash tables that all rounds of this execution of the recursion share.
+    private final IdentityHashMap<PhysicalPlan, KeptJoinTable> tables;
     // The spooled CTEs that read `last`.
     private final IdentityHashMap<Definition, SpooledCte> spooledInRound = Maps.fewByIdentity();
 
     /// @param last the rows of the previous round
-    Round(BoundQuery.WorkTable working, Spool last, Supplier<BatchSource> step) {
+    Round(
+        BoundQuery.WorkTable working,
+        Spool last,
+        IdentityHashMap<PhysicalPlan, KeptJoinTable> tables,
+        Supplier<BatchSource> step) {
+      this.tables = tables;
       this.working = working;
       this.last = last;
       this.rows = BatchSources.lazily(step);
@@ -141,11 +149,24 @@ final class WithQueries {
   BatchSource open(
       PhysicalPlan plan, PhysicalOperator.RecursiveUnion union, EvaluationContext context) {
     BoundQuery.Recursion recursion = union.recursion();
+    IdentityHashMap<PhysicalPlan, KeptJoinTable> tables = Maps.fewByIdentity();
     return new RecursionSource(
         recursion,
         () -> executor.open(union.left(), context),
-        last -> new Round(recursion.working(), last, () -> executor.open(union.right(), context)),
+        last ->
+            new Round(
+                recursion.working(), last, tables, () -> executor.open(union.right(), context)),
+        () -> tables.values().forEach(KeptJoinTable::close),
         executor.memory(plan));
+  }
+
+  /// Returns where a join keeps its hash table between the rounds of a recursion; null if it does
+  /// not.
+  @Nullable KeptJoinTable keptTable(PhysicalPlan plan, PhysicalOperator.HashJoin join) {
+    Round round = join.keptFor() == null ? null : roundReadBy(join.keptFor());
+    return round == null
+        ? null
+        : round.tables.computeIfAbsent(plan, _ -> new KeptJoinTable(executor.memory(plan)));
   }
 
   /// Supplies the outer rows of a decorrelated subquery while it runs.

@@ -45,6 +45,7 @@ public final class HashJoin implements BatchSource {
   private final @Nullable Lookup lookup;
   private final EvaluationContext context;
   private final OperatorMemory memory;
+  private @Nullable KeptJoinTable shared;
   private @Nullable BatchSource right;
   // Whether the hash table holds only the matches of one left batch.
   private boolean partial;
@@ -70,6 +71,13 @@ public final class HashJoin implements BatchSource {
     this.lookup = lookup;
     this.context = context;
     this.memory = memory;
+  }
+
+  /// Makes the join share its hash table with those of other rounds, which have the same right
+  /// rows. The join must not return unmatched right rows.
+  public HashJoin sharing(@Nullable KeptJoinTable kept) {
+    shared = kept;
+    return this;
   }
 
   @Override
@@ -131,7 +139,8 @@ public final class HashJoin implements BatchSource {
     Lookup by = lookup;
     if (by == null || batch == null || lookedUp >= by.rowsMax()) {
       partial = false;
-      return build(batch);
+      JoinTable kept = shared == null ? null : shared.table();
+      return kept == null ? build(batch) : kept;
     }
     partial = true;
     lookedUp += batch.size();
@@ -151,7 +160,8 @@ public final class HashJoin implements BatchSource {
     List<Batch> ahead = new ArrayList<>();
     long rightRows = 0;
     long leftRows = first == null ? 0 : first.size();
-    boolean reversible = spec.kind() == JoinKind.INNER && !spec.leftKeys().isEmpty();
+    boolean reversible =
+        shared == null && spec.kind() == JoinKind.INNER && !spec.leftKeys().isEmpty();
     for (Batch batch = rights.next(); batch != null; batch = rights.next()) {
       kept.add(batch);
       rightRows += batch.size();
@@ -182,7 +192,11 @@ public final class HashJoin implements BatchSource {
         kept.isEmpty()
             ? Batches.nulls(spec.rightColumns(), 0)
             : Batches.concat(kept, spec.rightColumns());
-    return new JoinTable(spec, whole, context);
+    JoinTable built = new JoinTable(spec, whole, context);
+    if (shared != null) {
+      shared.offer(built, whole, spec.entryBytes());
+    }
+    return built;
   }
 
   /// Switches to a spilling join. A block nested loop is used if there are no keys, or if repeated

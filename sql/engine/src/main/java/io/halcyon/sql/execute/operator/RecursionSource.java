@@ -26,6 +26,7 @@ public final class RecursionSource implements BatchSource {
   private final BoundQuery.Recursion recursion;
   private final Supplier<BatchSource> start;
   private final Step step;
+  private final Runnable release;
   private final List<SqlType> types;
   private final Set<GroupKey> seen = new HashSet<>();
   private final OperatorMemory memory;
@@ -44,11 +45,14 @@ public final class RecursionSource implements BatchSource {
     BatchSource open(Spool last);
   }
 
+  /// @param release frees what the rounds share
   public RecursionSource(
       BoundQuery.Recursion recursion,
       Supplier<BatchSource> start,
       Step step,
+      Runnable release,
       OperatorMemory memory) {
+    this.release = release;
     this.recursion = recursion;
     this.start = start;
     this.step = step;
@@ -132,6 +136,7 @@ public final class RecursionSource implements BatchSource {
     round.close();
     spare.close();
     seen.clear();
+    release.run();
     memory.close();
   }
 }

@@ -88,6 +88,11 @@ final class JoinInput {
     return node != null && LogicalPlans.isTable(node);
   }
 
+  /// Returns whether every execution within a statement has the same rows.
+  boolean isDeterministic() {
+    return node != null && DeterminismAnalyzer.isDeterministic(node);
+  }
+
   boolean locks() {
     return node != null && ScanSearch.any(node, scan -> scan.lock() != null);
   }

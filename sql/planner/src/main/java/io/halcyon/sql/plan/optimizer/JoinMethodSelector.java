@@ -2,6 +2,7 @@ package io.halcyon.sql.plan.optimizer;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.plan.estimate.Estimate;
 import io.halcyon.sql.plan.logical.JoinKey;
@@ -45,6 +46,9 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
   /// An inner join can hash its left input too, after it has read ahead in both.
   private static final double REVERSAL = 1.1;
 
+  /// The step of a recursion is priced for one round, and is assumed to run this many.
+  private static final double ASSUMED_ROUNDS = 10;
+
   /// @param rows the estimated number of output rows
   /// @param needed the output columns that are read above the join
   PhysicalPlan join(
@@ -64,6 +68,11 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
             kind, left, right, condition, Collections.unmodifiableList(columns), rows, needed);
     PhysicalPlan hashed = hash(join, null);
     PhysicalPlan best = atRouter(join, hashed);
+    if (!(best.operator() instanceof PhysicalOperator.HashJoin hash
+        && hash.restriction() != null
+        && JoinInput.seeks(hash.restriction().plan()))) {
+      best = best.orCheaper(keptAcrossRounds(join));
+    }
     // Shards evaluate whole pages, even if only a few rows are consumed.
     return streaming ? best : best.orCheaper(planner.fragments().of(hashed, best));
   }
@@ -167,6 +176,28 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
             ? left.cost()
             : left.cost().plus(left.rows() * CostModel.FILTER_KEY).blocking();
     return join.hashed(filter, first.plus(right.cost().blocking()).plus(work));
+  }
+
+  /// Returns the hash join that reads its right input once for all rounds of a recursion; null if
+  /// the join is not between the work table and rows that stay the same.
+  private @Nullable PhysicalPlan keptAcrossRounds(Candidate join) {
+    PhysicalPlan left = join.left.plan();
+    PhysicalPlan right = join.right.plan();
+    BoundQuery.WorkTable working = planner.workTableIn(left);
+    if (working == null
+        || join.kind == JoinKind.RIGHT
+        || join.kind == JoinKind.FULL
+        || join.condition.keys().isEmpty()
+        || !join.right.isDeterministic()
+        || !CostModel.fitsInMemory(
+            MISESTIMATE * right.rows(), right.width(), planner.context().memoryBytes())) {
+      return null;
+    }
+    double building = right.cost().total() + right.rows() * CostModel.HASH_INSERT;
+    return join.by(
+        new PhysicalOperator.HashJoin(
+            join.kind, left, right, join.condition, join.needed, null, working),
+        left.cost().plus(building / ASSUMED_ROUNDS + left.rows() * CostModel.HASH_PROBE));
   }
 
   private @Nullable PhysicalPlan lookup(Candidate join, List<JoinKey> keys) {

@@ -28,6 +28,7 @@ import io.halcyon.sql.value.Batch;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Chooses operators for a logical plan from the root down, passing {@link RequiredProperties} to
 /// each input. One instance per plan.
@@ -42,6 +43,8 @@ final class Planner {
   private final SubqueryCosts subqueries;
   private int plannedNodes;
   private int replanning;
+  // The work table of the recursion whose step is being planned.
+  private BoundQuery.@Nullable WorkTable working;
 
   /// @param query the whole query that contains every node to be planned
   Planner(PlanningContext context, BoundQuery query) {
@@ -85,6 +88,18 @@ final class Planner {
   /// within it would take exponential time.
   boolean isReplanning() {
     return replanning > 0;
+  }
+
+  /// Returns the work table of the recursion that is being planned, if a plan reads it; else null.
+  BoundQuery.@Nullable WorkTable workTableIn(PhysicalPlan plan) {
+    if (working == null || plan.operator() instanceof PhysicalOperator.Source) {
+      return plan.operator() instanceof PhysicalOperator.Source(var leaf) && leaf.equals(working)
+          ? working
+          : null;
+    }
+    return Lists.any(plan.operator().inputs(), input -> workTableIn(input) != null)
+        ? working
+        : null;
   }
 
   /// Plans an input of a join again, with further predicates.
@@ -301,7 +316,10 @@ final class Planner {
 
   private PhysicalPlan recursion(BoundQuery.Recursion recursion, RequiredProperties required) {
     PhysicalPlan start = plan(recursion.start(), RequiredProperties.all(recursion));
+    BoundQuery.WorkTable outer = working;
+    working = recursion.working();
     PhysicalPlan step = plan(recursion.step(), RequiredProperties.all(recursion));
+    working = outer;
     return of(
         new PhysicalOperator.RecursiveUnion(start, step, recursion),
         recursion,

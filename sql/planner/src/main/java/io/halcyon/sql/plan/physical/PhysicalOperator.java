@@ -163,14 +163,26 @@ public sealed interface PhysicalOperator {
   ///
   /// @param needed the columns that are read above it
   /// @param restriction null to read the whole right input
+  /// @param keptFor the work table of the recursion whose rounds share the hash table; else null
   record HashJoin(
       JoinKind kind,
       PhysicalPlan left,
       PhysicalPlan right,
       JoinCondition condition,
       BitSet needed,
-      @Nullable Restriction restriction)
+      @Nullable Restriction restriction,
+      BoundQuery.@Nullable WorkTable keptFor)
       implements Binary {
+    public HashJoin(
+        JoinKind kind,
+        PhysicalPlan left,
+        PhysicalPlan right,
+        JoinCondition condition,
+        BitSet needed,
+        @Nullable Restriction restriction) {
+      this(kind, left, right, condition, needed, restriction, null);
+    }
+
     @Override
     public List<PhysicalPlan> inputs() {
       return List.of(left, restriction == null ? right : restriction.plan());
