@@ -13,8 +13,12 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.kernel.Kernels;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Serializes bound expressions. Functions and types are identified by PostgreSQL's OIDs, so
@@ -45,7 +49,8 @@ public final class ExpressionCodec {
     COALESCE(13),
     NULL_IF(14),
     EXTREME(15),
-    RELABEL(16);
+    RELABEL(16),
+    TEXT_CONVERSION(17);
 
     private final int code;
 
@@ -65,21 +70,47 @@ public final class ExpressionCodec {
 
   private static final int ASCII_ONLY = 1 << 30;
 
+  /// The text of a float depends on `extra_float_digits`, but its parsing does not.
+  private static final Set<SqlType> WRITTEN_WITHOUT_SETTINGS =
+      Set.of(
+          Types.TEXT,
+          Types.VARCHAR,
+          Types.INT2,
+          Types.INT4,
+          Types.INT8,
+          Types.NUMERIC,
+          Types.BOOL,
+          Types.UUID);
+
+  private static final Set<SqlType> READ_WITHOUT_SETTINGS =
+      Stream.concat(WRITTEN_WITHOUT_SETTINGS.stream(), Stream.of(Types.FLOAT4, Types.FLOAT8))
+          .collect(Collectors.toUnmodifiableSet());
+
   private ExpressionCodec() {}
 
   /// Returns whether an expression can be serialized.
   ///
   /// @param width the number of input columns
   public static boolean writes(BoundExpression expression, int width) {
-    return writes(expression, width, 0);
+    return writes(expression, width, false);
   }
 
-  private static boolean writes(BoundExpression expression, int width, int depth) {
+  /// @param finalized whether all nodes know the casts through text
+  public static boolean writes(BoundExpression expression, int width, boolean finalized) {
+    return writes(expression, width, finalized, 0);
+  }
+
+  private static boolean writes(
+      BoundExpression expression, int width, boolean finalized, int depth) {
     boolean own =
         switch (expression) {
           case BoundExpression.Column column -> column.levelsUp() == 0 && column.index() < width;
           case BoundExpression.Call call ->
               !call.variadicArray() && !SearchObjects.needsCatalog(call);
+          case BoundExpression.TextConversion(_, var type, _, var operand) ->
+              finalized
+                  && READ_WITHOUT_SETTINGS.contains(type)
+                  && WRITTEN_WITHOUT_SETTINGS.contains(operand.type());
           case BoundExpression.Constant constant ->
               constant.value() == null || ValueCodec.writes(constant.type());
           case BoundExpression.And _,
@@ -103,7 +134,7 @@ public final class ExpressionCodec {
         && expression.type().details() == null
         && depth <= DEPTH_MAX
         && BoundTrees.functions(expression).stream().allMatch(ExpressionCodec::isSameEverywhere)
-        && BoundTrees.allChildren(expression, child -> writes(child, width, depth + 1));
+        && BoundTrees.allChildren(expression, child -> writes(child, width, finalized, depth + 1));
   }
 
   /// A shard knows nothing of the session, such as its time zone.
@@ -216,6 +247,10 @@ public final class ExpressionCodec {
         head(Kind.RELABEL, relabel, out);
         write(relabel.operand(), out);
       }
+      case BoundExpression.TextConversion cast -> {
+        head(Kind.TEXT_CONVERSION, cast, out);
+        write(cast.operand(), out);
+      }
       default -> throw new IllegalArgumentException("not for shards: " + expression);
     }
   }
@@ -296,7 +331,16 @@ public final class ExpressionCodec {
           yield new BoundExpression.QuantifiedArray(
               NOWHERE, function, every, sides.getFirst(), sides.getLast());
         }
-        case COLUMN, CONSTANT, CALL, CASE, PLACEHOLDER, COALESCE, NULL_IF, EXTREME, RELABEL ->
+        case COLUMN,
+            CONSTANT,
+            CALL,
+            CASE,
+            PLACEHOLDER,
+            COALESCE,
+            NULL_IF,
+            EXTREME,
+            RELABEL,
+            TEXT_CONVERSION ->
             typed(kind, TypeCodec.readEvaluated(in), (int) in.signed(), depth);
       };
     }
@@ -324,6 +368,8 @@ public final class ExpressionCodec {
           boolean greatest = truth();
           yield new BoundExpression.Extreme(NOWHERE, type, modifier, greatest, all(depth));
         }
+        case TEXT_CONVERSION ->
+            new BoundExpression.TextConversion(NOWHERE, type, modifier, expression(depth + 1));
         default -> new BoundExpression.Relabel(NOWHERE, type, modifier, expression(depth + 1));
       };
     }

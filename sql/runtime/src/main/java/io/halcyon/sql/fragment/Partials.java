@@ -36,7 +36,8 @@ public final class Partials {
     return call.type().equals(Types.FLOAT8) && call.function().arguments().contains(Types.VECTOR);
   }
 
-  public static boolean exist(BoundExpression.Aggregate aggregate) {
+  /// @param finalized whether the upgrade of the cluster is finalized
+  public static boolean exist(BoundExpression.Aggregate aggregate, boolean finalized) {
     BoundExpression filter = aggregate.filter();
     return Aggregates.merges(
             aggregate.function(),
@@ -46,7 +47,7 @@ public final class Partials {
             .allMatch(a ->
                 isModest(a)
                     && StateCodec.writes(a.type())
-                    && ExpressionCodec.writes(a, Integer.MAX_VALUE))
-        && (filter == null || ExpressionCodec.writes(filter, Integer.MAX_VALUE));
+                    && ExpressionCodec.writes(a, Integer.MAX_VALUE, finalized))
+        && (filter == null || ExpressionCodec.writes(filter, Integer.MAX_VALUE, finalized));
   }
 }

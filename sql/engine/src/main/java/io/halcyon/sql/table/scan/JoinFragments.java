@@ -190,13 +190,17 @@ record JoinFragments(
         : null;
   }
 
-  private static boolean areEncodable(List<BoundExpression> expressions) {
-    return expressions.stream().allMatch(each -> ExpressionCodec.writes(each, Integer.MAX_VALUE));
+  private boolean areEncodable(List<BoundExpression> expressions) {
+    return expressions.stream()
+        .allMatch(
+            each -> ExpressionCodec.writes(each, Integer.MAX_VALUE, transaction.isFinalized()));
   }
 
   private Fragment.@Nullable Groups groups(JoinAccess access) {
     Fragment.Groups groups =
-        access.groups() == null ? null : PushdownScan.groups(access.groups(), context);
+        access.groups() == null
+            ? null
+            : PushdownScan.groups(access.groups(), transaction.isFinalized(), context);
     UnaryOperator<BoundExpression> placed =
         each ->
             BoundTrees.remap(each, column -> Objects.requireNonNull(access.columns().get(column)));

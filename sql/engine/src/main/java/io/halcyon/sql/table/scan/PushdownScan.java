@@ -122,7 +122,7 @@ final class PushdownScan implements BatchSource {
           withConfigurations(SubqueryResultInliner.inline(folded, context), context);
       // Shards evaluate nothing that can fail ahead of a guard that only the router can check.
       if (pushesPredicates
-          && ExpressionCodec.writes(inlined, columns)
+          && ExpressionCodec.writes(inlined, columns, pushdown.finalized())
           && (residual.isEmpty() || !Fallibility.dependsOnRow(folded))) {
         pushed.add(inlined);
         originals.add(folded);
@@ -138,7 +138,10 @@ final class PushdownScan implements BatchSource {
         }
       }
     }
-    Fragment.Groups groups = states == null || !residual.isEmpty() ? null : groups(states, context);
+    Fragment.Groups groups =
+        states == null || !residual.isEmpty()
+            ? null
+            : groups(states, pushdown.finalized(), context);
     Set<Integer> returned = new HashSet<>(access.columns());
     residual.forEach(condition -> BoundTrees.addColumns(condition, returned));
     Fragment fragment =
@@ -148,7 +151,7 @@ final class PushdownScan implements BatchSource {
             pushed,
             groups == null ? returned.stream().sorted().toList() : List.of(),
             groups,
-            residual.isEmpty() ? ranking(pushdown.topN(), columns, context) : null,
+            residual.isEmpty() ? ranking(pushdown, columns, context) : null,
             // The router may drop rows, and a whole batch costs less than a further page.
             Math.clamp(access.rowsMax(), pushed.isEmpty() ? Batch.ROWS : 1, Integer.MAX_VALUE));
     return new PushdownScan(
@@ -190,7 +193,8 @@ final class PushdownScan implements BatchSource {
 
   /// Returns the top-N in a form that shards can evaluate; null if it cannot be pushed down.
   private static @Nullable TopN ranking(
-      @Nullable TopN topN, int columns, EvaluationContext context) {
+      PushdownSpec pushdown, int columns, EvaluationContext context) {
+    TopN topN = pushdown.topN();
     if (topN == null) {
       return null;
     }
@@ -200,19 +204,20 @@ final class PushdownScan implements BatchSource {
             .allMatch(key ->
                 Partials.isModest(key)
                     && StateCodec.writes(key.type())
-                    && ExpressionCodec.writes(key, columns))
+                    && ExpressionCodec.writes(key, columns, pushdown.finalized()))
         ? folded
         : null;
   }
 
   /// Returns the partial aggregation for the shards; null if it cannot be pushed down.
-  static Fragment.@Nullable Groups groups(GroupStates states, EvaluationContext context) {
+  static Fragment.@Nullable Groups groups(
+      GroupStates states, boolean finalized, EvaluationContext context) {
     List<BoundExpression> keys = new ArrayList<>();
     for (BoundExpression key : states.keys()) {
       BoundExpression folded = Folding.fold(key, context);
       if (!Partials.isModest(folded)
           || !StateCodec.writes(key.type())
-          || !ExpressionCodec.writes(folded, Integer.MAX_VALUE)) {
+          || !ExpressionCodec.writes(folded, Integer.MAX_VALUE, finalized)) {
         return null;
       }
       keys.add(folded);
@@ -221,7 +226,7 @@ final class PushdownScan implements BatchSource {
     for (BoundExpression.Aggregate aggregate : states.aggregates()) {
       BoundExpression.Aggregate folded =
           (BoundExpression.Aggregate) Folding.fold(aggregate, context);
-      if (!Partials.exist(folded)) {
+      if (!Partials.exist(folded, finalized)) {
         return null;
       }
       aggregates.add(folded);

@@ -299,7 +299,7 @@ public final class TableReader implements Tables {
     if (!scan.runsAtShards() || (scan.defersLock() && access.rowsMax() < Long.MAX_VALUE)) {
       return found;
     }
-    return found.withPushdown(scan.defersLock() ? PushdownSpec.NONE : pushdown);
+    return found.withPushdown((scan.defersLock() ? PushdownSpec.NONE : pushdown).in(transaction));
   }
 
   /// Opens a scan that locks the rows that it returns.

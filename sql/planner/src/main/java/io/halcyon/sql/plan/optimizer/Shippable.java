@@ -63,11 +63,12 @@ final class Shippable {
         && group.keys().stream()
             .allMatch(key -> Partials.isModest(key) && StateCodec.writes(key.type()))
         && group.aggregates().stream()
-            .allMatch(each -> Partials.exist((BoundExpression.Aggregate) folded(each)));
+            .allMatch(each -> Partials.exist((BoundExpression.Aggregate) folded(each), true));
   }
 
+  /// During an upgrade execution may refuse more, and then falls back to the router.
   private static boolean isEncodable(BoundExpression expression) {
-    return ExpressionCodec.writes(expression, Integer.MAX_VALUE);
+    return ExpressionCodec.writes(expression, Integer.MAX_VALUE, true);
   }
 
   private static BoundExpression folded(BoundExpression expression) {
