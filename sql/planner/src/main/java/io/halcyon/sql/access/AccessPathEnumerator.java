@@ -41,6 +41,9 @@ public final class AccessPathEnumerator {
   /// The ranges of an `OR` lose the order of the index, so they must be this much narrower.
   private static final double DISJUNCTION_GAIN_MIN = 2;
 
+  /// Without statistics, one range of a list is assumed to be this much narrower than a single one.
+  private static final double LISTED_RANGE = 0.05;
+
   private AccessPathEnumerator() {}
 
   /// Returns the paths of an access, the cheapest first; at least one.
@@ -213,11 +216,16 @@ public final class AccessPathEnumerator {
     double ranges = 0;
     boolean guessed = false;
     for (IndexMatch operand : match.operands()) {
-      read += estimateEntries(operand, selectivity);
+      boolean guesses = !operand.isUnique() && Lists.any(operand.bounds(), selectivity::guesses);
+      boolean closed = operand.lower() != null && operand.upper() != null;
+      read +=
+          Math.max(
+              1, estimateEntries(operand, selectivity) * (guesses && closed ? LISTED_RANGE : 1));
       ranges += Selectivity.combinations(operand.equal());
-      guessed |= !operand.isUnique() && Lists.any(operand.bounds(), selectivity::guesses);
+      guessed |= guesses;
     }
-    if (DISJUNCTION_GAIN_MIN * ranges <= Selectivity.combinations(whole.equal())) {
+    // The ranges lie within those of the conjuncts, whatever guesses say.
+    if (guessed || DISJUNCTION_GAIN_MIN * ranges <= Selectivity.combinations(whole.equal())) {
       read = Math.min(read, estimate.read() / DISJUNCTION_GAIN_MIN);
     }
     if (DISJUNCTION_GAIN_MIN * read <= estimate.read()) {

@@ -192,7 +192,11 @@ public final class RowSource implements BatchSource {
 
   /// Allows the scan to return NULLs for its first rows, which the consumer only counts.
   void discardFirst(long rows) {
-    skipper = OffsetSkipper.of(index, access, rows, context);
+    // An entry may have lost its row to an own write; see `fetched`.
+    skipper =
+        fetches && transaction.writeCount() > 0
+            ? null
+            : OffsetSkipper.of(index, access, rows, context);
     if (skipper != null) {
       limit = access.rowsMax();
       entries.hint(null);
