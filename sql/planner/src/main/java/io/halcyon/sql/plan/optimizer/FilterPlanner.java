@@ -3,6 +3,7 @@ package io.halcyon.sql.plan.optimizer;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.RowMembership;
 import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundExpression.QuantifiedArray;
 import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Filter;
@@ -128,7 +129,12 @@ record FilterPlanner(Planner planner) {
   /// Looking up the table's rows in the subquery then beats reading the subquery.
   private boolean outweighsTable(
       BoundExpression in, BoundQuery input, List<BoundExpression> conjuncts) {
-    double listed = planner.rules().listedRows(in);
+    double listed =
+        in instanceof QuantifiedArray any
+                && !any.all()
+                && any.array() instanceof Subquery(_, _, _, _, BoundQuery.Distinct(var read))
+            ? planner.estimator().ofSubquery(read).rows()
+            : planner.rules().listedRows(in);
     if (listed < LOOKED_UP_ROWS_MIN || !(input instanceof BoundQuery.Scan scan)) {
       return false;
     }
@@ -199,9 +205,9 @@ record FilterPlanner(Planner planner) {
     for (SubqueryToSemiJoin join : joins) {
       PhysicalPlan joined = semiJoin(node, rows, join, required);
       // The join loses the order, and sorting again would read all rows despite the limit.
-      if (rows.sorted() && !joined.sorted() && required.rowsMax() < RequiredProperties.ALL) {
-        checked.add(join.condition());
-      } else if (isCheaperForEachRow(join, rows, joined, required)) {
+      boolean losesOrder =
+          rows.sorted() && !joined.sorted() && required.rowsMax() < RequiredProperties.ALL;
+      if (losesOrder || isCheaperForEachRow(join, rows, joined)) {
         checked.add(join.condition());
       } else {
         rows = joined;
@@ -212,17 +218,16 @@ record FilterPlanner(Planner planner) {
 
   /// An `EXISTS` that runs for each row stops at its first match, where a join may read many.
   private boolean isCheaperForEachRow(
-      SubqueryToSemiJoin join,
-      PhysicalPlan input,
-      PhysicalPlan joined,
-      RequiredProperties required) {
+      SubqueryToSemiJoin join, PhysicalPlan input, PhysicalPlan joined) {
     BoundExpression test =
         join.condition() instanceof BoundExpression.Not not ? not.operand() : join.condition();
-    double joining = joined.cost().total() - input.cost().total();
+    // Under a limit, the join is priced for a part of its input.
+    PhysicalPlan outer =
+        joined.operator() instanceof PhysicalOperator.HashJoin hash ? hash.left() : input;
+    double joining = joined.cost().total() - outer.cost().total();
     return test instanceof Subquery
-        && required.rowsMax() == RequiredProperties.ALL
-        && joining > FOR_EACH_ROW_GAIN_MIN * CostModel.ROUND_TRIP * input.rows()
-        && joining > FOR_EACH_ROW_GAIN_MIN * planner.subqueries().of(List.of(test), input.rows());
+        && joining > FOR_EACH_ROW_GAIN_MIN * CostModel.ROUND_TRIP * outer.rows()
+        && joining > FOR_EACH_ROW_GAIN_MIN * planner.subqueries().of(List.of(test), outer.rows());
   }
 
   private PhysicalPlan semiJoin(

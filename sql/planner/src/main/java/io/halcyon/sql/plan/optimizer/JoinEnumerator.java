@@ -92,7 +92,9 @@ final class JoinEnumerator {
   }
 
   /// Returns a plan that streams the first rows of one input through the other joins.
-  PhysicalPlan drivenBy(int index, PhysicalPlan first) {
+  ///
+  /// @param keepsOrder whether the order of these rows must be kept
+  PhysicalPlan drivenBy(int index, PhysicalPlan first, boolean keepsOrder) {
     Tree leaf = leaves.get(index);
     Tree driver =
         new Tree(
@@ -100,7 +102,8 @@ final class JoinEnumerator {
             JoinInput.fixed(first, leaf.rows.estimate()),
             leaf.columns,
             first.rows() / leaf.rows.plan().rows());
-    return finish(greedy(driver, new JoinMethodSelector(planner, true, true))).withSorted(false);
+    return finish(greedy(driver, new JoinMethodSelector(planner, true, keepsOrder)))
+        .withSorted(false);
   }
 
   /// Repeatedly adds the connected input that yields the cheapest and smallest join, until all are
