@@ -216,13 +216,16 @@ public record KeyRanges(List<KeyRange> ranges, boolean exact) {
     return List.copyOf(sorted);
   }
 
-  /// Returns the distinct encodings of values, in key order.
+  /// Returns the distinct encodings of values, in key order. Stops once there are too many.
   private static List<byte[]> encoded(KeyPart part, List<@Nullable Object> values) {
     Set<byte[]> encoded = new TreeSet<>(Arrays::compareUnsigned);
     for (Object value : values) {
       byte[] bytes = encode(part, value);
       if (bytes != null) {
         encoded.add(bytes);
+      }
+      if (encoded.size() > RANGES_MAX) {
+        break;
       }
     }
     return List.copyOf(encoded);

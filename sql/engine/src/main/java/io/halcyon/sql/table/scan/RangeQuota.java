@@ -29,6 +29,8 @@ final class RangeQuota {
   private final NavigableMap<byte[], Integer> counts = new TreeMap<>(Arrays::compareUnsigned);
   private final List<KeyRange> postponed = new ArrayList<>();
   private long entriesEach;
+  // The matches in the range that shards are scanning.
+  private long delegated;
 
   private RangeQuota(IndexMatch match, int rows) {
     this.match = match;
@@ -74,6 +76,17 @@ final class RangeQuota {
       }
       counts.merge(key.toBytes(), 1, Integer::sum);
     }
+  }
+
+  /// Is called when shards take over the rest of a range.
+  void onDelegated() {
+    delegated = 0;
+  }
+
+  /// Counts matches that the shards have found, and returns whether their range has had enough.
+  boolean countDelegated(int matches) {
+    delegated += matches;
+    return delegated >= rows;
   }
 
   boolean isMet(KeyRange range) {

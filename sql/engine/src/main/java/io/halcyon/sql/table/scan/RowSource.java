@@ -256,6 +256,9 @@ public final class RowSource implements BatchSource {
 
   private void delegate(KeyRange rest) {
     entries.skipRemainder();
+    if (quota != null) {
+      quota.onDelegated();
+    }
     boolean mayFailBeyondLimit =
         access.rowsMax() < Long.MAX_VALUE
             && pushdown.groups() == null
@@ -317,6 +320,11 @@ public final class RowSource implements BatchSource {
       }
       Batch evaluated = pushesDownScan ? matchingFromShards() : null;
       if (evaluated != null) {
+        if (quota != null && quota.countDelegated(evaluated.size())) {
+          closePushdown();
+          heldBack.clear();
+          shards = null;
+        }
         return projected(evaluated);
       }
       if (!shouldContinue.test(examined * AccessCosts.entry(!fetches))) {

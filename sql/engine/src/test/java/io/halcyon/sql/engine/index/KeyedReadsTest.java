@@ -122,6 +122,13 @@ class KeyedReadsTest {
   }
 
   @Test
+  void shardsStopScanningARangeOnceItHasAMatch() {
+    String query =
+        "select * from tenants t where id = 1 and exists (select from items where tenant = t.id and doc + 0 > 400)";
+    assertThat(answer(query).entries()).isBetween(800L, 950L);
+  }
+
+  @Test
   void aLockingSubqueryRunsOnceAndItsKeysAreLookedUp() {
     INDEXED.run("begin");
     try {

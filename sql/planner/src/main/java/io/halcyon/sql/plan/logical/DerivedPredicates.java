@@ -95,6 +95,7 @@ public record DerivedPredicates(PlanningContext context, RelationDescriptor tabl
     UnaryOperator<String> prefix = PatternPrefix.of(call.function());
     if (prefix != null) {
       if (context.value(right) instanceof Constant(_, _, _, String pattern)
+          && !prefix.apply(pattern).isEmpty()
           && isValid(call, pattern)) {
         ofPrefix(
             BoundExpression.Relabel.collatingLike(Types.TEXT, left), prefix.apply(pattern), all);
@@ -126,9 +127,7 @@ public record DerivedPredicates(PlanningContext context, RelationDescriptor tabl
   /// The bounds hold only in code point order.
   private static void ofPrefix(BoundExpression text, String start, List<BoundExpression> all) {
     StringBuilder prefix = new StringBuilder(start);
-    if (prefix.isEmpty()) {
-      return;
-    }
+
     Comparisons.compare(
         text, ">=", new Constant(text.at(), Types.TEXT, -1, prefix.toString()), all);
     int last = prefix.codePointBefore(prefix.length());

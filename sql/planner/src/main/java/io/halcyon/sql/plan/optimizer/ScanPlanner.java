@@ -13,6 +13,8 @@ import io.halcyon.sql.bound.DeterminismAnalyzer;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.bound.TopN;
+import io.halcyon.sql.encoding.LossyKeys;
+import io.halcyon.sql.plan.logical.Comparisons;
 import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.plan.logical.DerivedPredicates;
 import io.halcyon.sql.plan.logical.Fallibility;
@@ -286,6 +288,19 @@ record ScanPlanner(Planner planner, BoundQuery.Scan scan) {
         || Lists.any(
             access.conditions(),
             each -> !bounds.contains(each) && BoundTrees.has(each, RuntimeValue.class))) {
+      return false;
+    }
+    List<Comparison> equal =
+        Lists.filter(
+            Comparison.among(bounds),
+            each -> each.kind() == Comparison.Kind.EQUAL || each.kind() == Comparison.Kind.IN);
+    // Execution tells the range of a matching row by its columns.
+    boolean filters = equal.size() < access.conditions().size();
+    if (Lists.any(
+        equal,
+        each ->
+            LossyKeys.isLossy(each.subject().type())
+                || (filters && !Comparisons.isColumn(each.subject())))) {
       return false;
     }
     // A list fixes a column within each range only if it bounds the keys.
