@@ -9,6 +9,7 @@ import io.halcyon.sql.bound.TableAccess;
 import io.halcyon.sql.encoding.EntryLayout;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.Conjunction;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.RowByRowRetry;
@@ -58,6 +59,8 @@ public final class RowSource implements BatchSource {
   private final RowDecoder decoder;
   private final Conjunction conditions;
   private @Nullable IndexConditionPushdown indexFilter;
+  private @Nullable RangeQuota quota;
+  private @Nullable OffsetSkipper skipper;
   private @Nullable RowLocker locker;
   private boolean pushesDownScan;
   private PushdownSpec pushdown = PushdownSpec.NONE;
@@ -181,6 +184,49 @@ public final class RowSource implements BatchSource {
     return this;
   }
 
+  /// Makes the scan leave each range after enough matches.
+  void limitBy(RangeQuota matches) {
+    quota = matches;
+    entries.limitBy(matches);
+  }
+
+  /// Allows the scan to return NULLs for its first rows, which the consumer only counts.
+  void discardFirst(long rows) {
+    // An entry may have lost its row to an own write; see `fetched`.
+    skipper =
+        fetches && transaction.writeCount() > 0
+            ? null
+            : OffsetSkipper.of(index, access, rows, context);
+    if (skipper != null) {
+      limit = access.rowsMax();
+      entries.hint(null);
+      entries.startWithFullPages();
+    }
+  }
+
+  /// Returns placeholders for the discarded rows of the next page; null at the end of the scan.
+  private @Nullable Batch skipped(OffsetSkipper offset) {
+    EntrySource.Page page = nextPage();
+    if (page == null) {
+      return null;
+    }
+    context.expressionMemory().onPageRead(page.bytes());
+    OffsetSkipper.Outcome outcome = offset.skip(page, decoder);
+    examined += page.keys().size() - (outcome.rest() == null ? 0 : outcome.rest().keys().size());
+    passed += outcome.skipped();
+    counter.matched(outcome.skipped());
+    if (fetches) {
+      unfetched = outcome.rest();
+    } else {
+      undecoded = outcome.rest();
+    }
+    skipper = offset.isDone() ? null : offset;
+    if (offset.isDone() && fetches && access.rowsMax() - passed >= Batch.ROWS) {
+      hint(Batch.ROWS);
+    }
+    return projected(Batches.nulls(access.relation().outputs(), outcome.skipped()));
+  }
+
   RowSource countedBy(ScanCounter counter) {
     this.counter = counter;
     return this;
@@ -210,6 +256,9 @@ public final class RowSource implements BatchSource {
 
   private void delegate(KeyRange rest) {
     entries.skipRemainder();
+    if (quota != null) {
+      quota.onDelegated();
+    }
     boolean mayFailBeyondLimit =
         access.rowsMax() < Long.MAX_VALUE
             && pushdown.groups() == null
@@ -271,10 +320,22 @@ public final class RowSource implements BatchSource {
       }
       Batch evaluated = pushesDownScan ? matchingFromShards() : null;
       if (evaluated != null) {
+        if (quota != null && quota.countDelegated(evaluated.size())) {
+          closePushdown();
+          heldBack.clear();
+          shards = null;
+        }
         return projected(evaluated);
       }
       if (!shouldContinue.test(examined * AccessCosts.entry(!fetches))) {
         return null;
+      }
+      if (skipper != null) {
+        Batch placeholders = skipped(skipper);
+        if (placeholders == null || placeholders.size() > 0) {
+          return placeholders;
+        }
+        continue;
       }
       EntrySource.Page page = undecoded == null ? nextFetched() : undecoded;
       if (page == null) {
@@ -286,6 +347,9 @@ public final class RowSource implements BatchSource {
       Batch rows = matchingRows(page);
       passed += rows.size();
       counter.matched(rows.size());
+      if (quota != null && rows.size() > 0) {
+        quota.count(rows);
+      }
       if (locker != null && page.lock() == null && rows.size() > 0) {
         RowLocker.Locked locked = locker.lock(rows);
         rows =

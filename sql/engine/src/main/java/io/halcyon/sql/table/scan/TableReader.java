@@ -290,10 +290,18 @@ public final class TableReader implements Tables {
     if (lock != null && lock.namedOnly()) {
       found.readLongPages();
     }
+    RangeQuota quota = lock == null && byTerms == null ? scan.quota() : null;
+    if (quota != null) {
+      found.limitBy(quota);
+    }
+    long discarded = scan.path().demand().discarded();
+    if (discarded > 0 && byTerms == null && !scan.runsAtShards()) {
+      found.discardFirst(discarded);
+    }
     if (!scan.runsAtShards() || (scan.defersLock() && access.rowsMax() < Long.MAX_VALUE)) {
       return found;
     }
-    return found.withPushdown(scan.defersLock() ? PushdownSpec.NONE : pushdown);
+    return found.withPushdown((scan.defersLock() ? PushdownSpec.NONE : pushdown).in(transaction));
   }
 
   /// Opens a scan that locks the rows that it returns.

@@ -8,6 +8,7 @@ import io.halcyon.sql.bound.BoundExpression.Subquery;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.Filter;
 import io.halcyon.sql.bound.BoundQuery.Project;
+import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.plan.estimate.CardinalityEstimator;
 import io.halcyon.sql.plan.estimate.Estimate;
@@ -32,6 +33,13 @@ record FilterPlanner(Planner planner) {
   /// A subquery may drive the read of an input that has at least this many times its rows.
   private static final double DRIVING_RATIO_MIN = 5;
 
+  /// A smaller `IN` subquery is read in about the time that a lookup in it takes.
+  private static final double LOOKED_UP_ROWS_MIN = 500;
+
+  /// A request for each row must be this much cheaper than a join, which is safer if the rows are
+  /// underestimated.
+  private static final double FOR_EACH_ROW_GAIN_MIN = 2;
+
   PhysicalPlan plan(Filter filter, RequiredProperties required) {
     List<BoundExpression> conjuncts = Conjuncts.of(filter.condition());
     List<BoundExpression> plain = new ArrayList<>();
@@ -45,7 +53,9 @@ record FilterPlanner(Planner planner) {
             && VolatileCalls.in(conjuncts).areUnobservable();
 
     for (BoundExpression conjunct : conjuncts) {
-      if (beforeLocks || planner.rules().isPushable(conjunct, conjuncts)) {
+      if (beforeLocks
+          || (planner.rules().isPushable(conjunct, conjuncts)
+              && !outweighsTable(conjunct, filter.input(), conjuncts))) {
         plain.add(conjunct);
         continue;
       }
@@ -91,7 +101,7 @@ record FilterPlanner(Planner planner) {
       BoundQuery input, List<BoundExpression> predicates, RequiredProperties required) {
     return switch (input) {
       case BoundQuery.Scan scan ->
-          new ScanPlanner(planner, scan).plan(withFirstFields(scan, predicates), required);
+          new ScanPlanner(planner, scan).plan(withFields(scan, predicates), required);
       case Project project ->
           new ProjectPlanner(planner).plan(project, List.copyOf(predicates), required);
       default ->
@@ -103,20 +113,36 @@ record FilterPlanner(Planner planner) {
     };
   }
 
-  /// Adds the indexable `a IN (SELECT …)` for each selective `(a, b) IN (SELECT …)`.
-  private List<BoundExpression> withFirstFields(
-      BoundQuery.Scan scan, List<BoundExpression> predicates) {
-    List<BoundExpression> all = new ArrayList<>(predicates);
+  /// Adds the indexable `a = ANY (…)` and `b = ANY (…)` for a selective `(a, b) IN (SELECT …)`.
+  /// Only one test gets them, so that all their arrays are columns of the same {@link KeyTuples}.
+  private List<BoundExpression> withFields(BoundQuery.Scan scan, List<BoundExpression> predicates) {
     for (BoundExpression predicate : predicates) {
-      QuantifiedArray in = RowMembership.ofFirstField(predicate);
-      if (in != null
-          && planner.rules().isPushable(in)
-          && in.array() instanceof Subquery values
-          && isMuchSmaller(values.query(), scan)) {
-        all.add(in);
+      RowMembership.Parts in = RowMembership.parts(predicate);
+      if (in != null && planner.rules().isPushable(predicate) && isMuchSmaller(in.rows(), scan)) {
+        return Conjuncts.union(predicates, in.impliedByField());
       }
     }
-    return all;
+    return predicates;
+  }
+
+  /// Returns whether an `IN` subquery has more rows than it costs to read the table without it.
+  /// Looking up the table's rows in the subquery then beats reading the subquery.
+  private boolean outweighsTable(
+      BoundExpression in, BoundQuery input, List<BoundExpression> conjuncts) {
+    double listed =
+        in instanceof QuantifiedArray any
+                && !any.all()
+                && any.array() instanceof Subquery(_, _, _, _, BoundQuery.Distinct(var read))
+            ? planner.estimator().ofSubquery(read).rows()
+            : planner.rules().listedRows(in);
+    if (listed < LOOKED_UP_ROWS_MIN || !(input instanceof BoundQuery.Scan scan)) {
+      return false;
+    }
+    List<BoundExpression> others =
+        Lists.filter(
+            conjuncts, each -> !BoundTrees.has(each, Subquery.class) && Conjuncts.movable(each));
+    PhysicalPlan table = new ScanPlanner(planner, scan).plan(others, RequiredProperties.all(scan));
+    return table.cost().total() + DRIVING_RATIO_MIN * table.rows() < listed;
   }
 
   private boolean isMuchSmaller(BoundQuery subquery, BoundQuery input) {
@@ -179,13 +205,29 @@ record FilterPlanner(Planner planner) {
     for (SubqueryToSemiJoin join : joins) {
       PhysicalPlan joined = semiJoin(node, rows, join, required);
       // The join loses the order, and sorting again would read all rows despite the limit.
-      if (rows.sorted() && !joined.sorted() && required.rowsMax() < RequiredProperties.ALL) {
+      boolean losesOrder =
+          rows.sorted() && !joined.sorted() && required.rowsMax() < RequiredProperties.ALL;
+      if (losesOrder || isCheaperForEachRow(join, rows, joined)) {
         checked.add(join.condition());
       } else {
         rows = joined;
       }
     }
     return check(node, rows, checked, required);
+  }
+
+  /// An `EXISTS` that runs for each row stops at its first match, where a join may read many.
+  private boolean isCheaperForEachRow(
+      SubqueryToSemiJoin join, PhysicalPlan input, PhysicalPlan joined) {
+    BoundExpression test =
+        join.condition() instanceof BoundExpression.Not not ? not.operand() : join.condition();
+    // Under a limit, the join is priced for a part of its input.
+    PhysicalPlan outer =
+        joined.operator() instanceof PhysicalOperator.HashJoin hash ? hash.left() : input;
+    double joining = joined.cost().total() - outer.cost().total();
+    return test instanceof Subquery
+        && joining > FOR_EACH_ROW_GAIN_MIN * CostModel.ROUND_TRIP * outer.rows()
+        && joining > FOR_EACH_ROW_GAIN_MIN * planner.subqueries().of(List.of(test), outer.rows());
   }
 
   private PhysicalPlan semiJoin(

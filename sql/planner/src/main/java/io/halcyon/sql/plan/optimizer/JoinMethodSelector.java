@@ -2,6 +2,7 @@ package io.halcyon.sql.plan.optimizer;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.plan.estimate.Estimate;
 import io.halcyon.sql.plan.logical.JoinKey;
@@ -45,6 +46,9 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
   /// An inner join can hash its left input too, after it has read ahead in both.
   private static final double REVERSAL = 1.1;
 
+  /// The step of a recursion is priced for one round, and is assumed to run this many.
+  private static final double ASSUMED_ROUNDS = 10;
+
   /// @param rows the estimated number of output rows
   /// @param needed the output columns that are read above the join
   PhysicalPlan join(
@@ -64,6 +68,11 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
             kind, left, right, condition, Collections.unmodifiableList(columns), rows, needed);
     PhysicalPlan hashed = hash(join, null);
     PhysicalPlan best = atRouter(join, hashed);
+    if (!(best.operator() instanceof PhysicalOperator.HashJoin hash
+        && hash.restriction() != null
+        && JoinInput.seeks(hash.restriction().plan()))) {
+      best = best.orCheaper(keptAcrossRounds(join));
+    }
     // Shards evaluate whole pages, even if only a few rows are consumed.
     return streaming ? best : best.orCheaper(planner.fragments().of(hashed, best));
   }
@@ -169,13 +178,36 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
     return join.hashed(filter, first.plus(right.cost().blocking()).plus(work));
   }
 
+  /// Returns the hash join that reads its right input once for all rounds of a recursion; null if
+  /// the join is not between the work table and rows that stay the same.
+  private @Nullable PhysicalPlan keptAcrossRounds(Candidate join) {
+    PhysicalPlan left = join.left.plan();
+    PhysicalPlan right = join.right.plan();
+    BoundQuery.WorkTable working = planner.workTableIn(left);
+    if (working == null
+        || join.kind == JoinKind.RIGHT
+        || join.kind == JoinKind.FULL
+        || join.condition.keys().isEmpty()
+        || !join.right.isDeterministic()
+        || !CostModel.fitsInMemory(
+            MISESTIMATE * right.rows(), right.width(), planner.context().memoryBytes())) {
+      return null;
+    }
+    double building = right.cost().total() + right.rows() * CostModel.HASH_INSERT;
+    return join.by(
+        new PhysicalOperator.HashJoin(
+            join.kind, left, right, join.condition, join.needed, null, working),
+        left.cost().plus(building / ASSUMED_ROUNDS + left.rows() * CostModel.HASH_PROBE));
+  }
+
   private @Nullable PhysicalPlan lookup(Candidate join, List<JoinKey> keys) {
     if (!join.right.allows(planner, RuleName.LOOKUP_JOIN)) {
       return null;
     }
     PhysicalPlan left = join.left.plan();
     Estimate batch = join.left.estimate().withRows(Math.min(left.rows(), Batch.ROWS));
-    JoinInput.Restricted matches = join.right.restricted(planner, keys, values(batch, keys), true);
+    JoinInput.Restricted matches =
+        join.right.restricted(planner, keys, wanted(join, batch, keys, true));
     PhysicalPlan each = matches.plan();
     if (!JoinInput.seeks(each)
         || !CostModel.fitsInMemory(each.rows(), each.width(), LOOKUP_BYTES_MAX)) {
@@ -214,7 +246,7 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
       return null;
     }
     JoinInput.Restricted matches =
-        join.right.restricted(planner, keys, values(join.left.estimate(), keys), byIndex);
+        join.right.restricted(planner, keys, wanted(join, join.left.estimate(), keys, byIndex));
     return hash(
         join,
         new Restriction(
@@ -224,15 +256,25 @@ record JoinMethodSelector(Planner planner, boolean streaming, boolean keepsOrder
             streaming || byIndex ? rowsMax : FILTER_ACTUAL_ROWS_MAX));
   }
 
-  /// Returns the number of distinct values of each key, rounded down to three significant bits so
+  private static JoinInput.Keys wanted(
+      Candidate join, Estimate left, List<JoinKey> keys, boolean byIndex) {
+    boolean oneMatchDecides =
+        byIndex
+            && !join.kind.pairs()
+            && join.condition.residual().isEmpty()
+            && keys.size() == join.condition.keys().size();
+    return new JoinInput.Keys(
+        Lists.map(keys, key -> values(left, List.of(key))),
+        values(left, keys),
+        byIndex,
+        oneMatchDecides ? 1 : RequiredProperties.ALL);
+  }
+
+  /// Returns the number of distinct values of some keys, rounded down to three significant bits so
   /// that join orders can share plans.
-  private static List<Integer> values(Estimate left, List<JoinKey> keys) {
-    return Lists.map(
-        keys,
-        key -> {
-          int count = (int) Math.round(left.groups(List.of(key.left())));
-          return count & -Math.max(1, Integer.highestOneBit(count) >> 2);
-        });
+  private static int values(Estimate left, List<JoinKey> keys) {
+    int count = (int) Math.round(left.groups(Lists.map(keys, JoinKey::left)));
+    return count & -Math.max(1, Integer.highestOneBit(count) >> 2);
   }
 
   private @Nullable PhysicalPlan merge(Candidate join) {
