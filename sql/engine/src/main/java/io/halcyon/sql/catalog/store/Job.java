@@ -160,7 +160,17 @@ public record Job(
   /// @param timestamp the HLC timestamp at which the job ended
   /// @param rows the number of rows processed
   /// @param problem null if the job succeeded
-  public record End(long timestamp, long rows, @Nullable StoredError problem) {}
+  /// @param drawn the last value of each sequence that the job has used, in the order of the draws
+  public record End(
+      long timestamp,
+      long rows,
+      @Nullable StoredError problem,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<DrawnValue> drawn) {
+    public End {
+      // The field is absent if there are none.
+      drawn = drawn == null ? List.of() : List.copyOf(drawn);
+    }
+  }
 
   /// The stored form of an error.
   public record StoredError(
@@ -206,12 +216,12 @@ public record Job(
   }
 
   /// @param problem null if the job succeeded
-  Job ended(long timestamp, long rows, @Nullable SqlError problem) {
+  Job ended(long timestamp, long rows, List<DrawnValue> drawn, @Nullable SqlError problem) {
     State last = State.SUCCEEDED;
     if (problem != null) {
       last = problem.sqlState().equals(SqlState.QUERY_CANCELED) ? State.CANCELED : State.FAILED;
     }
-    End how = new End(timestamp, rows, problem == null ? null : StoredError.of(problem));
+    End how = new End(timestamp, rows, problem == null ? null : StoredError.of(problem), drawn);
     return new Job(
         id, statement, table, reach, asker, last, owner, resumed, how, subscription, move);
   }

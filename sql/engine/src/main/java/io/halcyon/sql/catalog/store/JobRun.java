@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog.store;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,15 +13,17 @@ import org.jspecify.annotations.Nullable;
 /// @param checkpoint null before the first checkpoint
 /// @param setbacks the number of takeovers since the job last made progress
 /// @param trouble the reason for the last interruption; null if there was none or it is unknown
+/// @param drawn the sequence values as of the checkpoint
 public record JobRun(
     long until,
     List<Integer> positions,
     @Nullable Checkpoint checkpoint,
     int setbacks,
-    @Nullable String trouble) {
+    @Nullable String trouble,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<DrawnValue> drawn) {
 
   /// The initial state of a new job.
-  public static final JobRun FIRST = new JobRun(0, List.of(), null, 0, null);
+  public static final JobRun FIRST = new JobRun(0, List.of(), null, 0, null, List.of());
 
   /// A point from which a job can resume. At `draftsAt`, its shadow storage held exactly the
   /// entries for the rows before `next`, as those rows were at `rowsAt`.
@@ -44,6 +47,8 @@ public record JobRun(
 
   public JobRun {
     positions = List.copyOf(positions);
+    // The field is absent if there are none.
+    drawn = drawn == null ? List.of() : List.copyOf(drawn);
   }
 
   /// Returns the number of rows processed.
@@ -57,24 +62,24 @@ public record JobRun(
   }
 
   public JobRun leasedUntil(long timestamp) {
-    return new JobRun(timestamp, positions, checkpoint, setbacks, trouble);
+    return new JobRun(timestamp, positions, checkpoint, setbacks, trouble, drawn);
   }
 
-  public JobRun withCheckpoint(Checkpoint now, List<Integer> taken) {
+  public JobRun withCheckpoint(Checkpoint now, List<Integer> taken, List<DrawnValue> values) {
     return now.rows() > (checkpoint == null ? 0 : checkpoint.rows())
-        ? new JobRun(until, taken, now, 0, null)
-        : new JobRun(until, taken, now, setbacks, trouble);
+        ? new JobRun(until, taken, now, 0, null, values)
+        : new JobRun(until, taken, now, setbacks, trouble, values);
   }
 
   public JobRun afterTakeover() {
-    return new JobRun(until, positions, checkpoint, setbacks + 1, trouble);
+    return new JobRun(until, positions, checkpoint, setbacks + 1, trouble, drawn);
   }
 
   public JobRun withoutSetbacks() {
-    return new JobRun(until, positions, checkpoint, 0, null);
+    return new JobRun(until, positions, checkpoint, 0, null, drawn);
   }
 
   public JobRun interruptedBy(String problem) {
-    return new JobRun(until, positions, checkpoint, setbacks, problem);
+    return new JobRun(until, positions, checkpoint, setbacks, problem, drawn);
   }
 }

@@ -107,7 +107,17 @@ public final class JobStore {
   /// @param problem null if the job succeeded
   public static void end(
       ReadsAndWrites transaction, Job job, long rows, @Nullable SqlError problem) {
-    Job ended = job.ended(transaction.readTimestamp(), rows, problem);
+    end(transaction, job, rows, List.of(), problem);
+  }
+
+  /// Like the other `end`, for a job that may have drawn values from sequences.
+  public static void end(
+      ReadsAndWrites transaction,
+      Job job,
+      long rows,
+      List<DrawnValue> drawn,
+      @Nullable SqlError problem) {
+    Job ended = job.ended(transaction.readTimestamp(), rows, drawn, problem);
     transaction.putWithTtl(key(CatalogIndex.JOBS, job.id()), format(ended), RETENTION);
   }
 
@@ -116,7 +126,9 @@ public final class JobStore {
     Job.End end = job.end();
     Job.StoredError problem = end == null ? null : end.problem();
     if (end != null && problem != null && !problem.message().equals(ERASED)) {
-      Job erased = job.ended(end.timestamp(), end.rows(), new SqlError(problem.sqlState(), ERASED));
+      Job erased =
+          job.ended(
+              end.timestamp(), end.rows(), end.drawn(), new SqlError(problem.sqlState(), ERASED));
       transaction.putWithTtl(key(CatalogIndex.JOBS, job.id()), format(erased), RETENTION);
     }
   }

@@ -431,6 +431,10 @@ public final class AdvisoryLocks implements AutoCloseable {
         });
   }
 
+  public synchronized boolean holdsAny() {
+    return !held.isEmpty();
+  }
+
   @Override
   public void close() {
     transactionEnded();

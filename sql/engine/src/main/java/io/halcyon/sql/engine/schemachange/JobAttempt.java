@@ -7,6 +7,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.CheckpointKeys;
+import io.halcyon.sql.catalog.store.DrawnValue;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
@@ -320,7 +321,7 @@ public final class JobAttempt implements AutoCloseable {
     if (stored == null) {
       throw new Outdated("its checkpoint expired");
     }
-    return lease.run().withCheckpoint(stored, positions);
+    return lease.run().withCheckpoint(stored, positions, drawn());
   }
 
   private static void requireCurrent(DryRun dryRun, CatalogSnapshot committed) {
@@ -349,7 +350,7 @@ public final class JobAttempt implements AutoCloseable {
         throw new Outdated("its names now resolve to different objects");
       }
       runner.complete(before, changed, pass, session);
-      JobStore.end(transaction.storage(), job, pass == null ? 0 : pass.rows(), null);
+      JobStore.end(transaction.storage(), job, pass == null ? 0 : pass.rows(), drawn(), null);
       var _ = transaction.commit(Long.MAX_VALUE);
       modifications.add(transaction.tableModifier().modifiedRows().counts());
     } catch (HalcyonException e) {
@@ -412,6 +413,15 @@ public final class JobAttempt implements AutoCloseable {
     JobSession session = sessions.open(submitter, database, catalog, timeout.cancelled());
     openSessions.add(session);
     return session.context();
+  }
+
+  /// Returns the last value of each sequence that this attempt or an earlier one has used.
+  List<DrawnValue> drawn() {
+    List<DrawnValue> all = lease.run().drawn();
+    for (JobSession session : openSessions) {
+      all = DrawnValue.latest(all, session.drawn().get());
+    }
+    return all;
   }
 
   /// Releases the advisory locks that the job's expressions acquired.

@@ -69,12 +69,16 @@ public final class JobControl {
   /// could conflict with a renewal.
   private void cancel(ReadsAndWrites transaction, Job job, String message) {
     if (job.end() == null) {
-      long rows =
+      JobRun run =
           storage
               .readSnapshot(snapshot -> Optional.ofNullable(JobStore.run(snapshot, job.id())))
-              .map(JobRun::rows)
-              .orElse(0L);
-      JobStore.end(transaction, job, rows, new SqlError(SqlState.QUERY_CANCELED, message));
+              .orElse(JobRun.FIRST);
+      JobStore.end(
+          transaction,
+          job,
+          run.rows(),
+          run.drawn(),
+          new SqlError(SqlState.QUERY_CANCELED, message));
     }
   }
 

@@ -6,6 +6,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableMove;
+import io.halcyon.sql.catalog.store.DrawnValue;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
@@ -18,6 +19,7 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageReads;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -157,7 +159,7 @@ public final class JobLease implements AutoCloseable {
                       .formatted(job.subscription() == 0 ? "schema change" : "subscription", id))
               .withDetail(run.trouble())
               .withHint("No changes were applied. Run halcyon doctor, then retry the statement.");
-      JobStore.end(transaction, job, run.rows(), stuck);
+      JobStore.end(transaction, job, run.rows(), run.drawn(), stuck);
     }
     JobStore.removeRun(transaction, id);
     return Optional.empty();
@@ -284,9 +286,9 @@ public final class JobLease implements AutoCloseable {
   /// Marks the job as failed; its changes have no effect.
   ///
   /// @throws Lost if the lease is already lost
-  synchronized void fail(SqlError problem) {
+  synchronized void fail(SqlError problem, List<DrawnValue> drawn) {
     storage.update(transaction -> {
-      JobStore.end(transaction, readOwnedJob(transaction), run.rows(), problem);
+      JobStore.end(transaction, readOwnedJob(transaction), run.rows(), drawn, problem);
       JobStore.removeRun(transaction, job.id());
     });
   }

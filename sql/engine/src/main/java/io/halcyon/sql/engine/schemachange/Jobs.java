@@ -7,8 +7,10 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TableMove;
+import io.halcyon.sql.catalog.store.DrawnValue;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobStore;
 import io.halcyon.sql.engine.catalog.CatalogCache;
@@ -147,14 +149,42 @@ public final class Jobs implements AutoCloseable {
   /// Runs a statement as a job, and returns when the job has succeeded.
   ///
   /// @param backfill the backfill plan that the statement has just produced
+  /// @param session receives the sequence values that the job has drawn, even if it fails
   /// @param cancelled whether to cancel the job
   /// @throws SqlError if the job has not succeeded; 57P01 or 40003 if it still may
   public void run(
       Statement statement,
       BackfillPlan backfill,
       Job.Submitter submitter,
+      WaitingSession session,
       BooleanSupplier cancelled) {
-    run(Printer.print(statement), backfill.after(), backfill.tables(), submitter, cancelled);
+    TableDescriptor table = backfill.after();
+    Outcome outcome =
+        runToEnd(Printer.print(statement), table, backfill.tables(), submitter, cancelled);
+    if (!outcome.drawn().isEmpty()) {
+      List<SequenceDescriptor> owned = catalogs.current().sequencesOf(table.id());
+      outcome.drawn().forEach(each -> session.onDrawn(committedId(each, owned), each.value()));
+    }
+    outcome.requireSuccess();
+  }
+
+  private static int committedId(DrawnValue drawn, List<SequenceDescriptor> owned) {
+    return owned.stream()
+        .filter(sequence -> sequence.positionKey() == drawn.position())
+        .map(SequenceDescriptor::id)
+        .findFirst()
+        .orElse(drawn.sequence());
+  }
+
+  /// How a job or an attempt has ended.
+  ///
+  /// @param problem null if it has succeeded
+  private record Outcome(@Nullable SqlError problem, List<DrawnValue> drawn) {
+    void requireSuccess() {
+      if (problem != null) {
+        throw problem;
+      }
+    }
   }
 
   /// @param subject the object that the statement changes
@@ -165,16 +195,29 @@ public final class Jobs implements AutoCloseable {
       Set<Integer> read,
       Job.Submitter submitter,
       BooleanSupplier cancelled) {
+    runToEnd(statement, subject, read, submitter, cancelled).requireSuccess();
+  }
+
+  private Outcome runToEnd(
+      String statement,
+      Descriptor subject,
+      Set<Integer> read,
+      Job.Submitter submitter,
+      BooleanSupplier cancelled) {
     JobLease lease = JobLease.ofNew(storage, leaseDuration, statement, subject, read, submitter);
     int id = lease.job().id();
-    runInSession(lease, cancelled);
+    Outcome own = runJob(lease, cancelled);
+    if (own != null) {
+      return own;
+    }
     for (int failed = 0; ; LockWaitTimeout.sleep(POLL_INTERVAL)) {
       if (isClosed()) {
         throw continuesInBackground(id, SqlState.ADMIN_SHUTDOWN, "the router is shutting down");
       }
       try {
-        if (pollJob(id, cancelled)) {
-          return;
+        Outcome polled = pollJob(id, cancelled);
+        if (polled != null) {
+          return polled;
         }
         failed = 0;
       } catch (HalcyonException e) {
@@ -222,33 +265,18 @@ public final class Jobs implements AutoCloseable {
         .withHint("SHOW JOBS shows its progress; CANCEL JOB %d cancels it.".formatted(id));
   }
 
-  /// Polls a job, and takes it over if its lease has expired. Returns whether it has succeeded.
-  ///
-  /// @throws SqlError the job's error, if it has failed
-  private boolean pollJob(int id, BooleanSupplier cancelled) {
+  /// Polls a job, and takes it over if its lease has expired. Returns null if it has not ended.
+  private @Nullable Outcome pollJob(int id, BooleanSupplier cancelled) {
     if (cancelled.getAsBoolean()) {
       control.cancelForSubmitter(id);
     }
     Job.End end = control.endOf(id);
     if (end == null) {
       JobLease lease = JobLease.takeOver(storage, leaseDuration, id);
-      if (lease != null) {
-        runInSession(lease, cancelled);
-      }
-      return false;
+      return lease == null ? null : runJob(lease, cancelled);
     }
     Job.StoredError problem = end.problem();
-    if (problem != null) {
-      throw problem.error();
-    }
-    return true;
-  }
-
-  private void runInSession(JobLease lease, BooleanSupplier cancelled) {
-    SqlError unstored = runJob(lease, cancelled);
-    if (unstored != null) {
-      throw unstored;
-    }
+    return new Outcome(problem == null ? null : problem.error(), end.drawn());
   }
 
   /// Returns the error without its text if the text may quote pinned rows, because job records are
@@ -266,8 +294,9 @@ public final class Jobs implements AutoCloseable {
 
   /// Runs a job until it ends or must be taken over.
   ///
-  /// @return the error that ended the job, if it was stored without its text
-  private @Nullable SqlError runJob(JobLease lease, BooleanSupplier cancelled) {
+  /// @return null unless this attempt has ended the job. An error has its text, even if it was
+  ///   stored without
+  private @Nullable Outcome runJob(JobLease lease, BooleanSupplier cancelled) {
     Job job = lease.job();
     log.atInfo()
         .addKeyValue("job", job.id())
@@ -279,25 +308,24 @@ public final class Jobs implements AutoCloseable {
         runSubscription(lease);
         return null;
       }
-      SqlError problem = attempt(lease, cancelled);
-      SqlError unstored = null;
+      Outcome outcome = attempt(lease, cancelled);
+      SqlError problem = outcome.problem();
+      boolean interrupted = problem != null && isTransient(problem);
       if (problem == null) {
         lease.removeRunRecord();
-      } else if (isTransient(problem)) {
+      } else if (interrupted) {
         String trouble = redacted(job, problem).orElse(problem).message();
         lease.renew(_ -> lease.run().interruptedBy(trouble));
       } else {
-        Optional<SqlError> redacted = redacted(job, problem);
-        lease.fail(redacted.orElse(problem));
-        unstored = redacted.isPresent() ? problem : null;
+        lease.fail(redacted(job, problem).orElse(problem), outcome.drawn());
       }
       // Do not log the message, which may quote rows.
       log.atInfo()
           .addKeyValue("job", job.id())
           .addKeyValue(
               "sqlstate", problem == null ? SqlState.SUCCESSFUL_COMPLETION : problem.sqlState())
-          .log(problem != null && isTransient(problem) ? "job interrupted" : "job ended");
-      return unstored;
+          .log(interrupted ? "job interrupted" : "job ended");
+      return interrupted ? null : outcome;
     } catch (JobLease.Lost | HalcyonException e) {
       log.atInfo()
           .addKeyValue("job", job.id())
@@ -316,8 +344,7 @@ public final class Jobs implements AutoCloseable {
     }
   }
 
-  /// Returns null if the job has succeeded.
-  private @Nullable SqlError attempt(JobLease lease, BooleanSupplier cancelled) {
+  private Outcome attempt(JobLease lease, BooleanSupplier cancelled) {
     LockWaitTimeout timeout = new LockWaitTimeout(clock, cancelled, 0);
     Runnable checkCancelled =
         () -> {
@@ -327,6 +354,14 @@ public final class Jobs implements AutoCloseable {
           timeout.requireUncancelled();
         };
     try (JobAttempt attempt = attempts.create(lease, checkCancelled)) {
+      SqlError problem = errorOf(attempt);
+      return new Outcome(problem, attempt.drawn());
+    }
+  }
+
+  /// Runs an attempt, and returns null if the job has succeeded.
+  private static @Nullable SqlError errorOf(JobAttempt attempt) {
+    try {
       attempt.run();
       return null;
     } catch (SqlError e) {

@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.context.RoleSwitch;
 import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
+import io.halcyon.sql.context.SessionRandom;
 import io.halcyon.sql.ddl.DdlExecutor;
 import io.halcyon.sql.ddl.edit.DdlReadSet;
 import io.halcyon.sql.encoding.KeyRange;
@@ -164,8 +165,20 @@ public record SchemaChangeRunner(
   }
 
   /// Returns whether a backfill has the same outcome in a job as in its session.
-  public boolean mayBeJob(BackfillPlan backfill) {
-    return isOnline(backfill) && !backfills.sessionUse(backfill).needsSession();
+  public boolean mayBeJob(BackfillPlan backfill, WaitingSession session, SessionContext context) {
+    return isOnline(backfill)
+        && !Lists.any(
+            backfills.sessionUse(backfill).needs(),
+            need ->
+                switch (need) {
+                  case SESSION -> true;
+                  case NAMES -> !transaction.temporary().isEmpty();
+                  case SEED ->
+                      context.random() instanceof SessionRandom random && random.isSeeded();
+                  case TRANSACTION_LOCKS -> session.holdsAdvisoryLocks();
+                  // A router of the previous release would not record the values.
+                  case SEQUENCE_VALUES -> !transaction.engineStorage().isFinalized();
+                });
   }
 
   /// Finishes the statement after its catalog change: backfill, final checks and audit.

@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.store.DrawnValue;
 import io.halcyon.sql.context.RecordedInputs;
 import io.halcyon.sql.context.SequenceAccess;
 import io.halcyon.sql.context.SequenceAccess.SequencePosition;
@@ -18,7 +19,9 @@ import io.halcyon.sql.engine.transaction.ObservedState;
 import io.halcyon.sql.engine.transaction.WriteAccess;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.pgcatalog.schema.RelationArgument;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
@@ -88,11 +91,7 @@ public final class SessionSequences {
       privileges.require(Privilege.USAGE, sequence.id());
     }
     requireWritable(sequence, "nextval()");
-    LongConsumer drawn =
-        value -> {
-          setCurrent(sequence.id(), value);
-          last = sequence.id();
-        };
+    LongConsumer drawn = value -> onDrawn(sequence.id(), value);
     boolean explicit = order.isExplicit(sequence);
     order.beforeDraw(sequence, explicit);
     // A sequence that was restarted has another descriptor, and so gives no value of before.
@@ -177,6 +176,22 @@ public final class SessionSequences {
     last = null;
     // No restart may bring the values back: the session may have another user by then.
     onTransactionEnd();
+  }
+
+  /// Sets `currval` and `lastval`.
+  public void onDrawn(int sequence, long value) {
+    setCurrent(sequence, value);
+    last = sequence;
+  }
+
+  /// Returns the `currval` of each sequence that has one, that of `lastval` last.
+  public List<DrawnValue> drawn(CatalogSnapshot catalog) {
+    List<DrawnValue> all = new ArrayList<>();
+    taken.forEach((id, value) ->
+        all.add(
+            id.equals(last) ? all.size() : 0,
+            new DrawnValue(id, sequence(catalog, id).positionKey(), value)));
+    return all;
   }
 
   private void setCurrent(int sequence, long value) {

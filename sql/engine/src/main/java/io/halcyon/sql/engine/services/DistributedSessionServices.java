@@ -30,6 +30,7 @@ import io.halcyon.sql.engine.lock.AdvisoryLocks;
 import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.schemachange.JobControl;
 import io.halcyon.sql.engine.schemachange.JobSession;
+import io.halcyon.sql.engine.schemachange.WaitingSession;
 import io.halcyon.sql.engine.sequence.SequenceReservations;
 import io.halcyon.sql.engine.sequence.Sequences;
 import io.halcyon.sql.engine.sequence.SessionSequences;
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /// Assembles the services that the engine provides to the statements of one session, and attaches
 /// them to each statement. Those that need no engine are the SQL session's. Owned by the session's
 /// thread.
-public final class DistributedSessionServices implements SessionServices {
+public final class DistributedSessionServices implements SessionServices, WaitingSession {
   private final AttachedStatement statement;
   private final PhysicalClock physicalClock;
   private final BooleanSupplier cancelled;
@@ -153,7 +154,18 @@ public final class DistributedSessionServices implements SessionServices {
   /// @param jobCatalog supplies the catalog in which names are resolved
   public JobSession attachToJob(SessionContext submitter, Supplier<CatalogSnapshot> jobCatalog) {
     statement.attachJob(submitter, jobCatalog);
-    return new JobSession(submitter.with(this), locks::close);
+    return new JobSession(
+        submitter.with(this), () -> sequenceState.drawn(jobCatalog.get()), locks::close);
+  }
+
+  @Override
+  public boolean holdsAdvisoryLocks() {
+    return locks.holdsAny();
+  }
+
+  @Override
+  public void onDrawn(int sequence, long value) {
+    sequenceState.onDrawn(sequence, value);
   }
 
   /// Returns whether a context is that of the statement last passed to {@link #attachTo}.

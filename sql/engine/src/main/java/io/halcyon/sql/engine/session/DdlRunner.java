@@ -11,6 +11,7 @@ import io.halcyon.sql.engine.schemachange.Backfills;
 import io.halcyon.sql.engine.schemachange.Jobs;
 import io.halcyon.sql.engine.schemachange.SchemaChangeRunner;
 import io.halcyon.sql.engine.schemachange.TablespaceMove;
+import io.halcyon.sql.engine.schemachange.WaitingSession;
 import io.halcyon.sql.engine.subscription.Sources;
 import io.halcyon.sql.engine.subscription.SubscriptionSetup;
 import io.halcyon.sql.engine.transaction.EngineTransaction;
@@ -77,10 +78,13 @@ record DdlRunner(
       move.requireTransactional();
     }
     BackfillPlan backfill = changed.backfill();
-    if (autocommit && backfill != null && runner.mayBeJob(backfill)) {
+    if (autocommit
+        && backfill != null
+        && context.services() instanceof WaitingSession session
+        && runner.mayBeJob(backfill, session, context)) {
       // The job has transactions of its own.
       current.discard();
-      jobs.run(statement, backfill, Job.Submitter.of(context, database), cancelled);
+      jobs.run(statement, backfill, Job.Submitter.of(context, database), session, cancelled);
     } else {
       new SubscriptionSetup(sources, jobs, transaction, context, cancelled)
           .complete(statement, before);

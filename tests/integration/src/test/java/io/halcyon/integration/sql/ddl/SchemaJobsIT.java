@@ -45,7 +45,7 @@ class SchemaJobsIT {
   /// An expression that blocks a job after its first pages while another session holds advisory
   /// lock 1.
   private static final String HALTING =
-      "case when id = 20000 then length(pg_advisory_lock_shared(least(nextval('seen'), 1))::text) else 0 end";
+      "case when id = 20000 then length(pg_advisory_xact_lock_shared(least(nextval('seen'), 1))::text) else 0 end";
 
   private static EmbeddedCluster cluster;
   private static int schemas;
