@@ -60,8 +60,9 @@ public final class LeaseStore {
     transaction.put(key(CatalogIndex.FENCES, change), value(until));
   }
 
+  /// Only its owner writes a fence, so the deletion needs no conflict check.
   public static void removeFence(StorageWrites transaction, long change) {
-    transaction.delete(key(CatalogIndex.FENCES, change));
+    transaction.putDerived(key(CatalogIndex.FENCES, change), null);
   }
 
   /// Returns the key of a table's metadata lock.

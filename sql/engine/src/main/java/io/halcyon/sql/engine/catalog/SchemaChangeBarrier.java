@@ -15,6 +15,7 @@ import io.halcyon.sql.engine.lock.LockWaitTimeout;
 import io.halcyon.sql.engine.lock.MetadataLocks;
 import io.halcyon.sql.storage.LeaseRenewer;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TableUses;
 import io.halcyon.sql.storage.TransactionLifecycle;
 import io.halcyon.sql.storage.WaitTimer;
@@ -67,7 +68,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   private static final int BACKOFF_FACTOR = 4;
 
   private final Storage storage;
-  private final long id = Randomness.identity();
+
   private final CatalogLeases leases;
   private final PhysicalClock clock;
   private final BooleanSupplier locking;
@@ -87,11 +88,13 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   // Locks that are held until the end, even while the DDL waits for a row.
   private final List<MetadataLocks> strictLocks = new ArrayList<>();
 
-  // This field and the next two are guarded by this. `fence` is the stored expiry; 0 if no fence is
+  // The remaining fields are guarded by this. `fence` is the stored expiry; 0 if no fence is
   // stored.
   private final List<MetadataLocks> exclusiveLocks = new ArrayList<>();
   private final List<MetadataLocks> sharedLocks = new ArrayList<>();
   private long fence;
+  private long fenceId;
+  private boolean renewalSuspended;
 
   /// @param holders those of the granted locks that may be released early
   private record Request(List<Integer> lockIds, List<MetadataLocks> holders, boolean strict) {}
@@ -108,14 +111,14 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     this.locking = locking;
   }
 
-  /// Raises the fence, and returns when no catalog lease is valid. Call {@link #close} after the
-  /// commit.
+  /// Raises the fence unless enough of it is left, and returns when no catalog lease is valid. Call
+  /// {@link #close} after the commit.
   ///
   /// @param age the age of the DDL's transaction; a long transaction takes long to commit
   public void fenceAndAwaitLeases(Duration age) {
     long ticks =
         HlcTimestamp.packMillis(FENCE_MILLIS + Math.min(2 * age.toMillis(), COMMIT_MAX.toMillis()));
-    long raised = raiseFence(ticks);
+    long raised = storedOrNewFence(ticks);
     if (!renewing) {
       renewing = true;
       renewer.start("sql-schema-change", TICK, this::onTick);
@@ -123,8 +126,8 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     leases.releaseForDdl();
     int polls = 0;
     long at = timestampWithoutLeases();
-    // If the wait uses up most of the fence, raise it again. The next poll sees any lease acquired
-    // after the old fence expired.
+    // If most of the fence is used up, raise it again. The next poll sees any lease acquired after
+    // the old fence expired.
     while (at == 0 || raised - at < ticks / 2) {
       if (at == 0) {
         try (WaitTimer timer = storage.waitTimer()) {
@@ -341,7 +344,48 @@ public final class SchemaChangeBarrier implements AutoCloseable {
     }
   }
 
+  /// Like {@link #commit}, and removes the fence in the same commit. A router thus sees either the
+  /// fence or the new catalog.
+  ///
+  /// @param change must not have `SNAPSHOT` isolation, under which it could not delete a key that
+  ///   is newer than its snapshot
+  public long commitAndRemoveFence(StorageTransaction change, long bound) {
+    // A renewal would wait for the commit, and could not extend its bound.
+    long id = suspendRenewal();
+    boolean committed = false;
+    try {
+      LeaseStore.removeFence(change, id);
+      long at = commit(change, bound);
+      committed = true;
+      return at;
+    } finally {
+      resumeRenewal(committed);
+    }
+  }
+
+  private synchronized long suspendRenewal() {
+    renewalSuspended = true;
+    return fenceId;
+  }
+
+  private synchronized void resumeRenewal(boolean fenceRemoved) {
+    renewalSuspended = false;
+    if (fenceRemoved) {
+      fence = 0;
+    }
+  }
+
+  /// Each new fence has its own key, so that a late removal of an earlier one cannot affect it.
+  private synchronized long storedOrNewFence(long ticks) {
+    if (fence != 0) {
+      return fence;
+    }
+    fenceId = Randomness.identity();
+    return raiseFence(ticks);
+  }
+
   private synchronized long raiseFence(long ticks) {
+    long id = fenceId;
     long before = fence;
     fence =
         storage.transact(transaction -> {
@@ -372,7 +416,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
   }
 
   private synchronized void renew() {
-    if (fence != 0) {
+    if (fence != 0 && !renewalSuspended) {
       var _ = raiseFence(HlcTimestamp.packMillis(FENCE_MILLIS));
     }
   }
@@ -418,6 +462,7 @@ public final class SchemaChangeBarrier implements AutoCloseable {
       return;
     }
     fence = 0;
+    long id = fenceId;
     try {
       storage.update(transaction -> LeaseStore.removeFence(transaction, id));
     } catch (HalcyonException e) {

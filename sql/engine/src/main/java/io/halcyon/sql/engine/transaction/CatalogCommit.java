@@ -4,7 +4,9 @@ import io.halcyon.sql.catalog.SchemaConflicts;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.StatisticsStore;
 import io.halcyon.sql.engine.catalog.ExclusiveMetadataLocks;
+import io.halcyon.sql.engine.catalog.SchemaChangeBarrier;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.table.dml.TableModifier;
 import io.halcyon.sql.table.scan.TableCounts;
 import java.time.Duration;
@@ -32,7 +34,11 @@ record CatalogCommit(
     lockLatestVersion(Duration.ofNanos(resources.clock().monotonicNanos() - begunNanos));
     write();
     long createdMillis = resources.clock().millis();
-    long at = exclusiveLocks.barrier().commit(storage, notAfter);
+    SchemaChangeBarrier barrier = exclusiveLocks.barrier();
+    long at =
+        transaction.mode().isolation() == TransactionMode.Isolation.SNAPSHOT
+            ? barrier.commit(storage, notAfter)
+            : barrier.commitAndRemoveFence(storage, notAfter);
     TableCounts.indexesCreated(
         catalog.committed(), catalog.snapshot(), resources.counters(), createdMillis);
     return at;

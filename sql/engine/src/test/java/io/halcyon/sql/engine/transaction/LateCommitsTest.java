@@ -8,7 +8,9 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.sql.catalog.store.CatalogStore;
 import io.halcyon.sql.catalog.store.LeaseStore;
 import io.halcyon.sql.engine.SessionRunner;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +74,43 @@ class LateCommitsTest {
     assertThat(first.ask("commit").lines().toString()).contains("40003");
 
     assertThat(first.storage.readSnapshot(LeaseStore::fences)).hasSize(1);
+  }
+
+  @Test
+  void aFenceIsRaisedAgainIfLittleOfItIsLeft() {
+    first.run("begin; alter table t add n int");
+    pass(6);
+    List<Long> expiries = new ArrayList<>();
+    first.storage.committing =
+        key -> {
+          if (Arrays.equals(key, CatalogStore.versionKey())) {
+            first
+                .storage
+                .readSnapshot(LeaseStore::fences)
+                .forEach(fence -> expiries.add(fence.until()));
+          }
+        };
+
+    first.run("commit");
+
+    assertThat(expiries).hasSize(1);
+    assertThat(expiries.getFirst())
+        .isGreaterThanOrEqualTo(first.storage.now + HlcTimestamp.packMillis(10_000));
+    assertThat(first.storage.readSnapshot(LeaseStore::fences)).isEmpty();
+  }
+
+  @Test
+  void aChangeThatFailsAtItsCommitRemovesItsFence() {
+    first.run("begin; alter table t add n int");
+    first.storage.committing =
+        key -> {
+          if (Arrays.equals(key, CatalogStore.versionKey())) {
+            throw new HalcyonException(new Failure.Invalid("refused"));
+          }
+        };
+
+    assertThat(first.sqlState("commit")).isNotNull();
+    assertThat(first.storage.readSnapshot(LeaseStore::fences)).isEmpty();
   }
 
   @Test
