@@ -116,6 +116,11 @@ final class DistributedTransaction implements StorageTransaction {
     reads.onReadAt(timestamp);
   }
 
+  /// Makes a range count as read, without returning its rows.
+  void markRead(KeyRange range) {
+    reads.markRead(range);
+  }
+
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
     return reads.get(keys, null);

@@ -1,5 +1,6 @@
 package io.halcyon.router.txn.sql;
 
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.Staleness;
 import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
@@ -17,6 +18,7 @@ import io.halcyon.router.txn.shard.TxnShardClient;
 import io.halcyon.router.watch.ChangedKeys;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.memory.MessageReservation;
+import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.storage.ClusterPlacement;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyWatch;
@@ -193,12 +195,35 @@ public final class TransactionStorage implements Storage {
     return ChangedKeys.after(watches, prefixes, after);
   }
 
-  private StorageTransaction begin(
+  /// Reads the ranges at the earlier timestamp, and has the shards validate those reads.
+  @Override
+  public boolean isUnchanged(List<KeyRange> ranges, long after, long upTo) {
+    DistributedTransaction reader =
+        begin(TransactionMode.DEFAULT, 0, TransactionStorage::noReservation);
+    try {
+      var _ = reader.swapSnapshot(after);
+      ranges.forEach(reader::markRead);
+      if (reader.readTimestamp() != after) {
+        return false;
+      }
+      reader.advance(upTo);
+      return true;
+    } catch (HalcyonException e) {
+      if (e.failure().isConflict()) {
+        return false;
+      }
+      throw e;
+    } finally {
+      reader.rollback();
+    }
+  }
+
+  private DistributedTransaction begin(
       TransactionMode mode, long readAt, Supplier<@Nullable MessageReservation> reservations) {
     return begin(mode, readAt, transactions.config().coordinator(0, 0, 0), reservations);
   }
 
-  private StorageTransaction begin(
+  private DistributedTransaction begin(
       TransactionMode mode,
       long readAt,
       CoordinatorConfig settings,

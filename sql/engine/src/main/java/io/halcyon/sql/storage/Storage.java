@@ -3,6 +3,7 @@ package io.halcyon.sql.storage;
 import io.halcyon.core.sequence.SequenceSpec;
 import io.halcyon.core.sequence.SequenceState;
 import io.halcyon.sql.catalog.ClusterVersionSource;
+import io.halcyon.sql.encoding.KeyRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -56,6 +57,13 @@ public interface Storage extends ClusterVersionSource {
   /// Starts watching for keys with the given prefixes that are written or deleted after a
   /// timestamp.
   KeyWatch watch(List<byte[]> prefixes, long after);
+
+  /// Returns true only if no key in some ranges is written or deleted after one timestamp and up to
+  /// another, now or later. Unlike a watch, it waits for no closed timestamp.
+  ///
+  /// @param after a timestamp whose history an open snapshot protects
+  /// @param upTo a timestamp at which a shard has read
+  boolean isUnchanged(List<KeyRange> ranges, long after, long upTo);
 
   /// Returns whether keys with a prefix and without a distribution part may exist. It costs one
   /// request and no transaction, so it suits polling.

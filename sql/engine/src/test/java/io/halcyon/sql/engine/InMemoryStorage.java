@@ -136,6 +136,9 @@ public final class InMemoryStorage implements Storage {
 
     /// How many transactions the thread has begun.
     public long transactions;
+
+    /// How many of them have committed writes.
+    public long commits;
   }
 
   private static final ThreadLocal<Counts> COUNTS = ThreadLocal.withInitial(Counts::new);
@@ -194,6 +197,12 @@ public final class InMemoryStorage implements Storage {
       @Override
       public void close() {}
     };
+  }
+
+  /// See {@link #watch}.
+  @Override
+  public boolean isUnchanged(List<KeyRange> ranges, long after, long upTo) {
+    return true;
   }
 
   @Override

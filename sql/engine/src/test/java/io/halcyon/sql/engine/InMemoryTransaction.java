@@ -437,6 +437,7 @@ final class InMemoryTransaction implements StorageTransaction {
       deleted.stream().filter(key -> !now.containsKey(key)).forEach(storage::remove);
       changed.forEach(key -> storage.store(key, Objects.requireNonNull(now.get(key))));
     }
+    storage.counts().commits += written.isEmpty() ? 0 : 1;
     return 1;
   }
 

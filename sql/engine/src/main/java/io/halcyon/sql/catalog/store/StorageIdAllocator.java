@@ -88,6 +88,9 @@ public final class StorageIdAllocator {
   /// Allocates several shadow ids in a separate transaction.
   public static List<Integer> allocateShadows(
       Storage storage, StorageLocation location, int count) {
+    if (count == 0) {
+      return List.of();
+    }
     return storage.transact(transaction -> {
       int first = allocate(transaction, location, count);
       List<Integer> shadows = IntStream.range(first, first + count).boxed().toList();

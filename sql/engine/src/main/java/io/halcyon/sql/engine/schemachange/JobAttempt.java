@@ -231,24 +231,27 @@ public final class JobAttempt implements AutoCloseable {
     }
   }
 
+  private OnlineBackfill.Owner ownerOf(DryRun dryRun, OnlineBackfill backfill) {
+    return new OnlineBackfill.Owner() {
+      @Override
+      public void save() {
+        JobAttempt.this.save(dryRun, backfill);
+      }
+
+      @Override
+      public boolean isPaused() {
+        return JobAttempt.this.isPaused();
+      }
+
+      @Override
+      public boolean catchesUpAtEnd() {
+        return isMove();
+      }
+    };
+  }
+
   private void finish(DryRun dryRun, OnlineBackfill backfill) {
-    OnlineBackfill.Owner owner =
-        new OnlineBackfill.Owner() {
-          @Override
-          public void save() {
-            JobAttempt.this.save(dryRun, backfill);
-          }
-
-          @Override
-          public boolean isPaused() {
-            return JobAttempt.this.isPaused();
-          }
-
-          @Override
-          public boolean catchesUpAtEnd() {
-            return isMove();
-          }
-        };
+    OnlineBackfill.Owner owner = ownerOf(dryRun, backfill);
     for (int conflicts = 0; ; ) {
       while (backfill.hasMoreRuns() || isPaused()) {
         if (isPaused() && !backfill.hasInterruptedRun()) {
@@ -371,7 +374,8 @@ public final class JobAttempt implements AutoCloseable {
               dryRun.backfill().tables(),
               () -> {
                 backfill.catchUp();
-                save(dryRun, backfill);
+                requireCurrent(dryRun, catalogs.current());
+                backfill.reportIfDue(ownerOf(dryRun, backfill));
               });
     } catch (HalcyonException e) {
       // A job may wait for longer than a transaction's lifetime.

@@ -39,6 +39,9 @@ final class OnlineBackfill implements AutoCloseable {
   /// Catching up stops when a round has at most this many changed rows.
   private static final int ROWS_OF_LAST_ROUND = 200;
 
+  /// Shards scan this many rows for changes sooner than a watch reports.
+  private static final int ROWS_OF_QUICK_SCAN = 50_000;
+
   /// How often a throttled backfill checks for cancellation while it sleeps.
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -91,6 +94,13 @@ final class OnlineBackfill implements AutoCloseable {
   private long rows;
   private boolean consistent = true;
 
+  /// Whether a watched key is known to have changed, so that later rounds expect changes too.
+  private boolean hasWriters;
+
+  /// A timestamp above the last large load. A load makes its shards scan a range to tell whether it
+  /// has changed since an earlier timestamp.
+  private long largeLoadAt;
+
   /// The rows from `next` on that the current run has read, here or at an earlier owner.
   private long rowsOfRun;
 
@@ -122,7 +132,7 @@ final class OnlineBackfill implements AutoCloseable {
     this.shadow = shadow;
     this.throttle = throttle;
     this.checkCancelled = checkCancelled;
-    this.reportDueNanos = clock.monotonicNanos();
+    this.reportDueNanos = clock.monotonicNanos() + PROGRESS_INTERVAL.toNanos();
     if (from == null) {
       this.next = shadow.source().start();
       this.at = present.getAsLong();
@@ -170,6 +180,9 @@ final class OnlineBackfill implements AutoCloseable {
     // The open snapshot protects the history from `at` on, which the catch-up needs too.
     long taken = storage.readSnapshotAt(at, snapshot -> new Run(owner, snapshot).backfill());
     consistent = true;
+    if (!hasMoreRuns() && shadow.hasEntries() && rows > ROWS_OF_QUICK_SCAN) {
+      largeLoadAt = present.getAsLong();
+    }
     // Another owner repeats a run only if no catch-up has followed it.
     owner.save();
     if (hasMoreRuns() || !owner.catchesUpAtEnd()) {
@@ -201,8 +214,10 @@ final class OnlineBackfill implements AutoCloseable {
               throttle.pageRows(),
               this::hasEnough,
               this::count);
-      // Another owner must know how far this run may have been written.
-      owner.save();
+      if (shadow.hasEntries()) {
+        // Another owner must know how far this run may have been written.
+        owner.save();
+      }
       runMayBeWritten = true;
       shadow.writeRun(snapshot, () -> reportIfDue(owner));
       runMayBeWritten = false;
@@ -234,7 +249,7 @@ final class OnlineBackfill implements AutoCloseable {
   }
 
   /// Saving also renews the shadow storage ids.
-  private void reportIfDue(Owner owner) {
+  void reportIfDue(Owner owner) {
     checkCancelled.run();
     if (clock.monotonicNanos() - reportDueNanos >= 0) {
       owner.save();
@@ -277,8 +292,19 @@ final class OnlineBackfill implements AutoCloseable {
     }
   }
 
-  /// Brings the shadow data to a timestamp or a later one. Returns the number of changed rows.
+  /// Brings the shadow data to a recent timestamp or a later one. Returns the number of changed
+  /// rows.
+  ///
+  /// The watch reports a timestamp only once the shards have closed it, which takes a tenth of a
+  /// second or more. The last rounds of a table without writers do not wait for that.
   private long catchUpTo(long timestamp) {
+    if (at < timestamp && at >= largeLoadAt && !hasMoreRuns() && !hasWriters) {
+      checkCancelled.run();
+      hasWriters =
+          !storage.readSnapshotAt(
+              at, _ -> storage.isUnchanged(shadow.watchedRanges(), at, timestamp));
+      at = hasWriters ? at : timestamp;
+    }
     return catchUpTo(timestamp, () -> {});
   }
 
@@ -302,10 +328,13 @@ final class OnlineBackfill implements AutoCloseable {
             at,
             before -> {
               KeyWatch.Round changes = changedKeys.next(timestamp, checkCancelled);
-              shadow.catchUp(done, changes.keys(), before, changes.upTo());
-              return changes;
+              // The watch may be behind a timestamp that was reached without it.
+              long upTo = Math.max(at, changes.upTo());
+              shadow.catchUp(done, changes.keys(), before, upTo);
+              return new KeyWatch.Round(changes.keys(), upTo);
             });
     at = round.upTo();
+    hasWriters |= !round.keys().isEmpty();
     consistent = true;
     return round.keys().size();
   }
