@@ -285,26 +285,23 @@ public final class RunningScan implements ShardScan {
 
   @Override
   public byte @Nullable [] nextLowest() {
-    while (true) {
-      while (!isLowestHeld()) {
-        holdPage();
-      }
-      if (held.isEmpty()) {
-        return null;
-      }
-      // Continues the lowest pages, among them all that end where the one to return does.
-      int ahead = sizer == null ? 0 : sizer.readAhead();
-      while (!uncontinued.isEmpty()
-          && (held.size() - uncontinued.size() <= ahead
-              || PAGE_ORDER.compare(uncontinued.element(), held.element()) <= 0)) {
-        continueAfter(uncontinued.remove());
-      }
-      Page page = held.remove();
-      heldBytes -= page.bytes();
-      if (report(page)) {
-        return page.response.getOutput().toByteArray();
-      }
+    while (!isLowestHeld()) {
+      holdPage();
     }
+    if (held.isEmpty()) {
+      return null;
+    }
+    // Continues the lowest pages, among them all that end where the one to return does.
+    int ahead = sizer == null ? 0 : sizer.readAhead();
+    while (!uncontinued.isEmpty()
+        && (held.size() - uncontinued.size() <= ahead
+            || PAGE_ORDER.compare(uncontinued.element(), held.element()) <= 0)) {
+      continueAfter(uncontinued.remove());
+    }
+    Page page = held.remove();
+    heldBytes -= page.bytes();
+    var _ = report(page);
+    return page.response.getOutput().toByteArray();
   }
 
   /// Returns the size of the pages that have arrived for {@link #nextLowest}.

@@ -21,7 +21,8 @@ public interface ShardScan extends AutoCloseable {
   default void sharePages(int pageRows, IntFunction<byte[]> fragments) {}
 
   /// Like {@link #next}, but returns the page that ends at the lowest key, so that no shard gets
-  /// ahead of the others. It holds a page of each shard. Use it instead of `next`, not in addition.
+  /// ahead of the others, even if that page is empty. It holds a page of each shard. Use it instead
+  /// of `next`, not in addition.
   byte @Nullable [] nextLowest();
 
   /// Shortens the range so that it ends with the next page of {@link #nextLowest}, and returns the
@@ -30,7 +31,7 @@ public interface ShardScan extends AutoCloseable {
   /// again.
   byte @Nullable [] truncate();
 
-  /// Has {@link #next} report the rows that shards have read for each page.
+  /// Has the scan report the rows that shards have read for each page.
   void onPage(Consumer<PageCounts> listener);
 
   /// Stops the scan.

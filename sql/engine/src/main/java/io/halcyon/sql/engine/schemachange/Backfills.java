@@ -52,7 +52,12 @@ public final class Backfills {
       BackfillPlan backfill, TableDescriptor table, SessionContext session) {
     LayoutCache layouts = new LayoutCache(backfill.catalog(), SessionContext.FOR_TEXTS);
     return new BackfillRowProcessor(
-        backfill, table, layouts::build, statistics, Executor.contextWithoutTables(session));
+        backfill,
+        table,
+        layouts::build,
+        statistics,
+        memory,
+        Executor.contextWithoutTables(session));
   }
 
   SessionUse sessionUse(BackfillPlan backfill) {

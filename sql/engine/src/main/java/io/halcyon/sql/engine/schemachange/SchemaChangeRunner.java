@@ -15,6 +15,7 @@ import io.halcyon.sql.context.SecurityContext;
 import io.halcyon.sql.context.SessionContext;
 import io.halcyon.sql.context.SessionRandom;
 import io.halcyon.sql.ddl.DdlExecutor;
+import io.halcyon.sql.ddl.edit.CatalogOnlyActions;
 import io.halcyon.sql.ddl.edit.DdlReadSet;
 import io.halcyon.sql.encoding.KeyRange;
 import io.halcyon.sql.engine.dml.RowLoad;
@@ -23,11 +24,11 @@ import io.halcyon.sql.engine.transaction.EngineTransaction;
 import io.halcyon.sql.engine.transaction.WriteAccess;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.storage.StorageReads;
+import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.TransactionMode;
 import io.halcyon.sql.table.backfill.BackfillPlan;
 import io.halcyon.sql.table.backfill.BackfillRowProcessor;
-import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.table.backfill.SourceScan;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -49,8 +50,8 @@ import org.jspecify.annotations.Nullable;
 public record SchemaChangeRunner(
     Backfills backfills, EngineTransaction transaction, Statement statement) {
 
-  /// Exclusively locks the tables whose rows the statement depends on. For a table large enough for
-  /// an online backfill, locking is postponed as long as possible.
+  /// Exclusively locks the tables whose rows the statement depends on. If it may need an online
+  /// backfill, locking is postponed as long as possible.
   public void lockTablesUpFront(SessionContext session) {
     if (transaction.mode().readOnly()) {
       return;
@@ -59,7 +60,10 @@ public record SchemaChangeRunner(
     List<Integer> tables =
         DdlReadSet.of(statement, view, PrivilegeChecker.of(transaction.snapshot(), session));
     TableDescriptor subject = DdlReadSet.targetTable(statement, view);
-    if (subject == null || !mayBackfillOnline(List.of(subject.id())) || !hasManyRows(subject)) {
+    if (subject == null
+        || CatalogOnlyActions.areAllOf(statement, subject, view)
+        || !mayBackfillOnline(List.of(subject.id()))
+        || !hasManyRows(subject)) {
       lockTablesExclusive(tables, () -> {});
       var _ = transaction.catalog().switchToLatest();
     }
@@ -78,29 +82,15 @@ public record SchemaChangeRunner(
   }
 
   private boolean hasManyRows(TableDescriptor table) {
-    KeyRange all =
-        KeyRange.of(
-            new KeyEncoder().tablePrefix(table.storage(), IndexDescriptor.PRIMARY).toBytes());
-    return transaction
-        .engineStorage()
-        .readSnapshot(snapshot -> {
-          long bytes = 0;
-          int rows = 0;
-          for (KeyRange left = all;
-              rows < RowLoad.ROWS_MIN && bytes < RowLoad.BUFFERED_BYTES_MAX; ) {
-            StorageReads.ScanPage page =
-                snapshot.scan(
-                    new StorageReads.ScanRequest(
-                        left.start(), left.toBefore(), null, RowLoad.ROWS_MIN - rows, false));
-            if (!page.more()) {
-              return false;
-            }
-            rows += page.keys().size();
-            bytes += page.values().stream().mapToLong(value -> value.length).sum();
-            left = left.behind(page.keys().getLast(), false);
-          }
-          return true;
-        });
+    if (table.partitioned()) {
+      return false;
+    }
+    byte[] prefix =
+        new KeyEncoder().tablePrefix(table.storage(), IndexDescriptor.PRIMARY).toBytes();
+    Storage storage = transaction.engineStorage();
+    return storage.readSnapshot(
+            snapshot -> SourceScan.hasRows(snapshot, table, KeyRange.of(prefix), RowLoad.ROWS_MIN))
+        || storage.bytesOf(List.of(prefix)) >= RowLoad.BUFFERED_BYTES_MAX;
   }
 
   /// Applies the statement to the transaction's catalog.
@@ -353,13 +343,7 @@ public record SchemaChangeRunner(
                         transaction, transaction.engineStorage(), table, index, context))
                 .toList();
     try {
-      processor.read(
-          transaction.storages().storageOf(backfill.before().table()),
-          List.of(processor.rows()),
-          rows -> {
-            Batch made = processor.convertAndCheck(rows, transaction.storages());
-            loads.forEach(load -> load.add(made));
-          });
+      processor.processAll(transaction.storages(), rows -> loads.forEach(load -> load.add(rows)));
       loads.forEach(RowLoad::finish);
     } finally {
       loads.forEach(RowLoad::close);

@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TablespaceDescriptor;
 import io.halcyon.sql.encoding.EntryDigest;
+import io.halcyon.sql.plan.logical.Conjuncts;
 import io.halcyon.sql.reference.ReferenceRecorder;
 import io.halcyon.sql.table.TableLayout;
 import java.nio.charset.StandardCharsets;
@@ -150,7 +151,25 @@ public record BackfillPlan(TableLayout before, CatalogSnapshot catalog, @Nullabl
     ColumnDescriptor old = oldColumn(column.id());
     return isComputed(column)
         || (column.notNull()
-            && (old == null ? rewrite != null || column.missing() == null : !old.notNull()));
+            && (old == null ? rewrite != null || column.missing() == null : !hasNoNulls(old)));
+  }
+
+  /// Returns whether a column's old constraints rule NULL out. `IS NOT NULL` of a row implies that
+  /// the row itself is not NULL.
+  private boolean hasNoNulls(ColumnDescriptor old) {
+    TableDescriptor table = before.table();
+    int ordinal = table.ordinal(old.id());
+    return old.notNull()
+        || IntStream.range(0, table.checks().size())
+            .filter(i -> table.checks().get(i).validated())
+            .mapToObj(before.checks()::get)
+            .flatMap(check -> Conjuncts.of(check).stream())
+            .anyMatch(each ->
+                each
+                        instanceof
+                        BoundExpression.IsNull(_, BoundExpression.Column column, boolean negated)
+                    && negated
+                    && column.index() == ordinal);
   }
 
   /// Returns whether a rewrite computes a column's values instead of keeping them. Computing others

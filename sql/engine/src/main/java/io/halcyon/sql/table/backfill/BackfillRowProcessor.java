@@ -14,6 +14,7 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.index.IndexLayout;
+import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -66,6 +67,7 @@ public final class BackfillRowProcessor {
       TableDescriptor table,
       Function<TableDescriptor, TableLayout> layouts,
       KnownStatistics statistics,
+      ProcessMemory memory,
       EvaluationContext context) {
     BackfillPlan.Rewrite rewrite = backfill.rewrite();
     this.backfill = backfill;
@@ -83,8 +85,8 @@ public final class BackfillRowProcessor {
             .filter(index -> index.primary() || !built.contains(index.number()))
             .toList();
     this.references =
-        references(table.withIndexes(complete, table.nextIndex()), layouts, statistics);
-    this.finalReferences = references(table, layouts, statistics);
+        references(table.withIndexes(complete, table.nextIndex()), layouts, statistics, memory);
+    this.finalReferences = references(table, layouts, statistics, memory);
     int width = source.table().columns().size();
     if (rewrite != null) {
       rewrite.values().forEach((id, value) -> values.put(id, CompiledExpression.of(value, width)));
@@ -95,7 +97,8 @@ public final class BackfillRowProcessor {
   private ForeignKeyValidator references(
       TableDescriptor table,
       Function<TableDescriptor, TableLayout> layouts,
-      KnownStatistics statistics) {
+      KnownStatistics statistics,
+      ProcessMemory memory) {
     Map<Long, TableLayout> known = new HashMap<>();
     return new ForeignKeyValidator(
         backfill.catalog(),
@@ -104,6 +107,7 @@ public final class BackfillRowProcessor {
                 id,
                 _ -> layouts.apply(id == table.id() ? table : backfill.catalog().table((int) id))),
         statistics,
+        memory,
         context);
   }
 
@@ -144,7 +148,7 @@ public final class BackfillRowProcessor {
   }
 
   /// Returns the key range of the source rows.
-  public KeyRange rows() {
+  KeyRange rows() {
     return source.rows().all();
   }
 
@@ -162,10 +166,76 @@ public final class BackfillRowProcessor {
         source.table(), IndexDescriptor.PRIMARY, List.of(), needed, null, null, pageRows);
   }
 
+  /// Returns the fragment with which shards return only invalid rows; null if all rows are needed.
+  /// A page ends with its first invalid row's batch, so that no later row raises an error instead.
+  @Nullable Fragment violationSearch() {
+    BoundExpression violated = Violations.of(backfill, target, context);
+    return violated == null
+        ? null
+        : new Fragment(
+            source.table(), IndexDescriptor.PRIMARY, List.of(violated), needed, null, null, 1);
+  }
+
+  /// Validates all rows that a transaction sees, and passes those to a consumer that may need new
+  /// entries.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
+  public void processAll(TransactionTables transaction, Consumer<Batch> consumer) {
+    List<BoundExpression> conditions =
+        Stream.ofNullable(Violations.of(backfill, target, context)).toList();
+    try (Pass pass = beginPass(transaction)) {
+      read(
+          transaction.storageOf(backfill.before().table()),
+          List.of(rows()),
+          conditions,
+          rows -> consumer.accept(pass.convertAndCheck(rows)));
+    }
+  }
+
+  Pass beginPass(TransactionTables snapshot) {
+    return new Pass(snapshot);
+  }
+
+  /// Converts and validates many rows of one snapshot.
+  final class Pass implements AutoCloseable {
+    private final TransactionTables snapshot;
+    private final Map<ForeignKeyDescriptor, KnownParents> parents = new HashMap<>();
+
+    private Pass(TransactionTables snapshot) {
+      this.snapshot = snapshot;
+    }
+
+    /// Like {@link BackfillRowProcessor#convertAndCheck}.
+    Batch convertAndCheck(Batch rows) {
+      Batch newRows = convert(rows);
+      constraints.requireOfExisting(newRows);
+      for (ForeignKeyDescriptor key : foreignKeysCheckedByRow) {
+        KnownParents known =
+            parents.computeIfAbsent(
+                key, _ -> references.knownParents(snapshot, target.table(), key));
+        references.requireParents(snapshot, target.table(), key, known.unmatched(newRows));
+      }
+      return newRows;
+    }
+
+    @Override
+    public void close() {
+      parents.values().forEach(KnownParents::close);
+    }
+  }
+
   /// Passes the source rows to a consumer, in no particular order. Columns that are not needed are
   /// NULL.
-  public void read(ScanAccess snapshot, List<KeyRange> ranges, Consumer<Batch> consumer) {
-    TableAccess access = new TableAccess(relation, needed, List.of(), Long.MAX_VALUE, null);
+  void read(ScanAccess snapshot, List<KeyRange> ranges, Consumer<Batch> consumer) {
+    read(snapshot, ranges, List.of(), consumer);
+  }
+
+  private void read(
+      ScanAccess snapshot,
+      List<KeyRange> ranges,
+      List<BoundExpression> conditions,
+      Consumer<Batch> consumer) {
+    TableAccess access = new TableAccess(relation, needed, conditions, Long.MAX_VALUE, null);
     EntrySource entries = new EntrySource(snapshot, ranges, EntrySource.RangeReadOptions.ALL, null);
     try (RowSource rows =
         new RowSource(snapshot, source, source.rows(), entries, access, context)
@@ -217,7 +287,7 @@ public final class BackfillRowProcessor {
   /// Converts and validates source rows that were read in a snapshot.
   ///
   /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
-  public Batch convertAndCheck(Batch rows, TransactionTables snapshot) {
+  Batch convertAndCheck(Batch rows, TransactionTables snapshot) {
     Batch newRows = convert(rows);
     constraints.requireOfExisting(newRows);
     foreignKeysCheckedByRow.forEach(

@@ -9,6 +9,7 @@ import io.halcyon.sql.encoding.RowVersions;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.storage.ScanAccess;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -31,7 +32,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Validates existing rows against a foreign key that was not enforced before. It holds at most one
-/// batch in memory, even if the constraint is deferred. Owned by one thread.
+/// batch of them in memory, even if the constraint is deferred. Owned by one thread.
 ///
 /// @param catalog contains the foreign key
 /// @param layouts returns table layouts with only the indexes that can be searched
@@ -39,6 +40,7 @@ record ForeignKeyValidator(
     CatalogSnapshot catalog,
     LongFunction<TableLayout> layouts,
     KnownStatistics statistics,
+    ProcessMemory memory,
     EvaluationContext context) {
 
   /// Returns the key range of the referenced table's rows.
@@ -50,6 +52,9 @@ record ForeignKeyValidator(
   ///   values of one of `rows`, but no parent for it
   void requireParents(
       TransactionTables snapshot, TableDescriptor child, ForeignKeyDescriptor key, Batch rows) {
+    if (rows.size() == 0) {
+      return;
+    }
     var options = TransactionOptions.of(TransactionMode.DEFAULT, Scope.INTERNAL);
     TableReader tables =
         new TableReader(
@@ -70,15 +75,32 @@ record ForeignKeyValidator(
     checks.beforeCommit(context);
   }
 
+  /// @param key must not reference a partitioned table
+  KnownParents knownParents(
+      TransactionTables snapshot, TableDescriptor child, ForeignKeyDescriptor key) {
+    TableLayout parent = layouts.apply(key.table());
+    return new KnownParents(
+        snapshot.storageOf(parent.table()),
+        parent,
+        child,
+        key,
+        memory.statement(() -> false),
+        context);
+  }
+
   /// Checks that every row of the child table has its parent.
   void requireAll(TransactionTables snapshot, TableDescriptor child, ForeignKeyDescriptor key) {
     TableLayout layout = layouts.apply(child.id());
-    RowSource.forEach(
-        snapshot.storageOf(child),
-        layout,
-        List.of(layout.rows().all()),
-        context,
-        rows -> requireParents(snapshot, child, key, rows));
+    try (KnownParents known =
+        catalog.table(key.table()).partitioned() ? null : knownParents(snapshot, child, key)) {
+      RowSource.forEach(
+          snapshot.storageOf(child),
+          layout,
+          List.of(layout.rows().all()),
+          context,
+          rows ->
+              requireParents(snapshot, child, key, known == null ? rows : known.unmatched(rows)));
+    }
   }
 
   /// Checks that no row has lost its parent between two snapshots.

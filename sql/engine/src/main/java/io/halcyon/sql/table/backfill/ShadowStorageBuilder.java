@@ -128,17 +128,19 @@ public final class ShadowStorageBuilder implements ShadowBuilder {
       int pageRows,
       BooleanSupplier enough,
       IntConsumer onRead) {
-    return new SourceScan(processor, pageRows)
-        .read(
-            snapshot,
-            from,
-            enough,
-            rows -> {
-              Batch converted = processor.convertAndCheck(rows, () -> snapshot);
-              load.add(converted);
-              writeLedger(rows, converted, load::put);
-              onRead.accept(rows.size());
-            });
+    try (BackfillRowProcessor.Pass pass = processor.beginPass(() -> snapshot)) {
+      return new SourceScan(processor, pageRows)
+          .read(
+              snapshot,
+              from,
+              enough,
+              onRead,
+              rows -> {
+                Batch converted = pass.convertAndCheck(rows);
+                load.add(converted);
+                writeLedger(rows, converted, load::put);
+              });
+    }
   }
 
   @Override

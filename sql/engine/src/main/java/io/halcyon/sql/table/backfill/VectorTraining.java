@@ -106,12 +106,17 @@ public final class VectorTraining {
     for (byte[] next = processor.rows().start(); next != null; ) {
       byte[] from = next;
       int[] count = {0};
-      Consumer<Batch> counted = consumer.andThen(rows -> count[0] += rows.size());
+
       next =
           storage
               .readSnapshot(snapshot ->
                   Optional.ofNullable(
-                      scan.read(snapshot, from, () -> count[0] >= ROWS_PER_SNAPSHOT, counted)))
+                      scan.read(
+                          snapshot,
+                          from,
+                          () -> count[0] >= ROWS_PER_SNAPSHOT,
+                          rows -> count[0] += rows,
+                          consumer)))
               .orElse(null);
     }
   }

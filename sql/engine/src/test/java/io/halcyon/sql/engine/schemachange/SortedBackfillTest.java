@@ -84,8 +84,8 @@ class SortedBackfillTest {
 
     builder.run(statement);
 
-    // Scans begin at the router, and the statement first checks whether the table is large.
-    assertThat(counts.rowsEvaluated).as(statement).isLessThanOrEqualTo(ROWS);
+    // Scans begin at the router, and the shards may first check whether the table is large.
+    assertThat(counts.rowsRead).as(statement).isLessThan(ROWS / 2);
     assertThat(counts.rowsEvaluated + counts.rowsRead)
         .as(statement)
         .isBetween((long) ROWS, ROWS + RowLoad.ROWS_MIN + 500L);
@@ -165,7 +165,8 @@ class SortedBackfillTest {
 
     builder.block((before + "create unique index on t (v)").split("; "));
 
-    assertThat(counts.rowsEvaluated).isLessThanOrEqualTo(ROWS);
+    // The shards first count the rows, in pages of 70.
+    assertThat(counts.rowsEvaluated).isLessThan(ROWS + RowLoad.ROWS_MIN + 70);
     assertThat(loaded).hasSize(ROWS);
     assertThat(runs()).isBetween(3, 10);
     checkIndexes();
