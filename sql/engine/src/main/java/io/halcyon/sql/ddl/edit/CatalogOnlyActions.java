@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Recognizes, before it is bound, an `ALTER TABLE` that needs no pass over the rows. The table's
 /// size then does not matter. The answer decides only when the table is locked, and is no wherever
@@ -29,14 +30,9 @@ public final class CatalogOnlyActions {
       AlterAction action, TableDescriptor table, CatalogView view) {
     return switch (action) {
       case AlterAction.AddColumn add -> hasOneValue(add.column(), view);
-      case AlterAction.DropColumn drop ->
-          !(table.column(drop.name()) instanceof ColumnDescriptor column)
-              || !(table.primary().columns().contains(column.id())
-                  || table.primary().include().contains(column.id()));
+      case AlterAction.DropColumn drop -> !isInPrimaryKey(table.column(drop.name()), table);
       case AlterAction.ColumnChange change ->
-          !change.action().equals("SET NOT NULL")
-              || (table.column(change.column()) instanceof ColumnDescriptor column
-                  && column.notNull());
+          !change.action().equals("SET NOT NULL") || isNotNull(table.column(change.column()));
       case AlterAction.AddConstraint(_, Constraint constraint) ->
           constraint.attributes().notValid();
       case AlterAction.DropConstraint drop -> !drop.name().equals(table.primary().name());
@@ -55,6 +51,16 @@ public final class CatalogOnlyActions {
           AlterAction.NumberedStatistics _ ->
           false;
     };
+  }
+
+  private static boolean isInPrimaryKey(@Nullable ColumnDescriptor column, TableDescriptor table) {
+    return column != null
+        && (table.primary().columns().contains(column.id())
+            || table.primary().include().contains(column.id()));
+  }
+
+  private static boolean isNotNull(@Nullable ColumnDescriptor column) {
+    return column != null && column.notNull();
   }
 
   /// Returns whether all existing rows get one value, which no constraint can refuse.

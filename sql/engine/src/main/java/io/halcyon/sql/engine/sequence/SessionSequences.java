@@ -187,10 +187,12 @@ public final class SessionSequences {
   /// Returns the `currval` of each sequence that has one, that of `lastval` last.
   public List<DrawnValue> drawn(CatalogSnapshot catalog) {
     List<DrawnValue> all = new ArrayList<>();
-    taken.forEach((id, value) ->
+    taken.forEach((id, value) -> {
+      if (catalog.find(id) instanceof SequenceDescriptor sequence) {
         all.add(
-            id.equals(last) ? all.size() : 0,
-            new DrawnValue(id, sequence(catalog, id).positionKey(), value)));
+            id.equals(last) ? all.size() : 0, new DrawnValue(id, sequence.positionKey(), value));
+      }
+    });
     return all;
   }
 

@@ -14,6 +14,7 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.fragment.Fragment;
 import io.halcyon.sql.index.IndexLayout;
+import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.storage.ScanAccess;
@@ -181,8 +182,8 @@ public final class BackfillRowProcessor {
   ///
   /// @throws io.halcyon.sql.error.SqlError if a row violates a constraint
   public void processAll(TransactionTables transaction, Consumer<Batch> consumer) {
-    List<BoundExpression> conditions =
-        Stream.ofNullable(Violations.of(backfill, target, context)).toList();
+    BoundExpression violated = Violations.of(backfill, target, context);
+    List<BoundExpression> conditions = violated == null ? List.of() : List.of(violated);
     try (Pass pass = beginPass(transaction)) {
       read(
           transaction.storageOf(backfill.before().table()),
@@ -201,6 +202,8 @@ public final class BackfillRowProcessor {
     private final TransactionTables snapshot;
     private final Map<ForeignKeyDescriptor, KnownParents> parents = new HashMap<>();
 
+    private final MemoryBudget budget = references.memory().statement(() -> false);
+
     private Pass(TransactionTables snapshot) {
       this.snapshot = snapshot;
     }
@@ -212,7 +215,7 @@ public final class BackfillRowProcessor {
       for (ForeignKeyDescriptor key : foreignKeysCheckedByRow) {
         KnownParents known =
             parents.computeIfAbsent(
-                key, _ -> references.knownParents(snapshot, target.table(), key));
+                key, _ -> references.knownParents(snapshot, target.table(), key, budget));
         references.requireParents(snapshot, target.table(), key, known.unmatched(newRows));
       }
       return newRows;
@@ -221,6 +224,7 @@ public final class BackfillRowProcessor {
     @Override
     public void close() {
       parents.values().forEach(KnownParents::close);
+      budget.close();
     }
   }
 

@@ -77,22 +77,23 @@ record ForeignKeyValidator(
 
   /// @param key must not reference a partitioned table
   KnownParents knownParents(
-      TransactionTables snapshot, TableDescriptor child, ForeignKeyDescriptor key) {
+      TransactionTables snapshot,
+      TableDescriptor child,
+      ForeignKeyDescriptor key,
+      MemoryBudget budget) {
     TableLayout parent = layouts.apply(key.table());
     return new KnownParents(
-        snapshot.storageOf(parent.table()),
-        parent,
-        child,
-        key,
-        memory.statement(() -> false),
-        context);
+        snapshot.storageOf(parent.table()), parent, child, key, budget, context);
   }
 
   /// Checks that every row of the child table has its parent.
   void requireAll(TransactionTables snapshot, TableDescriptor child, ForeignKeyDescriptor key) {
     TableLayout layout = layouts.apply(child.id());
-    try (KnownParents known =
-        catalog.table(key.table()).partitioned() ? null : knownParents(snapshot, child, key)) {
+    try (MemoryBudget budget = memory.statement(() -> false);
+        KnownParents known =
+            catalog.table(key.table()).partitioned()
+                ? null
+                : knownParents(snapshot, child, key, budget)) {
       RowSource.forEach(
           snapshot.storageOf(child),
           layout,

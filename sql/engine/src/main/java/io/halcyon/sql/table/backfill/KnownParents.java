@@ -39,7 +39,7 @@ final class KnownParents implements AutoCloseable {
   private final List<Integer> childOrdinals;
   private final List<SqlType> types;
   private final RowSource parents;
-  private final MemoryBudget budget;
+
   private final OperatorMemory memory;
   private final Set<Object> known = new HashSet<>();
   private long children;
@@ -47,7 +47,6 @@ final class KnownParents implements AutoCloseable {
   private boolean scanEnded;
 
   /// @param snapshot of the parent table, which must not be partitioned
-  /// @param budget is closed with this object
   KnownParents(
       ScanAccess snapshot,
       TableLayout parent,
@@ -66,7 +65,7 @@ final class KnownParents implements AutoCloseable {
     this.parents =
         new RowSource(snapshot, parent, parent.rows(), entries, access, context)
             .withPushdown(PushdownSpec.NONE);
-    this.budget = budget;
+
     this.memory = budget.operator(_ -> {});
   }
 
@@ -124,6 +123,6 @@ final class KnownParents implements AutoCloseable {
       scanEnded = true;
       parents.close();
     }
-    budget.close();
+    memory.close();
   }
 }

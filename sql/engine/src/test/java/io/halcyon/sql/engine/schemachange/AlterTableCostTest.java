@@ -157,6 +157,7 @@ class AlterTableCostTest {
     assertThat(sql.sqlState(alter + "add check (1 / (id - 4000) < 2)")).isEqualTo("22012");
     assertThat(sql.sqlState(alter + "add check (1 / (id - 5000) < 2 and id <> 2000)"))
         .isEqualTo("23514");
+    assertThat(sql.sqlState(alter + "add check (1 = 2)")).isEqualTo("23514");
     assertThat(sql.sqlState(alter + "add check (n > 0)")).as("NULL passes").isNull();
     assertThat(
             sql.sqlState(

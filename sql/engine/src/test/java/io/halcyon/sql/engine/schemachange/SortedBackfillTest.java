@@ -146,6 +146,22 @@ class SortedBackfillTest {
   }
 
   @Test
+  void parentsThatDoNotFitInMemoryAreLookedUp() {
+    createTable();
+    ProcessMemory memory = littleMemory(0);
+    SessionRunner changer = session(memory);
+    sql.run("create table c as select id from t");
+    storage.keysRead.set(0);
+
+    changer.run("alter table c add foreign key (id) references t");
+
+    assertThat(storage.keysRead.get()).isGreaterThan(ROWS / 2);
+    assertThat(changer.sqlState("alter table t add foreign key (v) references t"))
+        .isEqualTo("23503");
+    assertThat(memory.bytes()).isZero();
+  }
+
+  @Test
   void aPartitionIsReadOnceAndSortedOnce() {
     sql.run("create table t (id int, v int, s text) partition by range (id)");
     sql.run("create table empty partition of t for values from (-9) to (0)");
