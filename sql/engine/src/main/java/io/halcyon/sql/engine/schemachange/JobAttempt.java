@@ -7,6 +7,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.store.CheckpointKeys;
+import io.halcyon.sql.catalog.store.DrawnValue;
 import io.halcyon.sql.catalog.store.Job;
 import io.halcyon.sql.catalog.store.JobRun;
 import io.halcyon.sql.catalog.store.JobStore;
@@ -230,24 +231,27 @@ public final class JobAttempt implements AutoCloseable {
     }
   }
 
+  private OnlineBackfill.Owner ownerOf(DryRun dryRun, OnlineBackfill backfill) {
+    return new OnlineBackfill.Owner() {
+      @Override
+      public void save() {
+        JobAttempt.this.save(dryRun, backfill);
+      }
+
+      @Override
+      public boolean isPaused() {
+        return JobAttempt.this.isPaused();
+      }
+
+      @Override
+      public boolean catchesUpAtEnd() {
+        return isMove();
+      }
+    };
+  }
+
   private void finish(DryRun dryRun, OnlineBackfill backfill) {
-    OnlineBackfill.Owner owner =
-        new OnlineBackfill.Owner() {
-          @Override
-          public void save() {
-            JobAttempt.this.save(dryRun, backfill);
-          }
-
-          @Override
-          public boolean isPaused() {
-            return JobAttempt.this.isPaused();
-          }
-
-          @Override
-          public boolean catchesUpAtEnd() {
-            return isMove();
-          }
-        };
+    OnlineBackfill.Owner owner = ownerOf(dryRun, backfill);
     for (int conflicts = 0; ; ) {
       while (backfill.hasMoreRuns() || isPaused()) {
         if (isPaused() && !backfill.hasInterruptedRun()) {
@@ -320,7 +324,7 @@ public final class JobAttempt implements AutoCloseable {
     if (stored == null) {
       throw new Outdated("its checkpoint expired");
     }
-    return lease.run().withCheckpoint(stored, positions);
+    return lease.run().withCheckpoint(stored, positions, drawn());
   }
 
   private static void requireCurrent(DryRun dryRun, CatalogSnapshot committed) {
@@ -349,7 +353,7 @@ public final class JobAttempt implements AutoCloseable {
         throw new Outdated("its names now resolve to different objects");
       }
       runner.complete(before, changed, pass, session);
-      JobStore.end(transaction.storage(), job, pass == null ? 0 : pass.rows(), null);
+      JobStore.end(transaction.storage(), job, pass == null ? 0 : pass.rows(), drawn(), null);
       var _ = transaction.commit(Long.MAX_VALUE);
       modifications.add(transaction.tableModifier().modifiedRows().counts());
     } catch (HalcyonException e) {
@@ -370,7 +374,8 @@ public final class JobAttempt implements AutoCloseable {
               dryRun.backfill().tables(),
               () -> {
                 backfill.catchUp();
-                save(dryRun, backfill);
+                requireCurrent(dryRun, catalogs.current());
+                backfill.reportIfDue(ownerOf(dryRun, backfill));
               });
     } catch (HalcyonException e) {
       // A job may wait for longer than a transaction's lifetime.
@@ -412,6 +417,15 @@ public final class JobAttempt implements AutoCloseable {
     JobSession session = sessions.open(submitter, database, catalog, timeout.cancelled());
     openSessions.add(session);
     return session.context();
+  }
+
+  /// Returns the last value of each sequence that this attempt or an earlier one has used.
+  List<DrawnValue> drawn() {
+    List<DrawnValue> all = lease.run().drawn();
+    for (JobSession session : openSessions) {
+      all = DrawnValue.latest(all, session.drawn().get());
+    }
+    return all;
   }
 
   /// Releases the advisory locks that the job's expressions acquired.

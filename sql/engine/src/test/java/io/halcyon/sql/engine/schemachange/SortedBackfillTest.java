@@ -84,8 +84,8 @@ class SortedBackfillTest {
 
     builder.run(statement);
 
-    // Scans begin at the router, and the statement first checks whether the table is large.
-    assertThat(counts.rowsEvaluated).as(statement).isLessThanOrEqualTo(ROWS);
+    // Scans begin at the router, and the shards may first check whether the table is large.
+    assertThat(counts.rowsRead).as(statement).isLessThan(ROWS / 2);
     assertThat(counts.rowsEvaluated + counts.rowsRead)
         .as(statement)
         .isBetween((long) ROWS, ROWS + RowLoad.ROWS_MIN + 500L);
@@ -146,6 +146,22 @@ class SortedBackfillTest {
   }
 
   @Test
+  void parentsThatDoNotFitInMemoryAreLookedUp() {
+    createTable();
+    ProcessMemory memory = littleMemory(0);
+    SessionRunner changer = session(memory);
+    sql.run("create table c as select id from t");
+    storage.keysRead.set(0);
+
+    changer.run("alter table c add foreign key (id) references t");
+
+    assertThat(storage.keysRead.get()).isGreaterThan(ROWS / 2);
+    assertThat(changer.sqlState("alter table t add foreign key (v) references t"))
+        .isEqualTo("23503");
+    assertThat(memory.bytes()).isZero();
+  }
+
+  @Test
   void aPartitionIsReadOnceAndSortedOnce() {
     sql.run("create table t (id int, v int, s text) partition by range (id)");
     sql.run("create table empty partition of t for values from (-9) to (0)");
@@ -165,7 +181,8 @@ class SortedBackfillTest {
 
     builder.block((before + "create unique index on t (v)").split("; "));
 
-    assertThat(counts.rowsEvaluated).isLessThanOrEqualTo(ROWS);
+    // The shards first count the rows, in pages of 70.
+    assertThat(counts.rowsEvaluated).isLessThan(ROWS + RowLoad.ROWS_MIN + 70);
     assertThat(loaded).hasSize(ROWS);
     assertThat(runs()).isBetween(3, 10);
     checkIndexes();
