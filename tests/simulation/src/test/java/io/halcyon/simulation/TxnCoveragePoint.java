@@ -14,6 +14,7 @@ public enum TxnCoveragePoint {
   OPERATIONS_GROUPED,
   /// A transaction committed on a single shard.
   ONE_PHASE_COMMIT,
+  /// A transaction committed with a decision that had no writes.
   TWO_PHASE_COMMIT,
   /// The anchor shard's writes were in the same entry as the decision.
   WROTE_WITH_DECISION,
@@ -70,6 +71,7 @@ public enum TxnCoveragePoint {
       case DIRECT_READ, OPERATIONS_GROUPED -> TxnScenario.ONE_ROUND_READS;
       case REPLAY_COMMITTED, REPLAY_DIVERGED -> TxnScenario.REPLAYS;
       case DEADLOCK_AFTER_RESTART -> TxnScenario.STALLS;
+      case TWO_PHASE_COMMIT -> TxnScenario.SPILLS;
       case MOVED, MOVE_UNDONE -> TxnScenario.MOVES;
       case BATCH_PREPARED, STILL_RESOLVING, BATCH_RESOLVED_BY_HALF, MOVE_AWAITED_BATCH ->
           TxnScenario.BATCHES;
