@@ -79,6 +79,11 @@ public final class EverydayCommand implements Callable<Integer> {
   @Option(names = "--seconds", description = "Time for each figure; at least two runs are made.")
   private double seconds = 1;
 
+  @Option(
+      names = "--warm-up",
+      description = "Seconds of untimed queries before each size, for the JIT compiler.")
+  private int warmUp = 120;
+
   @Option(names = "--no-load", description = "Use an earlier run's databases.")
   private boolean noLoad;
 
@@ -88,6 +93,7 @@ public final class EverydayCommand implements Callable<Integer> {
     require(PLACEMENTS.containsAll(placements), "--placements must be among " + PLACEMENTS);
     require(INTERFACES.containsAll(interfaces), "--interfaces must be among " + INTERFACES);
     require(seconds >= 0 && Double.isFinite(seconds), "--seconds must not be negative");
+    require(warmUp >= 0, "--warm-up must not be negative");
     try {
       boolean passed = true;
       for (int size : sizes) {
@@ -143,10 +149,13 @@ public final class EverydayCommand implements Callable<Integer> {
       out.printf(Locale.ROOT, "%s, size %d%n%n", title, size);
       RatioReport report =
           new RatioReport(expected, targets, Duration.ofNanos((long) (seconds * 1e9)), out);
-      for (Suite.Entry entry : read.entries()) {
-        if (statements.isEmpty() || statements.contains(entry.name())) {
-          report.add(entry);
-        }
+      List<Suite.Entry> chosen =
+          read.entries().stream()
+              .filter(each -> statements.isEmpty() || statements.contains(each.name()))
+              .toList();
+      report.warmUp(chosen, Duration.ofSeconds(warmUp));
+      for (Suite.Entry entry : chosen) {
+        report.add(entry);
       }
       return report.conclude();
     } finally {

@@ -20,8 +20,7 @@ record Measurement(double millis, List<String> rows) {
   /// Runs a statement at least twice, and until it has taken a time.
   static Measurement of(Suite.Entry entry, Target target, Duration time)
       throws SQLException, IOException {
-    boolean query = entry.undo().isEmpty() && entry.sql().matches("(?i)(select|with)\\b.*");
-    double[] millis = new double[query ? QUERIES_MAX : WRITES_MAX];
+    double[] millis = new double[entry.isQuery() ? QUERIES_MAX : WRITES_MAX];
     List<String> first = List.of();
     long end = System.nanoTime() + time.toNanos();
     int runs = 0;

@@ -18,6 +18,7 @@ import java.util.SequencedMap;
 final class RatioReport {
   private static final double SLOW_RATIO = 10;
   private static final double SLOW_MILLIS = 5;
+  private static final Duration TURN = Duration.ofMillis(100);
 
   private final Target postgres;
   private final SequencedMap<String, Target> targets;
@@ -43,6 +44,19 @@ final class RatioReport {
         .keySet()
         .forEach(title -> columns.add(Column.number(title, "%.1f").padded(title.length())));
     this.table = new Table(out, columns);
+  }
+
+  /// Runs the queries among some statements in turn, on all targets. Each gets about the same time.
+  ///
+  /// @throws SQLException if one fails
+  void warmUp(List<Suite.Entry> entries, Duration duration) throws SQLException, IOException {
+    List<Suite.Entry> queries = entries.stream().filter(Suite.Entry::isQuery).toList();
+    long end = System.nanoTime() + duration.toNanos();
+    for (int i = 0; !queries.isEmpty() && System.nanoTime() < end; i++) {
+      for (Target target : targets.values()) {
+        var _ = Measurement.of(queries.get(i % queries.size()), target, TURN);
+      }
+    }
   }
 
   /// @throws SQLException if the statement fails in PostgreSQL

@@ -11,7 +11,11 @@ record Suite(String schema, List<Entry> entries) {
   private static final String SIZE = "{n}";
 
   /// @param undo runs after each run, and is not timed; empty if the statement can be repeated
-  record Entry(String name, String sql, String undo) {}
+  record Entry(String name, String sql, String undo) {
+    boolean isQuery() {
+      return undo.isEmpty() && sql.matches("(?i)(select|with)\\b.*");
+    }
+  }
 
   /// Reads `schema.sql` and `statements.txt`.
   ///
