@@ -217,7 +217,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
         type -> function.has(type) || names.hasType(type.name()));
   }
 
-  /// Returns the functions whose behavior a catalog difference may change directly.
+  /// Returns the objects whose behavior a catalog difference may change directly.
   private Stream<? extends Descriptor> functionsChangedBy(DescriptorDiff change) {
     Descriptor old = change.oldDescriptor();
     Descriptor now = change.newDescriptor();
@@ -242,12 +242,13 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
     }
     boolean anyMay =
         change.latest() instanceof CompositeDescriptor
-            || change.latest() instanceof EnumDescriptor
-            || change.latest() instanceof DomainDescriptor
             || old instanceof RoleDescriptor
             || (old instanceof SchemaDescriptor && now != null && !old.name().equals(now.name()));
     if (anyMay) {
       return catalog.routines().all().stream();
+    }
+    if (old != null && (now instanceof EnumDescriptor || now instanceof DomainDescriptor)) {
+      return Stream.concat(Stream.of(old), catalog.routines().unbound().stream());
     }
     return losesName(old, now)
         ? catalog.routines().unbound().stream()
