@@ -12,6 +12,8 @@ import io.halcyon.sql.engine.InMemoryStorage;
 import io.halcyon.sql.engine.SessionRunner;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 
@@ -125,12 +127,18 @@ class SpreaderTest {
     }
     var _ = engine.catalog();
     Semaphore copying = new Semaphore(0);
-    storage.loading = _ -> copying.acquireUninterruptibly();
+    Set<Thread> arrived = ConcurrentHashMap.newKeySet();
+    storage.loading =
+        _ -> copying.acquireUninterruptibly(arrived.add(Thread.currentThread()) ? 1 : 0);
     check();
+
     assertThat(tablesIn(MoveReport.State.RUNNING)).hasSize(4);
     assertThat(tablesIn(MoveReport.State.HELD_BACK)).singleElement().asString().endsWith(".b");
-    copying.release(1_000);
-    awaitComplete(5);
+    // This storage has no locks, so it would lose one of two overlapping commits.
+    for (int complete = 2; complete <= 5; complete++) {
+      copying.release();
+      awaitComplete(complete);
+    }
   }
 
   private List<String> tablesIn(MoveReport.State state) {
