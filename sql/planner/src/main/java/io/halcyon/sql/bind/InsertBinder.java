@@ -80,7 +80,8 @@ final class InsertBinder {
       checked =
           checked.checking(checked.checks().andUpdating(resolvedTarget.named().conflictChecks()));
     }
-    return new BoundDml.Insert(checked, source, values, conflict, returning, reads);
+    return new BoundDml.Insert(
+        checked, PostponedSelectList.of(source), values, conflict, returning, reads);
   }
 
   /// Moves the volatile expressions of a single `VALUES` row into `values` if evaluation order

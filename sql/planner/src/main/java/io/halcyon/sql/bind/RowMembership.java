@@ -53,7 +53,8 @@ public final class RowMembership {
     for (int i = 0; i < fields.size(); i++) {
       BoundExpression found = columns.get(i);
       List<BoundExpression> both = List.of(fields.get(i), found);
-      SqlType common = coercion.commonType(both, "IN");
+      SqlType common =
+          comparedAs(fields.get(i).type(), found.type(), coercion.commonType(both, "IN"));
       left.add(coercion.toCommon(fields.get(i), common, "IN"));
       right.add(coercion.toCommon(found, common, "IN"));
     }
@@ -74,6 +75,21 @@ public final class RowMembership {
             new BoundExpression.Constant(at, Types.TEXT, -1, symbol),
             new BoundExpression.Constant(at, Types.BOOL, -1, all));
     return new BoundExpression.Call(at, QUANTIFIED, Types.BOOL, -1, arguments, false);
+  }
+
+  /// Returns the type in which `=` compares two others. Their common type may lose a difference.
+  private static SqlType comparedAs(SqlType left, SqlType right, SqlType common) {
+    if (left.equals(right) || left.equals(Types.UNKNOWN) || right.equals(Types.UNKNOWN)) {
+      return common;
+    }
+    Set<SqlType> both = Set.of(left, right);
+    if (both.equals(Set.of(Types.BPCHAR, Types.VARCHAR))) {
+      return Types.BPCHAR;
+    }
+    if (Set.of(Types.BPCHAR, Types.VARCHAR, Types.TEXT, Types.NAME).containsAll(both)) {
+      return Types.TEXT;
+    }
+    return common.equals(Types.FLOAT4) ? Types.FLOAT8 : common;
   }
 
   /// A row membership test, taken apart.

@@ -1,7 +1,9 @@
 package io.halcyon.sql.bound;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Maps;
 import io.halcyon.sql.function.Function;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +30,8 @@ public final class VolatileCalls {
   private final Set<BoundExpression.Call> calls = Collections.newSetFromMap(Maps.fewByIdentity());
 
   private boolean mayReadSettings;
+  // The ids of the users' stable functions, which may read a sequence.
+  private final List<Integer> stable = new ArrayList<>(0);
 
   private VolatileCalls() {}
 
@@ -53,6 +57,11 @@ public final class VolatileCalls {
         && call.function().volatility() == Function.Volatility.VOLATILE
         && !RANDOM.contains(call.function().implementation())) {
       calls.add(call);
+    }
+    if (expression instanceof BoundExpression.Call call
+        && call.function().isOfUsers()
+        && call.function().volatility() == Function.Volatility.STABLE) {
+      stable.add(call.function().id());
     }
     mayReadSettings |=
         expression instanceof BoundExpression.TextConversion
@@ -87,7 +96,8 @@ public final class VolatileCalls {
   public boolean mayInteract() {
     return has("set_config")
         || (calls.size() > 1 && !areIndependent())
-        || (mayReadSettings && hasUserCalls());
+        || (mayReadSettings && hasUserCalls())
+        || (!stable.isEmpty() && mayAdvanceSequence());
   }
 
   /// Returns whether the calls pass values to each other through sequences or settings.
@@ -108,7 +118,7 @@ public final class VolatileCalls {
         return true;
       }
     }
-    return shareSequence();
+    return shareSequence() || (mayAdvanceSequence() && Lists.any(stable, usesSequences::test));
   }
 
   /// Returns whether a call may change what `currval` and `lastval` return.

@@ -1,9 +1,12 @@
 package io.halcyon.sql.table.backfill;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bound.BoundExpression;
+import io.halcyon.sql.bound.BoundQuery.OutputColumn;
 import io.halcyon.sql.bound.BoundTrees;
 import io.halcyon.sql.bound.RelationDescriptor;
 import io.halcyon.sql.bound.TableAccess;
+import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -45,6 +48,8 @@ import org.jspecify.annotations.Nullable;
 /// snapshots and writes the results. Owned by one thread.
 public final class BackfillRowProcessor {
   private final BackfillPlan backfill;
+  // Whether the new values depend on each other, as those of `nextval` and `currval` do.
+  private final boolean convertsRowByRow;
   private final TableLayout source;
   private final RelationDescriptor relation;
   private final TableLayout target;
@@ -88,6 +93,10 @@ public final class BackfillRowProcessor {
     this.references =
         references(table.withIndexes(complete, table.nextIndex()), layouts, statistics, memory);
     this.finalReferences = references(table, layouts, statistics, memory);
+    this.convertsRowByRow =
+        rewrite != null
+            && VolatileCalls.in(List.copyOf(rewrite.values().values()))
+                .shareState(backfill.catalog().routines()::usesSequences);
     int width = source.table().columns().size();
     if (rewrite != null) {
       rewrite.values().forEach((id, value) -> values.put(id, CompiledExpression.of(value, width)));
@@ -270,6 +279,19 @@ public final class BackfillRowProcessor {
     if (backfill.rewrite() == null) {
       return rows;
     }
+    if (!convertsRowByRow || rows.size() < 2) {
+      return convertTogether(rows);
+    }
+    List<Batch> converted = new ArrayList<>();
+    rows.forEachRow(row -> converted.add(convertTogether(row)));
+    return Batches.concat(
+        converted,
+        Lists.map(
+            target.table().columns(),
+            each -> new OutputColumn(each.name(), each.sqlType(), each.modifier())));
+  }
+
+  private Batch convertTogether(Batch rows) {
     List<Vector> columns = new ArrayList<>();
     for (ColumnDescriptor column : target.table().columns()) {
       CompiledExpression value = values.get(column.id());
