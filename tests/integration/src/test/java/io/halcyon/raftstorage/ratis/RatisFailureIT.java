@@ -568,14 +568,18 @@ class RatisFailureIT {
   void aLeaderThatCannotReadItsLogForAFollowerStops() throws IOException {
     ReplicatedLog log = open(bad, badListener);
     NodeId learner = new NodeId(2);
-    try (var _ = nodes.open(learner, bad, List.of(), goodListener)) {
+    try (var follower = nodes.open(learner, bad, List.of(), goodListener)) {
       log.changeMembers(ALONE, List.of(learner)).join();
-      Eventually.holds(
-          "a learner that follows the log",
-          () ->
-              write(log, badListener, "k") instanceof Outcome.Applied
-                  && !goodListener.applied.isEmpty());
+      // One write at a time: twenty would let the leader purge its log and send a checkpoint.
+      while (goodListener.applied.isEmpty()) {
+        write(log, badListener, "k");
+        long written = log.status().appliedIndex();
+        Eventually.holds("the entry", () -> follower.status().appliedIndex() >= written);
+      }
     }
+    // For a connected node, the leader would read the entries ahead, while they are still cached.
+    nodes.stop(learner);
+    Eventually.holds("no connection", () -> nodes.transport(NODE).connected(learner).isEmpty());
     for (int i = 0; i < 3; i++) {
       write(log, badListener, i + "k".repeat(9_000));
     }
