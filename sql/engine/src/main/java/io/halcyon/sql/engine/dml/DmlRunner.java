@@ -130,7 +130,7 @@ final class DmlRunner {
             upsert.insert(rows, changed -> onRowsModified(insert, changed));
           }
         };
-    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction.snapshot(), executor, context);
+    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction, executor, context);
     if (rowAtATime.isNeededBy(insert)) {
       rowAtATime.forEach(insert, source -> write.accept(newRows(layout, values, source)));
       return;
@@ -167,7 +167,7 @@ final class DmlRunner {
 
   /// Passes the source rows to a consumer: in batches, unless they must be processed one at a time.
   private void forEachSourceBatch(BoundDml dml, Consumer<Batch> consumer) {
-    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction.snapshot(), executor, context);
+    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction, executor, context);
     if (rowAtATime.isNeededBy(dml)) {
       rowAtATime.forEach(dml, consumer);
     } else {

@@ -121,7 +121,7 @@ public final class DmlStatementRunner implements Executor.CteDmlExecutor {
         || !modifyingCtes.isEmpty()
         || TargetTableScans.isTargetReadByExpressions(dml)
         || (CommandVisibility.withTriggers(transaction.snapshot(), dml).requiresDeferredWrites()
-            && !new RowAtATimeSource(transaction.snapshot(), executor, context).isObserved(dml));
+            && !new RowAtATimeSource(transaction, executor, context).isObserved(dml));
   }
 
   /// Returns whether the query has a single CTE whose writes functions must see and no other part

@@ -130,7 +130,7 @@ final class MergeRunner {
   /// Returns how many rows were changed.
   long run() {
     begin();
-    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction.snapshot(), executor, context);
+    RowAtATimeSource rowAtATime = new RowAtATimeSource(transaction, executor, context);
     if (rowAtATime.isNeededBy(merge)) {
       rowAtATime.forEach(merge, this::merge);
       return count;

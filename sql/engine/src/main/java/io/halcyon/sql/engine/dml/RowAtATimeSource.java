@@ -6,37 +6,89 @@ import io.halcyon.sql.bound.BoundDml;
 import io.halcyon.sql.bound.BoundExpression;
 import io.halcyon.sql.bound.BoundQuery;
 import io.halcyon.sql.bound.BoundTrees;
+import io.halcyon.sql.bound.OuterReferences;
+import io.halcyon.sql.bound.QueryParts;
 import io.halcyon.sql.bound.UserCalls;
 import io.halcyon.sql.bound.VolatileCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.engine.prepare.CommandVisibility;
 import io.halcyon.sql.engine.prepare.StatementProperty;
+import io.halcyon.sql.engine.transaction.EngineTransaction;
+import io.halcyon.sql.engine.transaction.StatementStack.StatementFrame;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BatchSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Supplies the source rows of a DML operation one at a time, so that each row is written before
 /// functions are called for the next. See {@link CommandVisibility} and {@link VolatileCalls}.
-record RowAtATimeSource(CatalogSnapshot catalog, Executor executor, EvaluationContext context) {
+record RowAtATimeSource(
+    EngineTransaction transaction, Executor executor, EvaluationContext context) {
   private static final Batch ONE = new Batch(1, List.of());
   private static final StatementProperty IS_NEEDED = new StatementProperty();
   private static final StatementProperty NEEDS_ROW_ORDER = new StatementProperty();
 
+  private CatalogSnapshot catalog() {
+    return transaction.snapshot();
+  }
+
   boolean isNeededBy(BoundDml dml) {
     return IS_NEEDED.holds(
-        dml, catalog, context.executorState(), () -> isObserved(dml) || sharesStateWithWrites(dml));
+        dml,
+        catalog(),
+        context.executorState(),
+        () -> isObserved(dml) || isObservedWhileRead(dml) || sharesStateWithWrites(dml));
   }
 
   /// Returns whether a function must see the rows that were written before the current one.
   boolean isObserved(BoundDml dml) {
-    return CommandVisibility.of(catalog, dml).seesEarlierRows()
+    return CommandVisibility.of(catalog(), dml).seesEarlierRows()
         || (onlookers(dml.source()).seesEarlierRows() && mayDeferValues(dml));
+  }
+
+  /// Returns whether an insert's source has a function that must see the earlier rows, other than
+  /// in {@linkplain #hasDeferredValues values that can be evaluated later}.
+  private boolean isObservedWhileRead(BoundDml dml) {
+    return dml instanceof BoundDml.Insert
+        && CommandVisibility.ofCalls(catalog(), () -> callsBetweenRows(readFirst(dml)))
+            .seesEarlierRows();
+  }
+
+  /// Returns the part of an insert's source that has no deferred values.
+  private BoundQuery readFirst(BoundDml dml) {
+    if (!hasDeferredValues(dml)) {
+      return dml.source();
+    }
+    return dml.source() instanceof BoundQuery.Project list
+        ? list.input()
+        : new BoundQuery.SingleRow();
+  }
+
+  /// Returns the functions that a query may call after it has returned its first row.
+  private static Set<Integer> callsBetweenRows(BoundQuery query) {
+    Set<Integer> calls = new HashSet<>();
+    switch (query) {
+      case BoundQuery.FunctionScan _, BoundQuery.Group _ -> {}
+      case BoundQuery.Join join when join.lateral() && OuterReferences.in(join.right()) ->
+          calls.addAll(UserCalls.in(join));
+      case BoundQuery.Project _,
+          BoundQuery.Filter _,
+          BoundQuery.Limit _,
+          BoundQuery.Sort _,
+          BoundQuery.Join _ -> {
+        calls.addAll(UserCalls.in(QueryParts.expressions(query)));
+        QueryParts.inputs(query).forEach(input -> calls.addAll(callsBetweenRows(input.query())));
+      }
+      default -> calls.addAll(UserCalls.in(query));
+    }
+    return calls;
   }
 
   /// Returns whether the calls that produce an insert's rows must be evaluated row by row. The rows
@@ -44,12 +96,12 @@ record RowAtATimeSource(CatalogSnapshot catalog, Executor executor, EvaluationCo
   boolean needsRowOrder(BoundDml.Insert insert) {
     return NEEDS_ROW_ORDER.holds(
         insert,
-        catalog,
+        catalog(),
         context.executorState(),
         () ->
             VolatileCalls.in(insert.source())
                 .and(insert.values())
-                .shareState(catalog.routines()::usesSequences));
+                .shareState(catalog().routines()::usesSequences));
   }
 
   /// Returns whether an expression evaluated when a row is written (`SET`, `RETURNING`, a trigger)
@@ -61,13 +113,13 @@ record RowAtATimeSource(CatalogSnapshot catalog, Executor executor, EvaluationCo
       insert.values().forEach(late::remove);
     }
     boolean triggered =
-        Lists.any(CommandVisibility.triggers(catalog, dml), catalog.routines()::readsSequences);
+        Lists.any(CommandVisibility.triggers(catalog(), dml), catalog().routines()::readsSequences);
     if (!triggered && VolatileCalls.in(late).isEmpty()) {
       return false;
     }
     VolatileCalls all = VolatileCalls.in(dml.source()).and(computed);
     return (triggered && all.mayAdvanceSequence())
-        || all.shareState(catalog.routines()::usesSequences);
+        || all.shareState(catalog().routines()::usesSequences);
   }
 
   /// Returns whether an insert's `VALUES` or select list must be evaluated just before each row is
@@ -87,7 +139,7 @@ record RowAtATimeSource(CatalogSnapshot catalog, Executor executor, EvaluationCo
   }
 
   private CommandVisibility onlookers(BoundQuery source) {
-    return CommandVisibility.ofCalls(catalog, () -> UserCalls.in(values(source)));
+    return CommandVisibility.ofCalls(catalog(), () -> UserCalls.in(values(source)));
   }
 
   private static List<BoundExpression> values(BoundQuery source) {
@@ -108,13 +160,15 @@ record RowAtATimeSource(CatalogSnapshot catalog, Executor executor, EvaluationCo
   /// table reads are completed first.
   void forEach(BoundDml dml, Consumer<Batch> consumer) {
     boolean late = hasDeferredValues(dml);
+    boolean observed = isObservedWhileRead(dml);
     switch (dml.source()) {
-      case BoundQuery source when mayStream(dml) -> stream(source, consumer);
+      case BoundQuery source when mayStream(dml) || (observed && readsNoWrites(dml)) ->
+          stream(source, consumer);
       case BoundQuery.Rows(_, var rows) when late ->
           rows.forEach(row -> consumer.accept(evaluated(row, ONE)));
       case BoundQuery.Project(var input, _, var list) when late ->
-          forEach(input, row -> consumer.accept(evaluated(list, row)));
-      case BoundQuery source -> forEach(source, consumer);
+          forEach(dml, observed, input, row -> consumer.accept(evaluated(list, row)));
+      case BoundQuery source -> forEach(dml, observed, source, consumer);
     }
   }
 
@@ -131,15 +185,44 @@ record RowAtATimeSource(CatalogSnapshot catalog, Executor executor, EvaluationCo
     return dml instanceof BoundDml.Insert insert
         && !VolatileCalls.in(insert.source()).isEmpty()
         && insert.conflict() == null
-        && catalog.find((int) insert.target().relation().id()) instanceof TableDescriptor table
-        && catalog.partitions().withTriggers(table).isEmpty()
+        && catalog().find((int) insert.target().relation().id()) instanceof TableDescriptor table
+        && catalog().partitions().withTriggers(table).isEmpty()
         && !TargetTableScans.isTargetReadBySource(insert)
         && UserCalls.in(insert.source()).isEmpty()
-        && !catalog.routines().mayWrite(UserCalls.in(insert.computed()));
+        && !catalog().routines().mayWrite(UserCalls.in(insert.computed()));
   }
 
-  private void forEach(BoundQuery query, Consumer<Batch> consumer) {
-    SpooledRows.of(query, executor, context, _ -> {}).drain(rows -> rows.forEachRow(consumer));
+  /// Returns whether the source has no scan or function that must not see the rows being written.
+  private boolean readsNoWrites(BoundDml dml) {
+    return !TargetTableScans.isTargetReadBySource(dml)
+        && !CommandVisibility.ofCalls(catalog(), () -> UserCalls.in(dml.source())).seesNoRows();
+  }
+
+  private void forEach(BoundDml dml, boolean observed, BoundQuery query, Consumer<Batch> consumer) {
+    SpooledRows all =
+        observed ? spoolUnobserved(dml, query) : SpooledRows.of(query, executor, context, _ -> {});
+    all.drain(rows -> rows.forEachRow(consumer));
+  }
+
+  /// Spools rows, and fails if a volatile function reads the target where it would miss some.
+  private SpooledRows spoolUnobserved(BoundDml dml, BoundQuery query) {
+    TableDescriptor target = catalog().table((int) dml.target().relation().id());
+    Set<Integer> tables = new HashSet<>();
+    catalog().partitions().withAncestors(target).forEach(each -> tables.add(each.id()));
+    catalog().partitions().subtree(target).forEach(each -> tables.add(each.id()));
+    StatementFrame frame = transaction.statementStack().innermost();
+    SpooledRows all = new SpooledRows(query.columns(), executor);
+    try {
+      stream(
+          query,
+          row -> {
+            all.add(row);
+            frame.holdsRowsFor(tables);
+          });
+    } finally {
+      frame.holdsRowsFor(Set.of());
+    }
+    return all;
   }
 
   private Batch evaluated(List<BoundExpression> values, Batch row) {

@@ -46,6 +46,7 @@ public final class StatementStack {
     private final BooleanSupplier mayWriteWhatItReads;
     private IntPredicate targets = _ -> false;
     private Set<Integer> deferredTables = Set.of();
+    private Set<Integer> heldTables = Set.of();
     private IntPredicate unreadable = _ -> false;
     private IntPredicate unwritable = _ -> false;
     private boolean isUpdate;
@@ -86,6 +87,11 @@ public final class StatementStack {
     /// Declares which tables the statement modifies directly.
     public void targets(IntPredicate tables) {
       targets = tables;
+    }
+
+    /// Declares the tables for which the statement has computed rows that it cannot write yet.
+    public void holdsRowsFor(Set<Integer> tables) {
+      heldTables = tables;
     }
 
     public void setUpdate(boolean update) {
@@ -242,17 +248,24 @@ public final class StatementStack {
   /// @param scansAny whether the statement scans any of the tables with these ids
   public void requireNoDeferredWrites(Predicate<Set<Integer>> scansAny) {
     for (StatementFrame each : running) {
-      if (!each.deferredTables.isEmpty()
-          && each.called != null
-          && isVolatile(each.called)
-          && scansAny.test(each.deferredTables)) {
-        throw SqlError.unsupported(
-                ("a volatile function (%s) that reads a table while a MERGE or multi-part "
-                        + "statement modifies it")
-                    .formatted(each.called.descriptor().name()))
-            .withHint("If it need not see these changes, declare it STABLE.");
+      Routine called = each.called;
+      if (called == null || !isVolatile(called)) {
+        continue;
+      }
+      if (!each.deferredTables.isEmpty() && scansAny.test(each.deferredTables)) {
+        throw missesWrites(called, "a MERGE or multi-part statement modifies it");
+      }
+      if (!each.heldTables.isEmpty() && scansAny.test(each.heldTables)) {
+        throw missesWrites(called, "an INSERT reads its own target or calls a stable function");
       }
     }
+  }
+
+  private static SqlError missesWrites(Routine function, String when) {
+    return SqlError.unsupported(
+            "a volatile function (%s) that reads a table while %s"
+                .formatted(function.descriptor().name(), when))
+        .withHint("If it need not see these changes, declare it STABLE.");
   }
 
   /// Records the tables that the innermost statement is altering, and that its functions therefore
