@@ -59,6 +59,8 @@ class LongSearchesTest {
           select id from events where note like '%7777' order by id desc                | 17777 7777
           select max(id) from events where note = 'n7'                                  | 7
           select id from events where note = 'n19000' for update                        | 19000
+          delete from events where id + 0 = 17000 + extract(year from (select timestamptz '2000-06-01') + interval '1 h') returning id | 19000
+          select id from events where case when kind < 0 then 1 / (select 0) = 1 else note = 'n19000' end | 19000
           delete from owners where id = 5 returning id                                  | 5
           delete from events where id = 9000; select count(*) from events               | 19999
           update events set kind = 0 where id in (5000, 15000); \
